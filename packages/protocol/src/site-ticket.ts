@@ -1,4 +1,4 @@
-import type { TicketChange } from '@holdfast/model';
+import type { TicketChange, TicketLapse } from '@holdfast/model';
 import type { Author } from './control.ts';
 
 /** Request to the leader: changes a ticket of this site (`rsc_ticket`), or with null forgets it. From level 4. */
@@ -9,4 +9,17 @@ export interface SiteTicketChange {
   /** The deed, for the audit record. */
   readonly origin: string;
   readonly by?: Author;
+}
+
+/** State of a ticket in the cluster status. */
+export interface TicketReport {
+  readonly id: string;
+  readonly granted: boolean;
+  readonly standby: boolean;
+  /** Time at which the grant expires, in epoch milliseconds. Absent: it does not expire. */
+  readonly expiresAtMs?: number;
+  /** Why the cluster revoked the ticket by itself. Absent: it did not. */
+  readonly lapsed?: TicketLapse;
+  /** Primitives that are active, or not proven stopped, in a role that requires the ticket. */
+  readonly usedBy: readonly string[];
 }

@@ -1,3 +1,5 @@
+import type { TicketReport } from './site-ticket.ts';
+
 /** Knowledge that a member has of the cluster; every part says how fresh it is. */
 export interface StatusReport {
   readonly cluster: {
@@ -33,6 +35,8 @@ export interface StatusReport {
     readonly unreached?: readonly UnreachedDevice[];
   };
   readonly failures: readonly FailureReport[];
+  /** Tickets that the site knows or that a constraint names. Absent: there are none, or no leader has reported. */
+  readonly tickets?: readonly TicketReport[];
   /** Current or last transition. */
   readonly transition: {
     readonly id: string;
@@ -154,6 +158,13 @@ export interface ResourceReport {
   readonly lacksPromoted?: true;
   /** It runs, but not these instances of a globally-unique clone: no other copy does their work. Absent: none. */
   readonly missing?: readonly LostService[];
+  /** The resource is stopped as intended, because this ticket is in standby or deliberately not granted here. */
+  readonly awaitsTicket?: string;
+}
+
+/** True if the resource is intended to be stopped: by its `target-role`, or because the site lacks its ticket. */
+export function isStoppedOnPurpose(resource: Pick<ResourceReport, 'disabled' | 'awaitsTicket'>): boolean {
+  return resource.disabled || resource.awaitsTicket !== undefined;
 }
 
 /** One copy of a resource on one node. */
@@ -205,4 +216,6 @@ export interface FailureReport {
   readonly exitReason: string | null;
   readonly failCount: number;
   readonly atMs: number;
+  /** Milliseconds until the resource is tried again on this node by itself. Absent: no retry is planned there. */
+  readonly retryInMs?: number;
 }

@@ -121,6 +121,8 @@ export interface MemberReport {
   readonly incarnation: number;
   /** First life of this member on the present boot of its machine. Absent or 0: not known. */
   readonly bootSince?: number;
+  /** The node is in a long quorum outage, or has just left one, so it cannot vouch for tickets. Absent: it is not. */
+  readonly afterOutage?: boolean;
   readonly sequence: number;
   /** True: replaces everything the leader knew of this member. */
   readonly full: boolean;

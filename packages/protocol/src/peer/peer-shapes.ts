@@ -110,6 +110,7 @@ const SHAPES: Readonly<Record<PeerMessage['kind'], Shape>> = {
     term: isCount,
     incarnation: isCount,
     bootSince: optional(isCount),
+    afterOutage: optional(isFlag),
     sequence: isCount,
     full: isFlag,
     unsolicited: isFlag,
