@@ -45,6 +45,7 @@ export { configurationOf } from './edit/build-configuration.ts';
 export { completeIds } from './edit/complete-ids.ts';
 export { ConfigurationDraft } from './edit/configuration-draft.ts';
 export { findInBlocks, findPair, type PairIds, setInBlocks } from './edit/edit-attributes.ts';
+export { keepingRecords } from './edit/keeping-records.ts';
 export { type GroupPlace, modifyGroup } from './edit/modify-group.ts';
 export { noSuchObject } from './edit/no-such-object.ts';
 export type { PutMode } from './edit/put-statement.ts';

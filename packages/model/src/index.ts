@@ -27,9 +27,11 @@ export {
 export { primitivesOf } from './configuration/primitives-of.ts';
 export { removedMark, removedPrimitives } from './configuration/removed-mark.ts';
 export * from './configuration/resource.ts';
+export { metaValues, resourceValues } from './configuration/resource-values.ts';
 export * from './configuration/rule.ts';
+export * from './configuration/runtime-records.ts';
 export { inWrittenOrder, writtenOrder } from './configuration/section-order.ts';
-export { DRILLS_SET } from './drills/drills-set.ts';
+export { DRILL_CALENDAR_PREFIX, DRILLS_SET, RUNNING_DRILL } from './drills/drills-set.ts';
 export * from './errors/catalogue.ts';
 export * from './errors/holdfast-error.ts';
 export * from './graph/action-graph.ts';
@@ -45,12 +47,17 @@ export * from './replication/acknowledgement.ts';
 export * from './replication/choose-copy.ts';
 export * from './replication/copy-report.ts';
 export * from './replication/data-position.ts';
+export type { MemberView, SetMember } from './replication/member-view.ts';
+export * from './replication/reinit-request.ts';
+export { withRecordsRenamed } from './replication/renamed-databases.ts';
+export * from './replication/replica-set.ts';
 export * from './replication/replication-record.ts';
-export { safeToLose } from './replication/safe-to-lose.ts';
+export { choiceWithoutPrimary, isSilent, replicaProblem, safeToLose } from './replication/safe-to-lose.ts';
 export * from './status/change-ticket.ts';
 export * from './status/cluster-information.ts';
 export * from './status/cluster-status.ts';
 export * from './status/operation-record.ts';
+export * from './status/ticket-lapse.ts';
 export { factsOf } from './validate/entity-facts.ts';
 export { findErrorsOfProposals } from './validate/errors-of-proposals.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';
@@ -64,6 +71,7 @@ export {
   RESOURCE_META,
 } from './validate/known-names.ts';
 export { namedAgents } from './validate/named-agents.ts';
+export * from './validate/unsupported.ts';
 export {
   type ValidationOptions,
   type ValidationResult,

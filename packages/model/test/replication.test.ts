@@ -338,6 +338,17 @@ describe('a copy is not chosen', () => {
     expect(chooseCopy({ ...choice, reports: [back, last] })).toMatchObject({ node: 'n1', mayLose: false });
   });
 
+  test('where no replica that answers was within the lag limit', () => {
+    const limited = { ...record, acknowledgement: PRIMARY_ALONE, withinLagLimit: ['n3'] };
+    const among = (...reports: CopyReport[]) =>
+      chooseCopy({ record: limited, reports, expected: [], acceptsLoss: 'within-lag-limit' });
+    const far = report('n2', data(101, '1@0', '2@100'));
+    expect(among(far)).toEqual({ kind: 'refused', why: 'lagging', nodes: ['n1'] });
+    expect(among(far, { ...report('n3', newer), incomplete: true })).toMatchObject({ why: 'lagging' });
+    expect(among(far, report('n3', newer))).toMatchObject({ node: 'n3', followers: ['n2'], mayLose: true });
+    expect(among(far, report('n1', newer))).toMatchObject({ node: 'n1', mayLose: false });
+  });
+
   test('by what it said while data still flowed', () => {
     expect(choose([report('n2', newer), report('n3', newer, 3)]).kind).toBe('refused');
   });

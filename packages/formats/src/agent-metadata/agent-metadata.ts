@@ -59,6 +59,8 @@ export interface HoldfastNote {
   readonly pidFile?: string;
   /** Its monitors may be answered by a process that stays. */
   readonly hosted: boolean;
+  /** Its actions may run in processes that were started in advance. */
+  readonly prestarted?: true;
 }
 
 /** True if nodes must be unfenced by this fence agent before they run resources. */

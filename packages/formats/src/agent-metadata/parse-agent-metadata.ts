@@ -49,7 +49,8 @@ function readNote(xml: string): HoldfastNote | undefined {
   if (instruction === undefined) return undefined;
   const { attributes } = readXml(`<holdfast ${instruction}/>`, LIMITS);
   const pidFile = attributes['pid-file'];
-  return { ...(pidFile ? { pidFile } : {}), hosted: flag(attributes.hosted) };
+  const prestarted = flag(attributes.prestarted) ? ({ prestarted: true } as const) : {};
+  return { ...(pidFile ? { pidFile } : {}), hosted: flag(attributes.hosted), ...prestarted };
 }
 
 function readAgent(root: XmlElement, name: string): AgentMetadata {

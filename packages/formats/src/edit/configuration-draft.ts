@@ -60,6 +60,11 @@ export class ConfigurationDraft {
     return this.#objects.notes;
   }
 
+  /** Adds a note. */
+  note(text: string): void {
+    this.#objects.notes.push(text);
+  }
+
   /** All objects in their order. */
   objects(): readonly Statement[] {
     return this.#objects.all();

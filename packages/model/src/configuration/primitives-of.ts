@@ -1,4 +1,4 @@
-import type { Primitive, Resource } from './resource.ts';
+import type { Primitive, Resource, Template } from './resource.ts';
 
 /** The primitives that a resource consists of. */
 export function primitivesOf(resource: Resource): readonly Primitive[] {
@@ -11,5 +11,19 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
       return primitivesOf(resource.child);
     case 'bundle':
       return resource.child ? [resource.child] : [];
+  }
+}
+
+/** The resource and all resources inside it. */
+export function resourceParts(resource: Resource | Template): (Resource | Template)[] {
+  switch (resource.kind) {
+    case 'group':
+      return [resource, ...resource.members];
+    case 'clone':
+      return [resource, ...resourceParts(resource.child)];
+    case 'bundle':
+      return [resource, ...(resource.child ? [resource.child] : [])];
+    default:
+      return [resource];
   }
 }

@@ -52,6 +52,12 @@ export const CATALOGUE = {
     action: 'correct the object named; nothing was applied',
     exitCode: EXIT.configuration,
   },
+  CONFIG_UNSUPPORTED: {
+    what: '{problem}',
+    why: 'a running cluster would not carry out this part of the configuration',
+    action: 'use the alternative named; nothing was applied',
+    exitCode: EXIT.configuration,
+  },
   JSON_INVALID: {
     what: 'cannot read the {what}: {problem}',
     why: 'the JSON does not have the shape this version expects',
@@ -88,6 +94,24 @@ export const CATALOGUE = {
     why: 'this is not what the agents say about themselves; nothing was applied',
     action: 'correct it, or apply it all the same with --force',
     exitCode: EXIT.configuration,
+  },
+  DATABASE_NOT_READY: {
+    what: '{operation} of {id} is refused: {problem}',
+    why: 'it would interrupt the database or put commits at risk; nothing was changed',
+    action: 'see holdfast db status, correct the cause, and try again',
+    exitCode: EXIT.error,
+  },
+  DATABASE_STEP_FAILED: {
+    what: '{operation} failed: {problem}',
+    why: 'the remaining steps were not taken, and the cluster manages {id} as before',
+    action: 'see holdfast db status and holdfast status',
+    exitCode: EXIT.error,
+  },
+  MIGRATION_FAILED: {
+    what: 'the live migration of {id} failed: {problem}',
+    why: 'the cluster recovers from that with a stop and a start; {state}',
+    action: 'correct the cause, then run: holdfast resource cleanup {id}',
+    exitCode: EXIT.error,
   },
   MOVE_REFUSED: {
     what: '{id} cannot run {where}: {problem}',

@@ -10,24 +10,25 @@ export interface CopyChoice {
   readonly reports: readonly CopyReport[];
   /** Machines whose copies have to answer while there is no record. */
   readonly expected: readonly string[];
-  /** Commits that nobody who answers has may be given up. */
-  readonly acceptsLoss: boolean;
+  /** Commits that nobody who answers has may be given up; `within-lag-limit`: only if one of the record's list answers. */
+  readonly acceptsLoss: boolean | 'within-lag-limit';
   /** Machines in the order in which equal copies are taken. @default that of their names */
   readonly preferred?: readonly string[];
 }
 
 /**
  * Why no copy may be promoted: one takes writes; those who answer may all lack a commit; two have different histories;
- * none has data.
+ * none has data; none applies its changes; none is known to be within the lag limit.
  */
-export type ChoiceRefusal = 'primary-lives' | 'too-few' | 'diverged' | 'no-data';
+export type ChoiceRefusal = 'primary-lives' | 'too-few' | 'diverged' | 'no-data' | 'stalled' | 'lagging';
 
 /** Result of a choice. */
 export type ChosenCopy =
   | {
       readonly kind: 'chosen';
+      /** Has the most data. If it is stalled, one of the followers must fetch its data and be promoted instead. */
       readonly node: string;
-      /** Others that have the same, or lack only what they can get from the chosen one. */
+      /** Others that can be promoted: they have the same, or lack only what they can get from the chosen one. */
       readonly followers: readonly string[];
       /** The lost primary may have acknowledged commits that the chosen one lacks. */
       readonly mayLose: boolean;
@@ -38,6 +39,15 @@ export type ChosenCopy =
       /** Whose copies stand in the way, or have to answer first. */
       readonly nodes: readonly string[];
     };
+
+/** The loss that a failover accepts, from a resource's parameters `synchronous` and `maximum_lag_on_failover`. */
+export function acceptedLoss(
+  synchronous: string | undefined,
+  lagLimit: string | number | undefined,
+): CopyChoice['acceptsLoss'] {
+  if (synchronous !== 'off') return false;
+  return lagLimit === undefined || lagLimit === '' || 'within-lag-limit';
+}
 
 /** Chooses the copy that has every acknowledged commit, from reports made after the stream had been cut. */
 export function chooseCopy(choice: CopyChoice): ChosenCopy {
@@ -56,9 +66,16 @@ export function chooseCopy(choice: CopyChoice): ChosenCopy {
   if (!first || odd.length > 0) return refuse('diverged', best);
   const isCovered = haveLastCommit(choice, own, best);
   if (!isCovered && !acceptsLoss) return missing(choice, own, 'too-few');
+  // The chosen one has at least what that one has.
+  const isNear = ({ node, incomplete }: CopyReport) => !incomplete && record?.withinLagLimit?.includes(node);
+  if (!isCovered && record && acceptsLoss === 'within-lag-limit' && !own.some(isNear))
+    return missing(choice, own, 'lagging');
+  const able = own.filter(({ stalled }) => !stalled).map((each) => each.node);
+  if (able.length === 0) return refuse('stalled', own);
   const order = [...preferred, ...best.map(({ node }) => node).sort()];
-  const node = order.find((name) => best.some((each) => each.node === name)) ?? first.node;
-  const followers = own.map((each) => each.node).filter((name) => name !== node);
+  const node =
+    order.find((name) => able.includes(name) && best.some((each) => each.node === name)) ?? first.node;
+  const followers = able.filter((name) => name !== node);
   return { kind: 'chosen', node, followers, mayLose: !isCovered };
 }
 
@@ -93,7 +110,7 @@ function haveLastCommit(
   // tell: a copy that has more is one that was ahead before its promotion, which was cut short.
   const witnesses = count === 0 ? own : best;
   if (witnesses.some(({ node }) => node === record.primary)) return true;
-  return among.filter((node) => !own.some((each) => each.node === node)).length < count;
+  return among.filter((node) => !own.some((each) => each.node === node && !each.incomplete)).length < count;
 }
 
 function refuse(why: ChoiceRefusal, reports: readonly CopyReport[]): ChosenCopy {

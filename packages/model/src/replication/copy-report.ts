@@ -1,4 +1,5 @@
 import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
+import { type MemberView, memberViewFromText, memberViewToText } from './member-view.ts';
 import { fromWords, toWords } from './words.ts';
 
 /**
@@ -36,6 +37,22 @@ export interface CopyReport {
    * reports count for a promotion.
    */
   readonly cutAt?: number;
+  /** It may have lost commits that it acknowledged, so its position proves nothing about what the primary had. */
+  readonly incomplete?: true;
+  /** It does not apply the changes that it has, so it cannot be promoted. */
+  readonly stalled?: true;
+  /** Identifies the run of its replication for which the report holds; the agent chooses the text. */
+  readonly session?: string;
+  /** Settings that take effect at the next start of its server, as `NAME=VALUE`, or `NAME` if the value is secret. */
+  readonly pendingRestart?: readonly string[];
+  /** A pending setting is lower than the running one, and the primary has to take it before its replicas can. */
+  readonly primaryFirst?: true;
+  /** Names of the replication slots that its server keeps for other members. */
+  readonly slots?: readonly string[];
+  /** Names of the primary's logical replication slots that the replicas are to synchronize. */
+  readonly failoverSlots?: readonly string[];
+  /** Present if the database elects its own primary: the cluster neither promotes nor demotes it. */
+  readonly replicaSet?: MemberView;
   /** Reason why the copy does not follow, for people. */
   readonly trouble?: string;
 }
@@ -55,6 +72,14 @@ export function copyReportToText(report: CopyReport): string {
     sync,
     atMs: String(atMs),
     cutAt: cutAt?.toString(),
+    incomplete: report.incomplete && '1',
+    stalled: report.stalled && '1',
+    session: report.session,
+    pendingRestart: report.pendingRestart?.join('\n') || undefined,
+    primaryFirst: report.primaryFirst && '1',
+    slots: report.slots?.join(',') || undefined,
+    failoverSlots: report.failoverSlots?.join(',') || undefined,
+    replicaSet: report.replicaSet && memberViewToText(report.replicaSet),
     trouble,
   });
 }
@@ -66,6 +91,7 @@ export function copyReportFromText(node: string, text: string): CopyReport | und
   const role = ROLES.find((each) => each === words.role);
   if (!role || !isCount(atMs)) return undefined;
   const read = position === undefined ? undefined : dataPositionFromText(position);
+  const replicaSet = memberViewFromText(words.replicaSet ?? '');
   return {
     node,
     role,
@@ -79,6 +105,14 @@ export function copyReportFromText(node: string, text: string): CopyReport | und
     ...(isCount(lagMs) ? { lagMs: Number(lagMs) } : {}),
     ...(sync === 'waits' || sync === 'follows' ? { sync } : {}),
     ...(isCount(cutAt) ? { cutAt: Number(cutAt) } : {}),
+    ...(words.incomplete === '1' ? { incomplete: true } : {}),
+    ...(words.stalled === '1' ? { stalled: true } : {}),
+    ...(words.session === undefined ? {} : { session: words.session }),
+    ...(words.pendingRestart ? { pendingRestart: words.pendingRestart.split('\n') } : {}),
+    ...(words.primaryFirst === '1' ? { primaryFirst: true } : {}),
+    ...(words.slots ? { slots: words.slots.split(',') } : {}),
+    ...(words.failoverSlots ? { failoverSlots: words.failoverSlots.split(',') } : {}),
+    ...(replicaSet ? { replicaSet } : {}),
     ...(trouble === undefined ? {} : { trouble }),
   };
 }

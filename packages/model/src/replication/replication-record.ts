@@ -33,6 +33,10 @@ export interface ReplicationRecord {
   /** Where its history begins: a copy that has diverged from it can never be promoted. */
   readonly since?: DataPosition;
   readonly acknowledgement: Acknowledgement;
+  /** Names the clean shutdown with which the primary ended, in the agent's terms. The next promotion removes it. */
+  readonly shutdown?: string;
+  /** Nodes whose replicas the primary last saw within the lag limit for a failover. A promotion removes it. */
+  readonly withinLagLimit?: readonly string[];
   /** Newest last. */
   readonly promotions: readonly PromotionNote[];
 }
@@ -91,6 +95,8 @@ export function replicationRecordToText(record: ReplicationRecord): string {
     wait: String(acknowledgement.count),
     among: acknowledgement.among.join(','),
     since: since && dataPositionToText(since),
+    shutdown: record.shutdown,
+    withinLagLimit: record.withinLagLimit?.join(',') || undefined,
     ...Object.fromEntries(notes),
   });
 }
@@ -108,6 +114,8 @@ export function replicationRecordFromText(text: string): ReplicationRecord | und
     primary,
     ...(since ? { since } : {}),
     acknowledgement: { count, among: among.split(',').filter((each) => each !== '') },
+    ...(words.shutdown === undefined ? {} : { shutdown: words.shutdown }),
+    ...(words.withinLagLimit ? { withinLagLimit: words.withinLagLimit.split(',') } : {}),
     promotions: Object.entries(words).flatMap(([name, value]) => promotionFromText(name, value)),
   };
 }

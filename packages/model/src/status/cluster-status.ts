@@ -37,6 +37,8 @@ export interface NodeState {
   readonly expected?: string;
   readonly remoteNode?: boolean;
   readonly nodeFenced?: string;
+  /** Its daemon was stopped in maintenance. The resources in its history keep running, unmanaged. */
+  readonly unattended?: true;
   readonly transientAttributes: readonly AttributeBlock[];
   readonly transientUtilization?: readonly AttributeBlock[];
   readonly resources: readonly ResourceHistory[];

@@ -1,6 +1,6 @@
 import { type Entity, entityKey } from '../change/entity.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
-import type { Resource, Template } from '../configuration/resource.ts';
+import { resourceParts } from '../configuration/primitives-of.ts';
 import { expectValue } from './check-attributes.ts';
 import type { Finding } from './finding.ts';
 import { currentOptionName, LATER_META, LATER_OPTIONS } from './known-names.ts';
@@ -29,22 +29,9 @@ function wrongMeta(entity: Entity): Finding[] {
   if (entity.kind === 'resource-defaults')
     return wrongValues(entity, entity.value.id ?? 'rsc_defaults', [entity.value], (name) => LATER_META[name]);
   if (entity.kind !== 'resource' && entity.kind !== 'template') return [];
-  return withParts(entity.value).flatMap(({ id, meta }) =>
+  return resourceParts(entity.value).flatMap(({ id, meta }) =>
     wrongValues(entity, id, meta, (name) => LATER_META[name]),
   );
-}
-
-function withParts(resource: Resource | Template): (Resource | Template)[] {
-  switch (resource.kind) {
-    case 'group':
-      return [resource, ...resource.members];
-    case 'clone':
-      return [resource, ...withParts(resource.child)];
-    case 'bundle':
-      return [resource, ...(resource.child ? [resource.child] : [])];
-    default:
-      return [resource];
-  }
 }
 
 function wrongValues(

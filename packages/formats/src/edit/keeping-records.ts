@@ -1,0 +1,18 @@
+import { diffConfigurations, runtimeRecords, withRecordsOf } from '@holdfast/model';
+import type { ConfigurationDraft } from './configuration-draft.ts';
+
+/**
+ * Makes a bulk edit, such as loading a file, that leaves the runtime records as they are. The draft gets a note for
+ * each record that the edit would have set to another value.
+ */
+export function keepingRecords(draft: ConfigurationDraft, edit: () => void): void {
+  const present = draft.configuration();
+  edit();
+  const wanted = draft.configuration();
+  const merged = withRecordsOf(present, wanted);
+  if (diffConfigurations(wanted, merged).operations.length === 0) return;
+  draft.become(merged);
+  const kept = runtimeRecords(merged);
+  for (const [name, value] of runtimeRecords(wanted))
+    if (kept.get(name) !== value) draft.note(`${name} is a runtime record and is not loaded`);
+}

@@ -1,0 +1,146 @@
+import { DRILL_CALENDAR_PREFIX, RUNNING_DRILL } from '../drills/drills-set.ts';
+import { withRecordsRenamed } from '../replication/renamed-databases.ts';
+import { isReplicationRecord } from '../replication/replication-record.ts';
+import type { AttributeBlock } from './attributes.ts';
+import type { Configuration } from './configuration.ts';
+
+/*
+ * Runtime records are facts that agents and the cluster store among the cluster options and node attributes, because
+ * those are replicated. They describe what has happened, so a copy in a backup, a shadow or an old version is stale.
+ * Only a command that names a record, or renames its database, changes it.
+ */
+
+type Pair = AttributeBlock['pairs'][number];
+
+/** Records of Holdfast's own: the primary of a replicated database, and the drill that is running. */
+function isOwnRecord(name: string): boolean {
+  return isReplicationRecord(name) || name === RUNNING_DRILL;
+}
+
+/** Records of the resource-agents project: the primary of mysql, mariadb and redis, and the data status of pgsql. */
+function isForeignRecord(name: string): boolean {
+  return name.endsWith('_REPL_INFO') || name.endsWith('-data-status');
+}
+
+/** True if a cluster option or a node attribute of this name is a runtime record. */
+export function isRuntimeRecord(name: string | undefined): boolean {
+  return name !== undefined && (isOwnRecord(name) || isForeignRecord(name));
+}
+
+const isRecord = ({ name }: Pair): boolean => isRuntimeRecord(name);
+
+/** The configuration without its runtime records, for comparisons. */
+export function withoutRecords(configuration: Configuration): Configuration {
+  const options = mapPairs(removePairs(configuration.options, isRecord), (pair) =>
+    withHandledMs(pair, undefined),
+  );
+  const nodes = configuration.nodes.map((node) => {
+    const attributes = removePairs(node.attributes, isRecord);
+    return attributes === node.attributes ? node : { ...node, attributes };
+  });
+  return { ...configuration, options, nodes };
+}
+
+/**
+ * The wanted configuration with the runtime records of the present one. A record of a third-party agent is taken from
+ * `wanted` if the cluster has none of that name, because an import from Pacemaker must carry it over.
+ */
+export function withRecordsOf(present: Configuration, wanted: Configuration): Configuration {
+  const calendar = new Map(present.options.flatMap(({ pairs }) => pairs).map((pair) => [pair.name, pair]));
+  const options = mapPairs(mergeRecords(present.options, wanted.options), (pair) => {
+    const handledMs = calendarEntry(calendar.get(pair.name))?.handledMs;
+    return handledMs === undefined ? pair : withHandledMs(pair, handledMs);
+  });
+  const nodes = wanted.nodes.map((node) => {
+    const known = present.nodes.find(({ name }) => name === node.name);
+    const attributes = mergeRecords(known?.attributes ?? [], node.attributes);
+    return attributes === node.attributes ? node : { ...node, attributes };
+  });
+  const omitted = present.nodes
+    .filter(({ name, attributes }) => hasRecords(attributes) && !nodes.some((each) => each.name === name))
+    .map((node) => ({ ...node, attributes: mergeRecords(node.attributes, []), utilization: [] }));
+  return withRecordsRenamed(present, { ...wanted, options, nodes: [...nodes, ...omitted] });
+}
+
+/** The runtime records of a configuration: values by name, or by `NAME of NODE` for node attributes. */
+export function runtimeRecords({ options, nodes }: Configuration): Map<string, string | undefined> {
+  const entries = (blocks: readonly AttributeBlock[], suffix: string) =>
+    blocks
+      .flatMap(({ pairs }) => pairs.filter(isRecord))
+      .map(({ name, value }) => [`${name}${suffix}`, value] as const);
+  return new Map([
+    ...entries(options, ''),
+    ...nodes.flatMap((node) => entries(node.attributes, ` of ${node.name}`)),
+  ]);
+}
+
+function hasRecords(blocks: readonly AttributeBlock[]): boolean {
+  return blocks.some(({ pairs }) => pairs.some(isRecord));
+}
+
+/** Records keep their positions, so that a change that leaves them alone does not write them. */
+function mergeRecords(
+  present: readonly AttributeBlock[],
+  wanted: readonly AttributeBlock[],
+): readonly AttributeBlock[] {
+  if (!hasRecords(present) && !hasRecords(wanted)) return wanted;
+  const known = new Set(present.flatMap(({ pairs }) => pairs.map(({ name }) => name)));
+  const blocks = [
+    ...removePairs(
+      wanted,
+      ({ name = '' }) => isOwnRecord(name) || (isForeignRecord(name) && known.has(name)),
+    ),
+  ];
+  for (const [index, block] of present.entries()) {
+    if (!hasRecords([block])) continue;
+    const at = blocks.findIndex(({ id }) => id === block.id);
+    const pairs = [...(blocks[at]?.pairs ?? [])];
+    for (const [position, pair] of block.pairs.entries()) if (isRecord(pair)) pairs.splice(position, 0, pair);
+    if (at >= 0) {
+      blocks[at] = { ...(blocks[at] ?? block), pairs };
+      continue;
+    }
+    const later = new Set(present.slice(index + 1).map(({ id }) => id));
+    const next = blocks.findIndex(({ id }) => later.has(id));
+    blocks.splice(next < 0 ? blocks.length : next, 0, { ...block, pairs });
+  }
+  return blocks;
+}
+
+/** Removes the pairs, and the blocks that contained nothing else. */
+function removePairs(
+  blocks: readonly AttributeBlock[],
+  isRemoved: (pair: Pair) => boolean,
+): readonly AttributeBlock[] {
+  if (!blocks.some(({ pairs }) => pairs.some(isRemoved))) return blocks;
+  return blocks.flatMap((block) => {
+    const pairs = block.pairs.filter((pair) => !isRemoved(pair));
+    if (pairs.length === block.pairs.length) return block;
+    return pairs.length === 0 ? [] : { ...block, pairs };
+  });
+}
+
+function mapPairs(blocks: readonly AttributeBlock[], map: (pair: Pair) => Pair): AttributeBlock[] {
+  return blocks.map((block) => {
+    const pairs = block.pairs.map(map);
+    return pairs.every((pair, at) => pair === block.pairs[at]) ? block : { ...block, pairs };
+  });
+}
+
+/** A scheduled drill is configuration, but the time of its last run is a record: an older one would repeat it. */
+function withHandledMs(pair: Pair, handledMs: unknown): Pair {
+  const entry = calendarEntry(pair);
+  return entry && entry.handledMs !== handledMs
+    ? { ...pair, value: JSON.stringify({ ...entry, handledMs }) }
+    : pair;
+}
+
+function calendarEntry(pair: Pair | undefined): { readonly handledMs?: unknown } | undefined {
+  if (!pair?.name?.startsWith(DRILL_CALENDAR_PREFIX)) return undefined;
+  try {
+    const entry: unknown = JSON.parse(pair.value ?? '');
+    return typeof entry === 'object' && entry !== null ? entry : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,68 @@
+import { fromWords, toWords } from './words.ts';
+
+/** One member in the configuration of a replica set, as the reporting server sees it. */
+export interface SetMember {
+  /** `HOST:PORT`, as in the configuration of the set. */
+  readonly host: string;
+  /** The cluster node that runs or last ran it. Absent: the member is not known to be managed by the cluster. */
+  readonly node?: string;
+  readonly votes: boolean;
+  /** It votes, but stores no data. */
+  readonly arbiter: boolean;
+  /** It applies and acknowledges writes only after a configured delay. */
+  readonly delayed: boolean;
+  readonly electable: boolean;
+  /** It answers heartbeats as a primary, a secondary or an arbiter. */
+  readonly healthy: boolean;
+}
+
+/** One server's view of a replica set that elects its own primary, as MongoDB's does. */
+export interface MemberView {
+  /** Name of the set. */
+  readonly name: string;
+  /** State of the server in the database's own terms, such as `secondary` or `initial sync`. */
+  readonly state: string;
+  /** Distinguishes sets of the same name. Absent: the server has no configuration, or cannot be queried. */
+  readonly id?: string;
+  /** The server's own `host` among the members. Absent: it is not a member. */
+  readonly self?: string;
+  /** Election term. */
+  readonly term: number;
+  readonly members: readonly SetMember[];
+}
+
+/** Encodes a view as one word of a report. */
+export function memberViewToText({ name, state, id, self, term, members }: MemberView): string {
+  const encoded = members.map(({ host, node = '', votes, arbiter, delayed, electable, healthy }) => {
+    const flags = [votes && 'v', arbiter && 'a', delayed && 'd', electable && 'e', healthy && 'h'];
+    return [host, node, flags.filter(Boolean).join('')].join(',');
+  });
+  return toWords({ name, state, id, self, term: String(term), members: encoded.join('/') });
+}
+
+/** Decodes a view; undefined if the text is not one. */
+export function memberViewFromText(text: string): MemberView | undefined {
+  const { name, state, id, self, term = '', members = '' } = fromWords(text);
+  if (name === undefined || state === undefined || !/^-?\d+$/.test(term)) return undefined;
+  return {
+    name,
+    state,
+    ...(id === undefined ? {} : { id }),
+    ...(self === undefined ? {} : { self }),
+    term: Number(term),
+    members: members === '' ? [] : members.split('/').map(memberFromText),
+  };
+}
+
+function memberFromText(text: string): SetMember {
+  const [host = '', node = '', flags = ''] = text.split(',');
+  return {
+    host,
+    ...(node === '' ? {} : { node }),
+    votes: flags.includes('v'),
+    arbiter: flags.includes('a'),
+    delayed: flags.includes('d'),
+    electable: flags.includes('e'),
+    healthy: flags.includes('h'),
+  };
+}

@@ -1,0 +1,138 @@
+import type { AttributeBlock } from '../configuration/attributes.ts';
+import type { Configuration } from '../configuration/configuration.ts';
+import { resourceParts } from '../configuration/primitives-of.ts';
+import type { Resource, Template } from '../configuration/resource.ts';
+
+/** A construct of Pacemaker's that a running cluster does not carry out. All of them need Pacemaker Remote. */
+export interface Unsupported {
+  readonly kind: 'connection' | 'guest' | 'remote-node' | 'bundled';
+  /** The resource, template, defaults block or node that has the construct. */
+  readonly id: string;
+  /** Name of the guest node, for that kind. */
+  readonly guest?: string;
+  /** A sentence that names the construct and the alternative. */
+  readonly problem: string;
+}
+
+/** The alternative to remote nodes and guest nodes. */
+export const REMOTE_ALTERNATIVE =
+  'install Holdfast on that machine and join it as a non-voting node (holdfast cluster token --no-vote)';
+
+const GUEST_ATTRIBUTE = 'remote-node';
+
+/** True for the agent that stands for a connection to a remote node. */
+export function isRemoteAgent(agent: {
+  readonly class?: string | undefined;
+  readonly provider?: string | undefined;
+  readonly type?: string | undefined;
+}): boolean {
+  return agent.class?.toLowerCase() === 'ocf' && agent.provider === 'pacemaker' && agent.type === 'remote';
+}
+
+const FOUND = new WeakMap<Configuration, readonly Unsupported[]>();
+
+/**
+ * Finds the unsupported constructs in a configuration. They are not validation errors, because files for `simulate`
+ * and log entries of earlier versions may contain them.
+ */
+export function findUnsupported(configuration: Configuration): readonly Unsupported[] {
+  const found = FOUND.get(configuration) ?? findUnsupportedIn(configuration, configuration);
+  FOUND.set(configuration, found);
+  return found;
+}
+
+/** Finds the unsupported constructs in a part of a configuration. `whole` has the templates and blocks it refers to. */
+export function findUnsupportedIn(part: Configuration, whole: Configuration): Unsupported[] {
+  const templates = new Map([...whole.templates, ...part.templates].map((each) => [each.id, each]));
+  const guests = new GuestAttributes([whole, part]);
+  const guestsOf = (id: string, blocks: readonly AttributeBlock[]): Unsupported[] =>
+    guests.namesIn(blocks).map((name) => ({
+      kind: 'guest',
+      id,
+      guest: name,
+      problem: `${id}: guest nodes (remote-node=${name}) are not supported; ${REMOTE_ALTERNATIVE}`,
+    }));
+  const ofResource = (resource: Resource | Template): Unsupported[] => {
+    const { id } = resource;
+    const template = resource.kind === 'primitive' ? templates.get(resource.template ?? '') : undefined;
+    const found = guestsOf(id, template ? [...resource.meta, ...template.meta] : resource.meta);
+    const hasAgent = resource.kind === 'primitive' || resource.kind === 'template';
+    if (hasAgent && (isRemoteAgent(resource) || (template && isRemoteAgent(template)))) {
+      const problem = `${id}: remote nodes (ocf:pacemaker:remote) are not supported; ${REMOTE_ALTERNATIVE}`;
+      found.push({ kind: 'connection', id, problem });
+    }
+    if (resource.kind === 'bundle' && resource.child) {
+      const problem =
+        `${id}: a primitive inside a bundle (${resource.child.id}) is not supported; let the image start the ` +
+        `service, or run it on a machine of its own: ${REMOTE_ALTERNATIVE}`;
+      found.push({ kind: 'bundled', id, problem });
+    }
+    return found;
+  };
+  return [
+    ...[...part.templates, ...part.resources].flatMap(resourceParts).flatMap(ofResource),
+    ...part.resourceDefaults.flatMap((block) => guestsOf(block.id ?? 'rsc_defaults', [block])),
+    ...part.nodes
+      .filter(({ type }) => type === 'remote')
+      .map(
+        ({ name: id }): Unsupported => ({
+          kind: 'remote-node',
+          id,
+          problem: `${id}: nodes of type remote are not supported; ${REMOTE_ALTERNATIVE}`,
+        }),
+      ),
+  ];
+}
+
+type Pair = AttributeBlock['pairs'][number];
+
+/** Recognizes the `remote-node` meta attribute, also behind references to other blocks and pairs (`id-ref`). */
+export class GuestAttributes {
+  readonly #sources: readonly Configuration[];
+  #targets: { blocks: Map<string, AttributeBlock>; pairs: Map<string, Pair> } | undefined;
+
+  constructor(sources: readonly Configuration[]) {
+    this.#sources = sources;
+  }
+
+  /** The guest names that the blocks set. */
+  namesIn(blocks: readonly AttributeBlock[]): string[] {
+    return blocks.flatMap((block) => this.#resolve(block).pairs.flatMap((pair) => this.#guestOf(pair) ?? []));
+  }
+
+  /** The blocks without the attribute. */
+  removeFrom(blocks: readonly AttributeBlock[]): AttributeBlock[] {
+    return blocks.map((block) => {
+      if (this.namesIn([block]).length === 0) return block;
+      const resolved = this.#resolve(block);
+      return { ...resolved, pairs: resolved.pairs.filter((pair) => this.#guestOf(pair) === undefined) };
+    });
+  }
+
+  #resolve(block: AttributeBlock): AttributeBlock {
+    return block.idRef === undefined ? block : (this.#index().blocks.get(block.idRef) ?? block);
+  }
+
+  #guestOf(pair: Pair): string | undefined {
+    const target = pair.idRef === undefined ? undefined : this.#index().pairs.get(pair.idRef);
+    return (pair.name ?? target?.name) === GUEST_ATTRIBUTE ? (pair.value ?? target?.value ?? '') : undefined;
+  }
+
+  #index(): { blocks: Map<string, AttributeBlock>; pairs: Map<string, Pair> } {
+    if (this.#targets) return this.#targets;
+    const blocks = this.#sources.flatMap((source) => [
+      ...[...source.templates, ...source.resources]
+        .flatMap(resourceParts)
+        .flatMap((each) => [...each.meta, ...each.params]),
+      ...source.nodes.flatMap(({ attributes }) => attributes),
+      ...source.resourceDefaults,
+      ...source.operationDefaults,
+      ...source.options,
+    ]);
+    this.#targets = {
+      blocks: new Map(blocks.map((block) => [block.id ?? '', block])),
+      pairs: new Map(blocks.flatMap(({ pairs }) => pairs).map((pair) => [pair.id ?? '', pair])),
+    };
+    return this.#targets;
+  }
+}
