@@ -182,6 +182,9 @@ export function maybeHandOver(core: Core, member: string): void {
     if (isWitness(core) && receiver.witness) return;
     if (!isVoter(core) && core.log.members.index > core.commitIndex) return;
   } else if (core.transfer.to !== member) return;
+  // A leader that has lost its vote may exit next. The others must first learn that its removal is committed, or they
+  // would still need its vote.
+  if (!isVoter(core)) sendHeartbeats(core);
   emit(core, member, { type: 'timeout-now', term: core.term });
   core.transfer = undefined;
   core.outEvents.push({ type: 'transfer-ended', to: member, outcome: 'handed-over' });

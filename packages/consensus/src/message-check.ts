@@ -48,9 +48,10 @@ function isMembers(value: unknown): boolean {
 }
 
 function isWitnessObject(value: unknown): boolean {
-  return (
-    isFields(value) && isName(value.name) && typeof value.store === 'string' && value.store.length <= 2048
-  );
+  if (!isFields(value) || !isName(value.name)) return false;
+  const { store, voters = [] } = value;
+  const hasVoters = Array.isArray(voters) && voters.length <= 2 && voters.every(isName);
+  return typeof store === 'string' && store.length <= 2048 && hasVoters;
 }
 
 function isEntry(value: unknown, index: number, termAtLeast: number, termAtMost: number): value is Fields {

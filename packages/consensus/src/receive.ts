@@ -73,6 +73,8 @@ function dispatch(core: Core, from: string, message: Message): void {
       break;
     case 'heartbeat-reply':
       onHeartbeatReply(core, from, message);
+      // The leader's own write may have committed the last entry after the last append was answered.
+      maybeHandOver(core, from);
       break;
     case 'append':
       onAppendRequest(core, from, message);

@@ -1,6 +1,7 @@
 import type { LinkState, LogLevel, Transport, TransportHandlers, TransportPeer } from '@holdfast/ports';
 import { assert } from '@holdfast/ports';
 import type { ConnectionGater, PeerId } from '@libp2p/interface';
+import { HandshakeLimits } from './handshake-limits.ts';
 import { type Libp2pNode, makeLibp2pNode } from './libp2p-node.ts';
 import { LINK_PROTOCOL, REQUEST_PROTOCOL } from './link-names.ts';
 import { LinkTable, linkState } from './link-table.ts';
@@ -162,7 +163,12 @@ export class Libp2pTransport implements Transport {
 
   /** Admission. It runs once noise has proved who the other side is, before any stream can be opened. */
   #gater(): ConnectionGater {
+    const handshakes = new HandshakeLimits();
     return {
+      denyInboundConnection: (socket) => {
+        handshakes.restrict(socket);
+        return false;
+      },
       denyInboundEncryptedConnection: (peerId: PeerId, socket) => {
         const peer = this.#directory.byId(peerId.toString());
         if (!peer) {
@@ -173,6 +179,7 @@ export class Libp2pTransport implements Transport {
           });
           return true;
         }
+        handshakes.release(socket);
         // One that knocks although it can be heard has a question: `accept` takes no link of it.
         if (!this.#directory.dials(peer) || this.#table.isHeard(peer.name)) {
           mergeSmallWrites(socket);

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -13,21 +14,31 @@ function heapKiB(): number {
   return process.memoryUsage().heapUsed / 1024;
 }
 
-/** Growth of the heap per round after a time of warming up. */
-async function growthPerRoundKiB(rounds: number, round: () => Promise<unknown>): Promise<number> {
-  for (let warm = 0; warm < rounds; warm += 1) await round();
-  const before = heapKiB();
-  for (let count = 0; count < rounds; count += 1) await round();
-  return (heapKiB() - before) / rounds;
+/** The timeouts of libp2p keep a connection that was closed soon after its handshake for up to 10 s. */
+const EXPIRY_MS = 11_000;
+
+/** Returns the growth of the heap per round, after a batch that warms up. Each batch ends with a pause. */
+async function growthPerRoundKiB(
+  rounds: number,
+  pauseMs: number,
+  round: () => Promise<unknown>,
+): Promise<number> {
+  const heapAfterBatch = async () => {
+    for (let count = 0; count < rounds; count += 1) await round();
+    await sleep(pauseMs);
+    return heapKiB();
+  };
+  const before = await heapAfterBatch();
+  return ((await heapAfterBatch()) - before) / rounds;
 }
 
 describe('memory', () => {
-  test('does not grow with reconnections and requests', { timeout: 60_000 }, async () => {
+  test('does not grow with reconnections and requests', { timeout: 90_000 }, async () => {
     const a = await startMember('a');
     const b = await startMember('b');
     await connectMembers(a, b);
     // Connections that were not freed would be 60 KiB per round, requests 6 KiB.
-    const perReconnect = await growthPerRoundKiB(60, async () => {
+    const perReconnect = await growthPerRoundKiB(60, EXPIRY_MS, async () => {
       a.transport.setPeers([]);
       a.transport.setPeers([b.peer]);
       await until(() => isConnected(a) && isConnected(b));
@@ -37,7 +48,7 @@ describe('memory', () => {
     expect(perReconnect).toBeLessThan(30);
     const ask = { to: 'b', protocol: '/x/1', bytes: Buffer.from('q'), timeoutMs: 5000 };
     const lasting = new AbortController();
-    const perRequest = await growthPerRoundKiB(400, () =>
+    const perRequest = await growthPerRoundKiB(400, 0, () =>
       a.transport.request({ ...ask, signal: lasting.signal }),
     );
     expect(perRequest).toBeLessThan(3);

@@ -18,6 +18,8 @@ export interface WitnessObject {
   readonly store: string;
   /** Never used again, neither by this cluster nor by another one. */
   readonly name: string;
+  /** The two voters, each of which has a marker beside the object. Absent in objects of feature level 6. */
+  readonly voters?: readonly string[];
 }
 
 /**
@@ -64,7 +66,7 @@ export function makeMembers(
   return {
     voters: [...voters].sort((left, right) => (left.name < right.name ? -1 : 1)),
     learners: [...learners].sort(),
-    ...(object === undefined ? {} : { object: { store: object.store, name: object.name } }),
+    ...(object === undefined ? {} : { object }),
   };
 }
 
