@@ -9,6 +9,7 @@ export { StatusEditor } from './events/status-editor.ts';
 export * from './output/index.ts';
 export { type IdleResource, idleAfter } from './plan/idle-after.ts';
 export { computeLasting } from './plan/lasting-moves.ts';
+export { eventualAction, pendingAction } from './plan/lasting-state.ts';
 export { lossesIn } from './plan/loss-of.ts';
 export { type Plan, type PlanStep, planLines } from './plan/plan.ts';
 export { planOf } from './plan/plan-of.ts';

@@ -33,7 +33,8 @@ export function placeWithPromoted(
     const node = part.assignedTo;
     if (!isMandatory) addWhereMatching(state, dependent, colocation, placeFor(node, colocation, instance));
     // A node that leaves or is gone cannot be followed to.
-    if (node.online && !node.shutdown) nodes.unshift({ node, score: part.assignedScore });
+    if (node.unattended || (node.online && !node.shutdown))
+      nodes.unshift({ node, score: part.assignedScore });
   }
   if (isMandatory) intersectNodes(state, dependent, colocation, nodes, true);
 }

@@ -30,6 +30,24 @@ export interface InstanceState {
   readonly removed: boolean;
   /** Promotable, and nobody has said that no copy is to be promoted. */
   readonly toBePromoted?: true;
+  /** Tickets that constraints require for it or for a resource that contains it. Absent: none. */
+  readonly tickets?: readonly TicketNeed[];
+}
+
+/** A ticket that a resource requires. */
+export interface TicketNeed {
+  readonly id: string;
+  /** Only the promoted role requires the ticket. */
+  readonly promotedOnly: boolean;
+}
+
+/** The tickets that the resource and its ancestors require. */
+export function ticketsOf({ tickets, parent }: ResourceInstance): TicketNeed[] {
+  const own = tickets.map(({ ticket, role, lossPolicy }) => ({
+    id: ticket.id,
+    promotedOnly: role === Role.promoted && lossPolicy !== 'stop',
+  }));
+  return parent === undefined ? own : [...own, ...ticketsOf(parent)];
 }
 
 /**
@@ -42,6 +60,7 @@ export function instanceStates(state: ClusterState): InstanceState[] {
 
 function statesOf(resource: ResourceInstance): InstanceState[] {
   const { id, configured, runningOn, pendingTask, pendingNode } = resource;
+  const tickets = ticketsOf(resource);
   const common = {
     id,
     resource: configured.id,
@@ -55,6 +74,7 @@ function statesOf(resource: ResourceInstance): InstanceState[] {
     blocked: resource.blocked,
     removed: resource.removed,
     ...(isToBePromoted(resource) ? { toBePromoted: true as const } : {}),
+    ...(tickets.length > 0 ? { tickets } : {}),
   };
   const pending = pendingTask ?? null;
   if (runningOn.length === 0) return [{ ...common, node: pendingNode?.name ?? null, pending }];

@@ -38,6 +38,8 @@ export class NodeInstance {
   /** Standby because an operation with on-fail=standby failed. */
   standbyOnFail = false;
   maintenance = false;
+  /** Offline, but the resources in its history keep running, as on a node in maintenance. */
+  unattended = false;
   shutdown = false;
   expectedUp = false;
   isDc = false;

@@ -154,9 +154,12 @@ function judgeRunnable(state: ClusterState, action: Action, resource: ResourceIn
     return;
   }
   const byLeader = (action.flags & ActionFlag.onLeader) !== 0;
-  if (!byLeader && !node.online && (!node.isGuest || node.remoteRequiresReset)) {
+  // What runs on an unattended node satisfies its dependents. The graph has no actions on offline nodes.
+  const keepsRunning = node.unattended && resource.runningOn.includes(node);
+  if (!byLeader && !node.online && !keepsRunning && (!node.isGuest || node.remoteRequiresReset)) {
     action.flags &= ~ActionFlag.runnable;
-    if (resource.managed && action.task === 'stop' && !node.unclean) {
+    // An unattended node has left cleanly. A stop there waits for its daemon.
+    if (resource.managed && action.task === 'stop' && !node.unclean && !node.unattended) {
       fenceNode({ state }, node, 'resource actions are unrunnable', false);
     }
     return;

@@ -41,6 +41,6 @@ export function effectiveScore(node: NodeInstance, table: NodeTable): number {
  * A node's own score, as the configuration gives it. A member that is down or shuts down is worth nothing; a remote or
  * guest node may be connected again.
  */
-export function standing({ online, shutdown, baseScore, isRemoteKind }: NodeInstance): number {
-  return isRemoteKind || (online && !shutdown) ? baseScore : -INFINITY_SCORE;
+export function standing({ online, unattended, shutdown, baseScore, isRemoteKind }: NodeInstance): number {
+  return isRemoteKind || unattended || (online && !shutdown) ? baseScore : -INFINITY_SCORE;
 }

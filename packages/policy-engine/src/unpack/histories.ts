@@ -82,7 +82,7 @@ function isReadable(context: UnpackContext, node: NodeInstance, evenIfDown: bool
   }
   // Online nodes first, so that what is active gets the low instance numbers; where what was left on a lost node
   // matters anyway, in the order given.
-  return node.online || options.fencingEnabled || options.shutdownLock;
+  return node.online || node.unattended || options.fencingEnabled || options.shutdownLock;
 }
 
 /** Being online, for a remote or guest node, means that its connection is. */

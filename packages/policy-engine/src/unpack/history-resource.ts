@@ -130,6 +130,7 @@ function findAnonymous(
     found.needs !== 'fencing' &&
     found.needs !== 'unfencing' &&
     (!node.online || node.unclean) &&
+    !node.unattended &&
     !node.isGuest &&
     !isUniversal(context, clone)
   ) {

@@ -24,6 +24,7 @@ export function unpackNodeStates(context: UnpackContext): void {
     node.unclean = false;
     node.unseen = false;
     readFlags(node);
+    node.unattended = status.unattended === true;
     determineOnline(context, node, status);
     if (!state.quorate && state.options.noQuorumPolicy === 'fence' && node.online) {
       fenceNode(context, node, 'cluster does not have quorum', false);

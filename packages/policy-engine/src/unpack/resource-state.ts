@@ -24,7 +24,7 @@ export function applyHistoryState(
       if (r.unique) break;
     }
   }
-  if (knownActive && !node.online && !node.maintenance && resource.managed) {
+  if (knownActive && !node.online && !node.maintenance && !node.unattended && resource.managed) {
     fenceBecauseActive(context, resource, node);
   }
   // A node that is fenced anyway needs no other reaction.
@@ -179,7 +179,7 @@ export function addRunning(
   if (resource.isPrimitive) {
     node.running.push(resource);
     addNodePriority(resource, node, failed);
-    if (node.maintenance) {
+    if (node.maintenance || node.unattended) {
       resource.managed = false;
       resource.maintenance = true;
     }
@@ -192,7 +192,7 @@ export function addRunning(
     adjustScore(resource, node, INFINITY_SCORE, 'not managed');
     // Each such member counts there: instances that are active in more places come later. What is on a node that is
     // down makes nothing around it active.
-    if (!node.online) return;
+    if (!node.online && !node.unattended) return;
     for (let outer = resource.parent; outer !== undefined; outer = outer.parent) outer.runningOn.push(node);
     return;
   }

@@ -1,0 +1,43 @@
+import type { ClusterInformation } from '@holdfast/model';
+import type { Decision, ResourceInstance } from '@holdfast/policy-engine';
+import { executionDate } from '../effective-time.ts';
+import { type Settled, settle } from './settle.ts';
+
+/**
+ * The next action that the cluster will take on a resource or on a part of it, in words. Undefined if the present
+ * state of the resource is the one in which the cluster comes to rest.
+ */
+export function pendingAction(input: ClusterInformation, id: string): string | undefined {
+  return firstAction(settle(input, executionDate(input) ?? 0), id);
+}
+
+/** Like `pendingAction`, but also counts the location preferences that `move-back-after` only postpones. */
+export function eventualAction(input: ClusterInformation, id: string): string | undefined {
+  const settled = settle(input, executionDate(input) ?? 0);
+  const returns = settled.last.state.laterReturns.map(({ atSeconds }) => atSeconds);
+  const now = firstAction(settled, id);
+  return now !== undefined || returns.length === 0
+    ? now
+    : firstAction(settle(input, Math.max(...returns)), id);
+}
+
+function firstAction({ decisions, first }: Settled, id: string): string | undefined {
+  const instances = new Set(
+    first.state.allResources.filter((each) => belongsTo(each, id)).map((each) => each.id),
+  );
+  const decision = decisions.find(({ subject, blocked }) => !blocked && instances.has(subject));
+  return decision && describe(decision);
+}
+
+function belongsTo(resource: ResourceInstance | undefined, id: string): boolean {
+  return (
+    resource !== undefined &&
+    (resource.id === id || resource.configured.id === id || belongsTo(resource.parent, id))
+  );
+}
+
+function describe({ verb, subject, fromNode, toNode }: Decision): string {
+  const isMove = fromNode !== undefined && toNode !== undefined && fromNode !== toNode;
+  const place = isMove ? `from ${fromNode} to ${toNode}` : `on ${toNode ?? fromNode}`;
+  return `${verb.toLowerCase()} ${subject} ${place}`;
+}
