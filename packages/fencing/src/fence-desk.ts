@@ -46,6 +46,8 @@ export interface FenceDeskOptions {
   readonly backOffMaxMs?: number;
   /** Added to an agent's timeout before its answer counts as lost. Milliseconds, default 2,000. */
   readonly answerGraceMs?: number;
+  /** False if the caller's own delay replaces `pcmk_delay_base` and `pcmk_delay_max`. Default: true. */
+  readonly deviceDelays?: boolean;
   /** Members that may run the agent of a step about a target now, the best first. Default: the caller itself. */
   readonly hostsOf?: (step: FenceStep, target: string) => readonly string[];
 }
@@ -79,6 +81,7 @@ export class FenceDesk {
       backOffMs: 500,
       backOffMaxMs: 30_000,
       answerGraceMs: 2000,
+      deviceDelays: true,
       hostsOf: () => CALLER,
       ...options,
     };
@@ -87,6 +90,7 @@ export class FenceDesk {
 
   /** Takes over a changed configuration. Only a target about which something else would be done now is tried sooner. */
   configure(devices: readonly FenceDevice[], levels: readonly FencingLevel[]): void {
+    if (this.#devices === devices && this.#levels === levels) return;
     this.#devices = devices;
     this.#levels = levels;
     this.backOff.reconfigured((tried) => this.levelsOf(tried));
@@ -246,7 +250,7 @@ export class FenceDesk {
 
   #deviceDelayMs(order: FenceOrder, levels: readonly (readonly FenceDevice[])[]): number {
     const first = levels[0]?.[0];
-    if (!first || order.action === 'on') return 0;
+    if (!first || order.action === 'on' || !this.#options.deviceDelays) return 0;
     const baseMs = readDelayByTarget(first.delayBase, order.target);
     return baseMs + Math.max(0, first.delayMaxMs - baseMs) * this.#options.random();
   }

@@ -2,6 +2,7 @@ import {
   type AttributeBlock,
   type BlockById,
   type Configuration,
+  metaValues,
   parseDurationMs,
   plainBlocks,
   primitivesOf,
@@ -70,8 +71,8 @@ export function fenceDevices(
     const agentClass = primitive.class ?? template?.class;
     const type = primitive.type ?? template?.type;
     if ((agentClass !== 'stonith' && agentClass !== 'fence') || !type) continue;
-    const meta = plainPairs([primitive.meta, template?.meta ?? []], blockById);
-    if (/^stopped$/i.test(meta.get('target-role') ?? '')) continue;
+    // A device is also disabled through its clone or group.
+    if (/^stopped$/i.test(metaValues(configuration)(primitive.id, 'target-role') ?? '')) continue;
     const parameters = plainPairs([primitive.params, template?.params ?? []], blockById);
     devices.push(makeDevice(primitive.id, { agent: type, traits: traitsOf(type), parameters, timeoutMs }));
   }

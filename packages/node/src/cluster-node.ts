@@ -37,6 +37,8 @@ export class ClusterNode {
   #boot: BootRecord = { bootId: '', since: 0 };
   /** Does a slice of what has to be done before the member runs. */
   #preparing: (() => void) | undefined;
+  /** A shutdown that came during the start: only the running node knows whether services may be active. */
+  #shutdown: NodeInput | undefined;
   #started = false;
   #nowMs = Number.NEGATIVE_INFINITY;
   #wallOffsetMs = 0;
@@ -63,7 +65,7 @@ export class ClusterNode {
     else if (this.#running) this.#running.handle(input, this.#nowMs, this.#nowMs + this.#wallOffsetMs);
     else if (input.kind === 'tick') this.#preparing?.();
     else if (input.kind === 'request') this.#refuse(input.requestId);
-    else if (input.kind === 'shutdown') this.#exit(true, 'stopped before it was up');
+    else if (input.kind === 'shutdown') this.#shutdown ??= input;
   }
 
   /** Time at which the next tick is due, on the clock of `nowMs`; Infinity when none is needed. */
@@ -202,6 +204,7 @@ export class ClusterNode {
         );
       },
     });
+    if (this.#shutdown) this.#running.handle(this.#shutdown, this.#nowMs, this.#nowMs + this.#wallOffsetMs);
   }
 
   #persist(batch: readonly StoreOperation[], done: (nowMs: number) => void): void {

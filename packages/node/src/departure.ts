@@ -1,4 +1,5 @@
-import type { Lifecycle } from './lifecycle/lifecycle-machine.ts';
+import { isMajority } from '@holdfast/consensus';
+import { endingTimeMs } from './member/ending-time.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
 
@@ -6,29 +7,21 @@ import type { NodeContext } from './node-context.ts';
 const STOP_ALL_MS = 60_000;
 const NEVER = Number.POSITIVE_INFINITY;
 
-/** The end of this life of the member: wished for, told by the log, or overdue. */
+/** Drives the end of this incarnation: a shutdown, a proof against it in the log, or a shutdown that timed out. */
 export class Departure {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
-  readonly #lifecycle: Lifecycle;
   /** This name had newer lives under another identity: remember that and start again. */
   readonly #raiseIncarnation: (to: number) => void;
-  #leaving = false;
   #raising = false;
-  #fenced = false;
   #deadlineMs = NEVER;
   /** The same with the time that the services here may take to stop. */
   #limitMs = NEVER;
-  /** Time since which there has been no leader who could let this member go. */
-  #aloneSinceMs = NEVER;
+  #waitsForOthers = false;
 
-  constructor(
-    context: NodeContext,
-    parts: { member: LocalMember; lifecycle: Lifecycle; raiseIncarnation: (to: number) => void },
-  ) {
+  constructor(context: NodeContext, parts: { member: LocalMember; raiseIncarnation: (to: number) => void }) {
     this.#context = context;
     this.#member = parts.member;
-    this.#lifecycle = parts.lifecycle;
     this.#raiseIncarnation = parts.raiseIncarnation;
   }
 
@@ -36,14 +29,16 @@ export class Departure {
    * Leaves as soon as the leader has moved everything away, and by itself when that takes too long: the time given, and
    * with services that are still active as much more as their own stop timeouts add up to.
    */
-  begin(demote: boolean, timeoutMs: number): void {
-    if (this.#leaving) return;
-    this.#leaving = true;
+  begin(timeoutMs: number): void {
+    if (!this.#context.lifecycle.send('leave')) return;
+    // A node that may run services waits to be admitted: only a leader can have them stopped in order.
+    if (this.#member.admitted || this.#member.mayRunServices) this.#leaveWithin(timeoutMs);
+    else this.exit(true, 'it was no active member');
+  }
+
+  #leaveWithin(timeoutMs: number): void {
     this.#deadlineMs = this.#context.nowMs + timeoutMs;
     this.#limitMs = this.#deadlineMs + this.#member.stopsMs;
-    this.#lifecycle.send('leave');
-    if (this.#member.admitted) this.#member.leave(demote);
-    else this.exit(true, 'it was no active member');
   }
 
   /**
@@ -60,52 +55,77 @@ export class Departure {
     } else if (record.incarnation === incarnation && record.status === 'fenced') {
       this.#endFenced();
     } else if (record.incarnation === incarnation && record.status === 'left') {
-      this.exit(true, 'left the cluster');
+      this.released();
     }
+  }
+
+  /** The log says that this incarnation has left. No leader counts on its watchdog after that entry. */
+  released(): void {
+    if (!this.#context.outbox.last) this.#member.releaseWatchdog();
+    this.exit(true, 'left the cluster');
   }
 
   /** `fence-reaction`: `stop` ends the services and then the daemon, `panic` the machine. */
   #endFenced(): void {
-    const { outbox, replica } = this.#context;
-    if (!this.#fenced) {
-      this.#fenced = true;
+    const { outbox, replica, lifecycle } = this.#context;
+    if (lifecycle.state !== 'fenced' && lifecycle.send('fenced'))
       outbox.log('error', 'fenced-alive', 'the others have fenced this member, and it still runs', {});
-    }
     const reset = replica.facts.option('fence-reaction') === 'panic';
     if (this.#member.endFenced(reset)) this.exit(false, 'this life of the member was proven fenced');
   }
 
   advance(): void {
-    const { replica, nowMs } = this.#context;
-    if (replica.state.stopAll && !this.#leaving && this.#member.admitted) this.begin(false, STOP_ALL_MS);
-    if (this.#fenced) this.#endFenced();
+    const { replica, nowMs, lifecycle } = this.#context;
+    const isCalled = replica.state.stopAll && !lifecycle.isShuttingDown && this.#member.admitted;
+    if (isCalled && lifecycle.send('stopAll')) this.#leaveWithin(STOP_ALL_MS);
+    if (lifecycle.state === 'fenced') this.#endFenced();
     if (this.#isLeftOver()) this.exit(true, 'the cluster has stopped');
     if (nowMs < this.#deadlineMs) return;
-    if (nowMs < this.#limitMs && this.#member.stopsMs > 0)
+    if (replica.state.stopAll && replica.consensus.leader !== undefined && !this.#waitsForOthers) {
+      // The stops on other nodes need this node's vote, and a node that exited first would be fenced.
+      this.#waitsForOthers = true;
+      this.#limitMs = Math.max(this.#limitMs, nowMs + this.#stopsOfClusterMs());
+    }
+    if (nowMs < this.#limitMs && (this.#waitsForOthers || this.#member.stopsMs > 0)) {
       this.#deadlineMs = Math.min(this.#limitMs, nowMs + 1000);
-    else this.exit(false, 'it could not leave cleanly in time');
+      return;
+    }
+    if (lifecycle.isShuttingDown && this.#member.stopsMs === 0) this.#member.releaseIdleWatchdog();
+    this.exit(false, 'it could not leave cleanly in time');
+  }
+
+  /** The sum of the stop timeouts of the resources that may still be active on any node. Milliseconds. */
+  #stopsOfClusterMs(): number {
+    const { facts, state } = this.#context.replica;
+    let sumMs = 0;
+    for (const [id, { exclusive }] of facts.primitives)
+      if (!exclusive || state.holders.has(id)) sumMs += endingTimeMs(this.#context, id, 'stop');
+    return sumMs;
   }
 
   nextDeadlineMs(): number {
-    const { nowMs, timing } = this.#context;
-    const aloneUntilMs = this.#aloneSinceMs + timing.detectionMs;
-    return Math.min(this.#deadlineMs, aloneUntilMs > nowMs ? aloneUntilMs : NEVER);
+    return this.#deadlineMs;
   }
 
-  /** The whole cluster stops, nothing is active here, and those who could have said so to this member are gone. */
+  /**
+   * True if the whole cluster stops, nothing is active here, and the voters that have not exited are no majority. The
+   * mere lack of a leader is not enough: the next one would find this node missing, and fence it.
+   */
   #isLeftOver(): boolean {
-    const { replica, nowMs, timing } = this.#context;
-    const isAlone = this.#leaving && replica.state.stopAll && replica.consensus.leader === undefined;
-    this.#aloneSinceMs = isAlone ? Math.min(this.#aloneSinceMs, nowMs) : NEVER;
-    return nowMs >= this.#aloneSinceMs + timing.detectionMs && this.#member.stopsMs === 0;
+    const { replica, lifecycle, membership } = this.#context;
+    const { consensus, state } = replica;
+    if (!lifecycle.isShuttingDown || !state.stopAll || consensus.leader !== undefined) return false;
+    const remains = (name: string) => name === consensus.self || membership.stateOf(name) !== 'left';
+    return this.#member.stopsMs === 0 && !isMajority(consensus.members.members.voters, remains);
   }
 
   exit(clean: boolean, reason: string): void {
-    const { membership, nowMs, outbox } = this.#context;
+    const { membership, nowMs, outbox, lifecycle } = this.#context;
     if (outbox.last) return;
-    this.#lifecycle.send('ended');
+    lifecycle.send('ended');
     if (clean) {
       membership.leave(nowMs);
+      this.#member.releaseIdleWatchdog();
       this.#member.left();
     }
     outbox.last = { kind: 'exit', clean, reason };

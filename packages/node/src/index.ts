@@ -1,5 +1,6 @@
 /** @holdfast/node: one whole cluster member, sans-I/O. See README.md. */
 
+export { type StoreReply, type StoreRequest, witnessExchange } from './authority/witness-protocol.ts';
 export { ClusterNode } from './cluster-node.ts';
 export * from './first-record.ts';
 export * from './io.ts';
@@ -11,6 +12,5 @@ export { emptyPolicyAnswer, failedPolicyAnswer, policyAnswer } from './policy-an
 export type { Holder, Holding, ReleaseEvidence, ReplicatedCommand } from './replicated/command.ts';
 export { ConfigurationFacts } from './replicated/configuration-facts.ts';
 export { forcedRecovery, type RecoveryDecision } from './replicated/forced-recovery.ts';
-export { metaValues, resourceValues } from './replicated/meta-values.ts';
 export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
 export { STATUS_TOPIC } from './status-board.ts';

@@ -1,6 +1,6 @@
 import type { Pledge, WitnessObject } from '@holdfast/consensus';
 import type { ActionGraph, ClusterInformation, RevisionedConfiguration } from '@holdfast/model';
-import type { InstanceState, NodeStanding } from '@holdfast/policy-engine';
+import type { InstanceState, NodeStanding, TicketNeed } from '@holdfast/policy-engine';
 import type {
   AgentResult,
   AgentRun,
@@ -137,11 +137,13 @@ export type NodeOutput =
 /** A question to the store of witness objects (rule 19). Answered in any case, within some seconds. */
 export interface ObjectQuestion {
   /**
-   * - `create`: creates the object in the name of this member, unless it exists.
-   * - `look`: tells whose it is.
-   * - `try`: finds out whether that store refuses to create what exists. Some ignore the condition silently.
+   * - `prepare`: creates the markers, before a voter list names the object.
+   * - `create`: tries to win the tie for this member.
+   * - `look`: reports who has claimed the object, if anybody.
+   * - `keep`: restores an object that this member has won.
+   * - `try`: tests the store. Some ignore the condition of a create, or do not apply it atomically.
    */
-  readonly action: 'create' | 'look' | 'try';
+  readonly action: 'prepare' | 'create' | 'look' | 'keep' | 'try';
   readonly object: WitnessObject;
   /** Credentials of the store; empty: none. */
   readonly settings: { readonly keyId: string; readonly secret: string };
@@ -153,6 +155,10 @@ export interface ObjectAnswer {
   readonly owner?: string;
   /** Why the store cannot be counted on, in words for people. */
   readonly problem?: string;
+  /** The store has failed its trial; asking again would not help. */
+  readonly unsafe?: true;
+  /** The store has lost the object or one of its markers. */
+  readonly vanished?: true;
 }
 
 /** A change of the configuration with what it changed. */
@@ -176,6 +182,8 @@ export interface PolicyAnswer {
   readonly summary: readonly string[];
   /** Resource or instance id -> why it is stopped or blocked. */
   readonly reasons: Readonly<Record<string, string>>;
+  /** Primitives that depend on a ticket which is revoked or in standby. Default: none. */
+  readonly awaitedTickets?: Readonly<Record<string, TicketNeed>>;
   /** Instances of globally-unique clones. Default: none. */
   readonly uniqueInstances?: readonly string[];
   /** Moves and restarts of resources that go on until machines are fenced, by resource. Default: none. */
@@ -189,7 +197,7 @@ export interface PolicyAnswer {
   /** Why nodes are to be fenced, by node. Default: none is. */
   readonly fenceReasons?: Readonly<Record<string, string>>;
   /** Resources that are to run, and have failed on every node that may run them. Default: none. */
-  readonly exhausted?: readonly string[];
+  readonly exhausted?: Readonly<Record<string, readonly string[]>>;
   /**
    * Parts of the configuration that the engine did not take as written: limits, things without effect. Default: none.
    */

@@ -1,12 +1,17 @@
 import type { Membership } from '@holdfast/membership';
 import type { Attention } from './attention.ts';
+import type { Autonomy } from './authority/autonomy.ts';
 import type { TieStanding } from './authority/tie-standing.ts';
 import type { WitnessObjects } from './authority/witness-objects.ts';
+import type { WonObjects } from './authority/won-objects.ts';
 import type { DeafPeers } from './deaf-peers.ts';
+import type { FenceSetup } from './fence-setup.ts';
 import type { NodeOptions } from './io.ts';
+import type { Lifecycle } from './lifecycle/lifecycle-machine.ts';
 import type { FenceAgentKnowledge } from './member/fence-agent-knowledge.ts';
 import type { FenceNotes } from './member/fence-notes.ts';
 import type { Outbox } from './outbox.ts';
+import type { HandsOff } from './replicated/hands-off.ts';
 import type { Replica } from './replicated/replica.ts';
 import type { Timing } from './timing.ts';
 
@@ -25,9 +30,14 @@ export interface NodeContext {
   readonly fenceAgents: FenceAgentKnowledge;
   /** Runs of fence agents on this host that the log does not know yet. */
   readonly fenceNotes: FenceNotes;
+  readonly fenceSetup: FenceSetup;
+  readonly lifecycle: Lifecycle;
+  readonly handsOff: HandsOff;
+  readonly autonomy: Autonomy;
   readonly attention: Attention;
   readonly deafPeers: DeafPeers;
   readonly witnessObjects: WitnessObjects;
+  readonly wonObjects: WonObjects;
   /** Standing of this member without a majority. */
   readonly tie: TieStanding;
   nowMs: number;

@@ -77,6 +77,13 @@ export class Outbox {
     this.#along.set(to, part);
   }
 
+  /** Sends at once what waits for company. */
+  flushAlong(): void {
+    const waiting = [...this.#along];
+    this.#along.clear();
+    for (const [to, part] of waiting) this.send(to, part);
+  }
+
   /** Nothing that waits for company is sent any more. */
   dropAlong(): void {
     this.#along.clear();

@@ -1,7 +1,9 @@
 import type { ClusterInformation } from '@holdfast/model';
-import { RUNNING_CLUSTER, readCluster } from '@holdfast/policy-engine';
+import { computeTransition, RUNNING_CLUSTER, readCluster } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
+import { fenceBans } from './fence-bans.ts';
 import { clusterView } from './leader/cluster-view.ts';
+import type { FenceBans } from './leader/fence-hosts.ts';
 import { MemberBoard } from './leader/member-board.ts';
 import { byResource, partOf } from './leader/resource-reading.ts';
 import { reportResources } from './leader/resource-reports.ts';
@@ -28,13 +30,22 @@ export function ownResources(context: NodeContext, desk: OperationDesk): Resourc
     refused: new Map(),
     unusable: new Map(),
     waits: new Map(),
-    retryInMs: () => undefined,
+    nextRetry: () => undefined,
     reasons: {},
     postponed: new Map(),
   });
   return reports.map((each) =>
     each.nodes.length > 0 ? each : { ...each, role: 'Unknown', reason: 'this member has no quorum' },
   );
+}
+
+/** The nodes that location constraints keep each fence device from, as a leader's policy engine would find them. */
+export function ownFenceBans(context: NodeContext, desk: OperationDesk): FenceBans {
+  const view = ownView(context, desk);
+  const part = partOf(view, new Set(context.fenceSetup.devices.map(({ id }) => id)));
+  const constraints = view.configuration.constraints.filter(({ kind }) => kind === 'location');
+  const input = { ...part, configuration: { ...part.configuration, constraints } };
+  return fenceBans(computeTransition(input, { ...RUNNING_CLUSTER, definitions: view.configuration }).state);
 }
 
 /** Input that a leader would give the policy engine if only this member had told it about itself. */
@@ -61,6 +72,7 @@ export function ownView(context: NodeContext, desk: OperationDesk): ClusterInfor
   });
   return clusterView({
     state,
+    facts: replica.facts,
     board,
     leader: options.name,
     wallMs,

@@ -173,7 +173,7 @@ export class PeerMessages {
         this.#to.members.answered(part);
         return;
       case 'released':
-        if (part.incarnation === this.#context.incarnation) this.#to.departure.exit(true, 'left the cluster');
+        if (part.incarnation === this.#context.incarnation) this.#to.departure.released();
         return;
       default:
         return;

@@ -1,5 +1,6 @@
 import { HoldfastError } from '@holdfast/model';
 import {
+  awaitedTickets,
   type Decision,
   describeFailure,
   FAILURE_SOURCES,
@@ -32,6 +33,7 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
     graph: result.graph,
     summary: result.decisions.map(describeDecision),
     reasons,
+    awaitedTickets: awaitedTickets(result),
     uniqueInstances: uniqueInstances(result),
     postponed: postponed(result),
     instances: result.instances,

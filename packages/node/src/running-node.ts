@@ -14,13 +14,16 @@ import { LeaderApi } from './api/leader-api.ts';
 import { LocalRequests } from './api/local-requests.ts';
 import { RequestDesk } from './api/request-desk.ts';
 import { Attention } from './attention.ts';
+import { Autonomy } from './authority/autonomy.ts';
 import { LeaderSuspicion } from './authority/leader-suspicion.ts';
 import { LeaseDesk } from './authority/lease-desk.ts';
 import { StoreWatch } from './authority/store-watch.ts';
 import { TieBreak } from './authority/tie-break.ts';
 import { WitnessObjects } from './authority/witness-objects.ts';
+import { WonObjects } from './authority/won-objects.ts';
 import { DeafPeers } from './deaf-peers.ts';
 import { Departure } from './departure.ts';
+import { FenceSetup } from './fence-setup.ts';
 import type { FirstRecord } from './first-record.ts';
 import type { NodeInput, NodeInspection, NodeOptions } from './io.ts';
 import { Founder } from './leader/founder.ts';
@@ -30,6 +33,7 @@ import { LifecycleFollower } from './lifecycle/lifecycle-follower.ts';
 import { Lifecycle } from './lifecycle/lifecycle-machine.ts';
 import { LifeCheck } from './lives/life-check.ts';
 import type { Lineage } from './lives/lineage.ts';
+import { utcOffsetOf } from './local-time.ts';
 import { FenceAgentKnowledge } from './member/fence-agent-knowledge.ts';
 import { FenceNotes } from './member/fence-notes.ts';
 import { LocalMember } from './member/local-member.ts';
@@ -43,6 +47,7 @@ import { NodeView } from './node-view.ts';
 import type { Outbox } from './outbox.ts';
 import { PeerMessages } from './peer-messages.ts';
 import { seededRandom } from './random.ts';
+import { HandsOff } from './replicated/hands-off.ts';
 import { Replica } from './replicated/replica.ts';
 import type { ReadSnapshot } from './replicated/snapshot-data.ts';
 import { StatusBoard } from './status-board.ts';
@@ -136,8 +141,16 @@ export class RunningNode {
     };
     const deafPeers = new DeafPeers(self);
     const witnessObjects = new WitnessObjects(outbox, replica);
-    const shared = { fenceAgents, fenceNotes, attention, deafPeers, witnessObjects, tie };
-    const context: NodeContext = { ...base, ...shared };
+    const wonObjects = new WonObjects(stored.records, (batch) => persist(batch, () => undefined));
+    const shared = { fenceAgents, fenceNotes, attention, deafPeers, witnessObjects, wonObjects, tie };
+    const lifecycle = new Lifecycle();
+    const handsOff = new HandsOff(replica.state, {
+      wallMs: () => context.wallMs,
+      utcOffsetSeconds: () => utcOffsetOf(context),
+    });
+    const autonomy = new Autonomy(replica, lifecycle, handsOff);
+    const fenceSetup = new FenceSetup(replica, fenceAgents);
+    const context: NodeContext = { ...base, ...shared, lifecycle, handsOff, autonomy, fenceSetup };
     this.#context = context;
     const memory = new MemberMemory({
       records: stored.records,
@@ -154,8 +167,7 @@ export class RunningNode {
     const statusBoard = new StatusBoard(context, { seat, member, newest });
     const suspicion = new LeaderSuspicion(context);
     const members = new MemberList(context, first);
-    const lifecycle = new Lifecycle();
-    const departure = new Departure(context, { member, lifecycle, raiseIncarnation: init.raiseIncarnation });
+    const departure = new Departure(context, { member, raiseIncarnation: init.raiseIncarnation });
     const lives = new LifeCheck(context, {
       lineage: init.lineage,
       records: stored.records,
@@ -183,7 +195,7 @@ export class RunningNode {
     this.#members = members;
     this.#departure = departure;
     this.#lives = lives;
-    const follower = new LifecycleFollower(context, { lifecycle, member, seat });
+    const follower = new LifecycleFollower(context, { member, seat });
     this.#watches = [suspicion, lives];
     this.#roles = [
       new Founder(context),
@@ -257,7 +269,7 @@ export class RunningNode {
         attention.wanted = true;
         break;
       case 'shutdown':
-        this.#departure.begin(true, input.timeoutMs);
+        this.#departure.begin(input.timeoutMs);
         attention.wanted = true;
         break;
       default:

@@ -108,7 +108,9 @@ export class StatusBoard {
       leader: own.leader,
       quorate: own.quorate,
       votes: own.votes,
-      ...(own.leader === null ? { nodes: own.nodes, fencing: own.fencing, warnings: own.warnings } : {}),
+      ...(own.leader === null ? { nodes: own.nodes, fencing: own.fencing } : {}),
+      // A leader that lacked votes wrote its warnings from its own point of view.
+      ...(own.leader === null || !heardReport.quorate ? { warnings: own.warnings } : {}),
       transition: this.#transitionOf(heardReport),
       ageMs,
     };

@@ -1,6 +1,7 @@
 import { traitsByName } from '@holdfast/fencing';
 import { EMPTY_CONFIGURATION } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
+import { FenceSetup } from '../src/fence-setup.ts';
 import { FenceCoordinator } from '../src/leader/fence-coordinator.ts';
 import type { NodeContext } from '../src/node-context.ts';
 import { ConfigurationFacts } from '../src/replicated/configuration-facts.ts';
@@ -12,7 +13,8 @@ function coordinator(): FenceCoordinator {
   const replica = { state, facts: new ConfigurationFacts(configuration), consensus: { term: 1, self: 'n1' } };
   const outbox = { log: () => undefined };
   const fenceAgents = { version: 0, traitsOf: traitsByName };
-  const context = { replica, nowMs: 0, wallMs: 0, random: () => 0, outbox, fenceAgents };
+  const fenceSetup = new FenceSetup(replica as unknown as NodeContext['replica'], fenceAgents);
+  const context = { replica, nowMs: 0, wallMs: 0, random: () => 0, outbox, fenceAgents, fenceSetup };
   return new FenceCoordinator(context as unknown as NodeContext, { of: () => ['n1'], bans: {} });
 }
 

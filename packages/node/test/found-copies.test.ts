@@ -142,12 +142,14 @@ describe('what a change makes exclusive', () => {
   test('is a copy of a clone that becomes a primitive, and a role that only one may have from now on', () => {
     const before = whole(clone(primitive('a')), clone(primitive('b'), several), clone(primitive('c')));
     const after = whole(primitive('a'), clone(primitive('b'), one), clone(primitive('c'), { x: 'y' }));
-    expect(newlyExclusive(before, after)).toEqual(['a', 'b#promoted']);
+    expect(newlyExclusive(before, after, 7)).toEqual(['a', 'b#promoted']);
   });
 
   test('is nothing where containers stay, or become less exclusive', () => {
     const before = whole(primitive('a'), clone(primitive('b'), one));
-    expect(newlyExclusive(before, whole(primitive('z'), ...before.resources))).toEqual([]);
-    expect(newlyExclusive(before, whole(clone(primitive('a')), clone(primitive('b'), several)))).toEqual([]);
+    expect(newlyExclusive(before, whole(primitive('z'), ...before.resources), 7)).toEqual([]);
+    expect(newlyExclusive(before, whole(clone(primitive('a')), clone(primitive('b'), several)), 7)).toEqual(
+      [],
+    );
   });
 });

@@ -49,6 +49,25 @@ describe('a member that is removed', () => {
     expect(world.fenceRuns).toEqual([]);
   });
 
+  test('and joins again at once has neither the vote nor the log position of its predecessor', () => {
+    const world = withWebOnN4();
+    remove(world, 'n4');
+    expect(world.run(5000, () => world.host('n4').node === null)).toBe(true);
+    world.run(1000);
+    // A cluster stop freezes the voter list, so the old entry of the name is still on it when the machine joins.
+    for (const name of NAMES) world.slow.set(`${name} stop web`, 8000);
+    world.request('n1', { kind: 'stopAll', origin: 'ann' });
+    expect(remove(world, 'n4')).toEqual({ ok: true, value: { state: 'removed' } });
+    joinMember(world, 'n1', 'n4', NAMES, 'peer-n4-new');
+    world.run(2000);
+    const actions = world
+      .leader()
+      ?.node?.audits()
+      .map(({ action }) => action);
+    expect(actions).toBeDefined();
+    expect(actions).not.toContain('outdated-store');
+  });
+
   test('stays while nothing proves that it is off', () => {
     const world = withWebOnN4();
     world.fenceWorks = false;

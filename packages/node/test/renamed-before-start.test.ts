@@ -1,7 +1,14 @@
-import { type Constraint, changeToJson, type Primitive } from '@holdfast/model';
+import {
+  changeToJson,
+  type Group,
+  type LocationConstraint,
+  type Primitive,
+  type Resource,
+} from '@holdfast/model';
 import { computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
+import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
@@ -11,7 +18,7 @@ function address(id: string): Primitive {
   return { ...primitive(id), params: [{ id: `${id}-params`, rules: [], pairs }] };
 }
 
-const ON_N3: Constraint = {
+const ON_N3: LocationConstraint = {
   kind: 'location',
   id: 'on-n3',
   resource: 'old',
@@ -32,7 +39,7 @@ function cluster(): SmallWorld {
 }
 
 /** A cluster that has promised the start of `old` to n3, whom the order never reaches. */
-function promised(): SmallWorld {
+function promised(resource: Resource = address('old')): SmallWorld {
   const world = cluster();
   let isOrdered = false;
   world.decode = (to, envelope) => {
@@ -43,7 +50,7 @@ function promised(): SmallWorld {
     isOrdered = true;
     return undefined;
   };
-  world.configure('n1', { resources: [address('old')], constraints: [ON_N3] });
+  world.configure('n1', { resources: [resource], constraints: [{ ...ON_N3, resource: resource.id }] });
   expect(world.run(5000, () => isOrdered)).toBe(true);
   world.decode = (_to, envelope) => envelope;
   return world;
@@ -91,4 +98,55 @@ describe('a service renamed while the daemon of the member that was to run it is
       ['new', world.where('Dummy a')],
     ]);
   });
+});
+
+describe('the primitive of a unique clone, renamed while the daemon of its holder is down', () => {
+  const unique = (child: Primitive | Group): Resource => {
+    const pairs = Object.entries({ 'globally-unique': 'true', 'clone-max': '1' });
+    const meta = [
+      { id: 'meta', rules: [], pairs: pairs.map(([name, value]) => ({ id: name, name, value })) },
+    ];
+    return { kind: 'clone', id: 'pool', meta, params: [], child };
+  };
+  const inGroup = (member: Primitive): Group => {
+    return { kind: 'group', id: 'stack', meta: [], params: [], members: [member] };
+  };
+
+  test.each([
+    ['as the child of the clone', (id: string) => unique(address(id))],
+    ['as a member of a cloned group', (id: string) => unique(inGroup(address(id)))],
+  ])('starts %s, though the start command had never reached that node', (_, pool) => {
+    const world = promised(pool('old'));
+    world.kill('n3', false);
+    const entity = { kind: 'resource' as const, value: pool('new') };
+    const change = changeToJson({ operations: [{ kind: 'put', entity }] });
+    const request = world.request('n1', { kind: 'change', change, origin: 'test' });
+    expect(world.run(2000, () => world.answers.get(request)?.ok === true)).toBe(true);
+    world.boot('n3');
+    world.run(15_000);
+    const reports = world.leader()?.node?.status()?.resources ?? [];
+    expect(reports.flatMap(({ id, nodes }) => (id.startsWith('new') ? nodes : []))).toEqual(['n3']);
+  });
+});
+
+test('the instances of a renamed clone child stop before those with the new name start', () => {
+  const cluster = new CrmCluster(
+    [
+      FENCING,
+      service('db'),
+      service('vip'),
+      'clone top db meta promotable=true',
+      'location primary top rule role=Promoted 100: #uname eq n1',
+      'colocation with-primary inf: vip top:Promoted',
+      'order primary-first inf: top:promote vip:start',
+    ].join('\n'),
+  );
+  cluster.slow.set('n1 stop vip', 1000);
+  cluster.slow.set('n1 demote db', 1000);
+  const operations: string[] = [];
+  cluster.onRun = (host, { operation, resource }) => {
+    if (host === 'n1' && /start|stop|demote/.test(operation)) operations.push(`${operation} ${resource}`);
+  };
+  cluster.edit((draft) => draft.rename('db', 'orders'), 8000);
+  expect(operations).toEqual(['stop vip', 'demote db', 'stop db', 'start orders', 'start vip']);
 });

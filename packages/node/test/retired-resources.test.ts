@@ -1,6 +1,7 @@
 import { EMPTY_CONFIGURATION, type Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { withRemoved } from '../src/leader/removed-resources.ts';
+import { Holdings } from '../src/replicated/holdings.ts';
 import { RetiredResources } from '../src/replicated/retired-resources.ts';
 import { primitive } from './small-cluster.ts';
 
@@ -13,7 +14,7 @@ function address(id: string, values: Record<string, string>): Primitive {
 function heirsAfter(before: readonly Primitive[], after: readonly Primitive[]): string[] {
   const [old, next] = [before, after].map((resources) => ({ ...EMPTY_CONFIGURATION, resources }));
   const retired = new RetiredResources();
-  retired.follow(old!, next!);
+  retired.follow(old!, next!, { holdings: new Holdings(), members: new Map() });
   const { constraints } = withRemoved(next!, new Map(retired.entries()));
   return constraints.flatMap((each) => (each.kind === 'order' ? [`${each.first} ${each.then}`] : []));
 }

@@ -13,6 +13,19 @@ function address(id: string, at: string, more: Partial<Primitive> = {}): Primiti
   return { ...primitive(id), params: [{ id: `${id}-params`, rules: [], pairs }], ...more };
 }
 
+/**
+ * Creates `renamed` from a template, which hides from the leader that it has the agent of a deleted resource. Only the
+ * node on which both are active notices that they are one service.
+ */
+function putDisguised(at: string) {
+  const { class: _class, provider: _provider, type: _type, ...own } = address('renamed', at);
+  const template = { ...primitive('base'), kind: 'template' as const, operations: [] };
+  return [
+    { kind: 'put', entity: { kind: 'template', value: template } },
+    { kind: 'put', entity: { kind: 'resource', value: { ...own, template: 'base' } } },
+  ] as const;
+}
+
 function cluster(): SmallWorld {
   const world = new SmallWorld();
   world.byParameter = true;
@@ -222,13 +235,9 @@ test('a renamed resource runs on once, though its copy was found by the new name
 
 // Found on real daemons: the monitor by the new name ended after the stop by the old one, and counted as a failure.
 test('a renamed resource has not failed because it is watched while its old name is stopped', () => {
-  // A number alone may mean anything, so nothing says before the stop that both are one service.
   const { world, where } = running('5');
   const change = changeToJson({
-    operations: [
-      { kind: 'delete', entityKind: 'resource', id: 'vip' },
-      { kind: 'put', entity: { kind: 'resource', value: address('renamed', '5') } },
-    ],
+    operations: [{ kind: 'delete', entityKind: 'resource', id: 'vip' }, ...putDisguised('5')],
   });
   world.slow.set(`${where} stop vip`, 1000);
   world.slow.set(`${where} monitor renamed`, 700);
@@ -250,7 +259,9 @@ test.each(['5', 'a'])('a renamed resource has not failed, whenever its old name 
       operations: [
         { kind: 'delete', entityKind: 'resource', id: 'vip' },
         { kind: 'delete', entityKind: 'resource', id: 'slow' },
-        { kind: 'put', entity: { kind: 'resource', value: address('renamed', place) } },
+        ...(place === '5'
+          ? putDisguised(place)
+          : [{ kind: 'put', entity: { kind: 'resource', value: address('renamed', place) } } as const]),
       ],
     });
     world.policyMs = 50;
@@ -260,7 +271,7 @@ test.each(['5', 'a'])('a renamed resource has not failed, whenever its old name 
     world.run(15_000);
     expect(everything(world)).toEqual([`Dummy ${place}`]);
     if (world.leader()?.node?.status()?.failures.length !== 0) failed.push(`${slowMs} ms`);
-    // A number alone says nothing of which service it is; else the new name is looked for after the stop.
+    // A new name that the leader recognizes is probed only after the stop.
     const found = world.host(where).logs.some((line) => line.includes('monitor of renamed failed'));
     expect(found).toBe(place === '5');
   }
@@ -273,10 +284,7 @@ test('a renamed resource runs again, though a monitor by its new name outlasts t
   for (const slowMs of [1600, 1700]) {
     const { world, where } = running('5');
     const change = changeToJson({
-      operations: [
-        { kind: 'delete', entityKind: 'resource', id: 'vip' },
-        { kind: 'put', entity: { kind: 'resource', value: address('renamed', '5') } },
-      ],
+      operations: [{ kind: 'delete', entityKind: 'resource', id: 'vip' }, ...putDisguised('5')],
     });
     world.policyMs = 50;
     world.slow.set(`${where} stop vip`, slowMs);

@@ -38,6 +38,7 @@ class Bench {
       incarnation: 4,
       startFailureIsFatal: true,
       monitorRetries: () => this.retries,
+      isConfigured: () => true,
       mayHold: () => false,
       notGranted: () => null,
       get appliedIndex() {

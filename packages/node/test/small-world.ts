@@ -1,7 +1,7 @@
 import type { ClusterInformation, Configuration } from '@holdfast/model';
 import { changeToJson, EMPTY_CONFIGURATION, entitiesOf, HoldfastError } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
-import type { AgentRun } from '@holdfast/ports';
+import type { AgentRun, FenceRun } from '@holdfast/ports';
 import type { LostService } from '@holdfast/protocol';
 import {
   type ApiRequest,
@@ -84,6 +84,10 @@ export class SmallWorld {
   onActive: (service: string) => void = () => undefined;
   /** Called when an agent is to run. */
   onRun: (host: string, run: AgentRun) => void = () => undefined;
+  /** Called with the outputs that this world does not carry out. */
+  onOutput: (host: SmallHost, output: NodeOutput) => void = () => undefined;
+  /** Called when a fence agent is to run. */
+  onFence: (host: string, run: FenceRun) => void = () => undefined;
   /** Newest feature level that the code of a host speaks, from its next boot on. */
   readonly featureLevels = new Map<string, number>();
   /** Stand for the encoders and decoders of different versions; undefined: the frame is refused. */
@@ -159,6 +163,8 @@ export class SmallWorld {
     host.held.length = 0;
     if (power) {
       host.boots++;
+      // A watchdog is disarmed after a boot.
+      host.watchdogRound++;
       for (const service of host.active) this.trail.push(`${this.nowMs} ${name} lost ${service}`);
       host.active.clear();
     }
@@ -310,6 +316,7 @@ export class SmallWorld {
       case 'runFence': {
         const { run } = output;
         const { target, runId, action } = run;
+        this.onFence(host.name, run);
         const reached = this.fenceReach?.has(host.name) ?? true;
         const rcCode = this.fenceWorks && reached ? 0 : 1;
         if (target) this.fenceRuns.push(`${this.nowMs} ${host.name} ${action} ${target}`);
@@ -359,7 +366,7 @@ export class SmallWorld {
         host.life++;
         return;
       default:
-        return;
+        this.onOutput(host, output);
     }
   }
 
@@ -416,7 +423,8 @@ export class SmallWorld {
   }
 
   #serviceOf({ resource, type, attributes }: AgentRun): string {
-    return this.byParameter ? `${type} ${attributes.at}` : resource;
+    const instance = attributes.CRM_meta_globally_unique === 'true' ? `-${attributes.CRM_meta_clone}` : '';
+    return this.byParameter ? `${type} ${attributes.at}${instance}` : resource;
   }
 
   #takeEffect(host: SmallHost, run: AgentRun): void {

@@ -1,5 +1,6 @@
 import type { AttributeBlock } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
+import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { bootCluster, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
@@ -56,6 +57,76 @@ describe('a resource that has failed on every node', () => {
     world.faults.clear();
     world.run(300_000);
     expect(starts(world)).toHaveLength(before);
+  });
+});
+
+describe('a retry', () => {
+  const DEFAULTS = `${FENCING}\nrsc_defaults resource-stickiness=1 start-retry-interval=10s`;
+
+  /** `web` has failed to start on every node. */
+  function broken(text: string, rcCode = 1): CrmCluster {
+    const world = new CrmCluster(DEFAULTS);
+    for (const name of NAMES) world.faults.set(`${name} start web`, rcCode);
+    world.load(`${service('db')}\n${service('web')}\n${text}`, 5000);
+    world.takeOperations();
+    return world;
+  }
+
+  test.each([
+    ['a group', 'group g db web', 1],
+    ['a group, after "not configured"', 'group g db web', 6],
+    ['a group with a preferred node', 'group g db web\nlocation l g 100: n2', 1],
+    ['a colocation', 'colocation c inf: web db', 1],
+  ])('leaves the healthy part of %s where it is', (_what, text, rcCode) => {
+    const world = broken(text, rcCode);
+    const [home = ''] = world.where('db');
+    world.run(40_000);
+    const attempt = [`${home} start web`, `${home} stop web`];
+    expect(world.takeOperations()).toEqual([...attempt, ...attempt]);
+    expect(world.resource('web')?.reason).toMatch(
+      new RegExp(`tried again by itself in \\d+ s on ${home}\\)`),
+    );
+    const retried = world.status().failures.filter(({ retryInMs }) => retryInMs !== undefined);
+    expect(retried.map(({ node }) => node)).toEqual([home]);
+    world.faults.clear();
+    world.run(45_000);
+    expect(world.takeOperations()).toEqual([`${home} start web`]);
+  });
+
+  test('is not made where it would displace a healthy resource, and status says so', () => {
+    const world = broken(
+      `location l web resource-discovery=exclusive 100: n2
+location m web -inf: n1
+location n web -inf: n3
+location o db 50: n2
+colocation c -inf: db web`,
+    );
+    expect(world.where('db')).toEqual(['n2']);
+    world.run(40_000);
+    expect(world.takeOperations()).toEqual([]);
+    expect(world.resource('web')?.reason).toContain(
+      'not tried again by itself while it would stop or move db',
+    );
+    expect(world.status().failures.filter(({ retryInMs }) => retryInMs !== undefined)).toEqual([]);
+  });
+
+  test('reaches an instance of a unique clone', () => {
+    const world = new CrmCluster(DEFAULTS);
+    for (const name of NAMES) world.faults.set(`${name} start web:0`, 1);
+    world.load(`${service('web')}\nclone all web meta globally-unique=true clone-max=1`, 5000);
+    expect(world.resource('web')?.nodes).toEqual([]);
+    world.faults.clear();
+    expect(world.run(10_000, () => world.where('web:0').length === 1)).toBe(true);
+  });
+
+  test('clears nothing in maintenance, and resumes after it', () => {
+    const world = broken('group g db web');
+    world.maintenance(true);
+    world.faults.clear();
+    world.run(30_000);
+    expect([world.logged('start-retried'), world.status().failures.length]).toEqual([[], 3]);
+    world.maintenance(false);
+    expect(world.run(15_000, () => world.where('web').length === 1)).toBe(true);
   });
 });
 

@@ -67,6 +67,24 @@ describe('rule 13: one of two voters leaves', () => {
   });
 });
 
+test('rule 10: the status does not name a forced recovery that is refused while another node is heard', () => {
+  const world = new SmallWorld();
+  bootCluster(world, ['n1', 'n2', 'n3']);
+  world.run(2000);
+  for (const name of ['n1', 'n2', 'n3']) stop(world, name);
+  world.boot('n1');
+  world.boot('n2');
+  world.run(10_000);
+  for (const name of ['n1', 'n2']) {
+    const text = world.host(name).node?.status()?.warnings.join();
+    expect(text).toContain('Start ');
+    expect(text).not.toContain('--survivor');
+    expect(text).toContain(
+      `stop the daemon on all but one of n1 and n2, then: holdfast cluster recover --help`,
+    );
+  }
+});
+
 test('rule 10: who left and is all that is left goes on by the word of a person, as the status says', () => {
   const world = running();
   stop(world, 'n1');

@@ -1,3 +1,4 @@
+import { findVoter } from '@holdfast/consensus';
 import type { ApiRequest, JoinGrant, TokenGrant } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
@@ -61,8 +62,16 @@ export class JoinDesk {
       return;
     }
     const known = replica.state.members.get(request.name);
-    if (known === undefined || known.peerId === request.peerId) {
+    const { members } = replica.consensus.members;
+    const isListed =
+      findVoter(members, request.name) !== undefined || members.learners.includes(request.name);
+    if (known === undefined ? !isListed : known.peerId === request.peerId) {
       this.#addMember(request, respond);
+      return;
+    }
+    if (known === undefined) {
+      // The name was removed a moment ago, and its vote or its position in the log is still on the voter list.
+      this.#replaceMember(leadership, request, respond);
       return;
     }
     const state = membership.stateOf(request.name);
@@ -76,6 +85,10 @@ export class JoinDesk {
       respond(refusal('NAME_TAKEN', { name: request.name, status: 'away with services that go on' }));
       return;
     }
+    this.#replaceMember(leadership, request, respond);
+  }
+
+  #replaceMember(leadership: Leadership, request: JoinRequest, respond: Respond): void {
     leadership.admissions.voters.replace(request.name, (removed) => {
       if (removed) this.#addMember(request, respond);
       else

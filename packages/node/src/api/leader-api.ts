@@ -19,6 +19,7 @@ import { authorshipOf, recordRequest } from './request-author.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
+import { unsupportedError } from './unsupported-error.ts';
 
 /** Requests that only the leader can answer. Every request is answered, after commit where it writes. */
 export class LeaderApi {
@@ -34,7 +35,10 @@ export class LeaderApi {
 
   handle(leadership: Leadership, request: ApiRequest | ReadIndexRequest, respond: Respond): void {
     const operations = operationsOf(request);
-    const wrong = proposalError(operations) ?? unsafeRecoveryError(this.#context, operations);
+    const wrong =
+      proposalError(operations) ??
+      unsafeRecoveryError(this.#context, operations) ??
+      unsupportedError(this.#context.replica.state.configuration.configuration, operations);
     if (wrong) {
       respond({ ok: false, error: wrong.toJSON() });
       return;
@@ -91,7 +95,7 @@ export class LeaderApi {
         return;
       }
       case 'siteTicket':
-        this.#changeTicket(leadership, request, respond);
+        afterTicketCheck(leadership, respond, () => this.#changeTicket(leadership, request, respond));
         return;
       case 'claim':
         this.#claim(request, respond);
@@ -113,7 +117,11 @@ export class LeaderApi {
         this.#attribute(request, respond);
         return;
       case 'preview':
-        respond(previewChange(leadership.planner, this.#context.replica.state.configuration, request.change));
+        afterTicketCheck(leadership, respond, () =>
+          respond(
+            previewChange(leadership.planner, this.#context.replica.state.configuration, request.change),
+          ),
+        );
         return;
       case 'explain':
       case 'transition':
@@ -226,6 +234,11 @@ export class LeaderApi {
     });
     respond({ ok: true, value: null });
   }
+}
+
+/** A new leader neither shows nor changes a ticket before it has checked the grants of earlier terms. */
+function afterTicketCheck({ tickets }: Leadership, respond: Respond, handle: () => void): void {
+  tickets.whenSettled((isSettled) => (isSettled ? handle() : respond(refusal('NO_LEADER'))));
 }
 
 function operationsOf(request: ApiRequest | ReadIndexRequest): unknown {

@@ -34,7 +34,7 @@ export class LocalRequests {
     const response = this.#answer(request);
     if (response) this.#context.outbox.emit({ kind: 'answer', requestId, response });
     else this.#parts.desk.accept(requestId, request);
-    if (request.kind === 'leave') this.#parts.departure.begin(true, request.timeoutMs);
+    if (request.kind === 'leave') this.#parts.departure.begin(request.timeoutMs);
   }
 
   #answer(request: ApiRequest): ApiResponse | undefined {

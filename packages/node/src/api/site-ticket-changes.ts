@@ -1,4 +1,12 @@
-import { LIMITS } from '@holdfast/model';
+import {
+  changeTicket,
+  isTrue,
+  LAPSE_ATTRIBUTE,
+  LIMITS,
+  type TicketChange,
+  type TicketState,
+  ticketExpiryMs,
+} from '@holdfast/model';
 import type { ApiResponse, SiteTicketChange } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
@@ -33,7 +41,24 @@ export function siteTicketCommand(
     return refusal('REQUEST_INVALID', { problem: `${MOST_TICKETS} tickets are kept, and no more` });
   if (known && change && Object.keys({ ...known.extra, ...change }).length > MOST_ATTRIBUTES)
     return refusal('REQUEST_INVALID', { problem: `a ticket has at most ${MOST_ATTRIBUTES} attributes` });
-  return { kind: 'siteTicket', id, change, ...author };
+  if (change?.granted === undefined) return { kind: 'siteTicket', id, change, ...author };
+  const decision = withoutStaleAttributes(known ?? { id }, change, author.atMs);
+  if (isTrue(change.granted ?? undefined) && hasExpired(changeTicket({ id }, change, 0), author.atMs))
+    return refusal('REQUEST_INVALID', { problem: `the grant of ${id} would expire in the past` });
+  return { kind: 'siteTicket', id, change: decision, ...author };
+}
+
+/** An explicit grant or revocation supersedes a lapse, and a grant also supersedes an expiry that has passed. */
+function withoutStaleAttributes(known: TicketState, change: TicketChange, nowMs: number): TicketChange {
+  return {
+    ...(known.extra?.[LAPSE_ATTRIBUTE] === undefined ? {} : { [LAPSE_ATTRIBUTE]: null }),
+    ...(isTrue(change.granted ?? undefined) && hasExpired(known, nowMs) ? { expires: null } : {}),
+    ...change,
+  };
+}
+
+function hasExpired(ticket: TicketState, nowMs: number): boolean {
+  return (ticketExpiryMs(ticket) ?? Number.POSITIVE_INFINITY) <= nowMs;
 }
 
 /** The request may come from a member of another version, or from anybody with access to the socket. */
@@ -48,6 +73,8 @@ function problemOf(id: unknown, change: unknown): string | undefined {
       return `"${name.slice(0, 80)}" is no name for an attribute of a ticket`;
     if (value !== null && (typeof value !== 'string' || value.length > MOST_CHARS))
       return `"${name}" is to be a text of at most ${MOST_CHARS} characters`;
+    if (name === 'expires' && value !== null && !/^\d+$/.test(value))
+      return '"expires" must be a time in seconds since the epoch, or 0 for no expiry';
   }
   return undefined;
 }

@@ -12,7 +12,12 @@ export function claimText({ tie: { claim }, options }: NodeContext, other: strin
 
 /** Warnings about a witness object that the configuration asks for and that would decide nothing. */
 export function objectWarnings(context: NodeContext): string[] {
-  const { replica, witnessObjects } = context;
+  const { replica, witnessObjects, wonObjects } = context;
+  if (wonObjects.vanishedAgainst !== undefined)
+    return [
+      `The witness object vanished from its store while ${wonObjects.vanishedAgainst} is away, and was written again. ` +
+        'Exempt its folder from lifecycle rules, and do not restore the store from a backup.',
+    ];
   const { members } = replica.consensus.members;
   const store = replica.facts.option('witness-object');
   if (!store || members.voters.length !== 2 || replica.consensus.leader === undefined) return [];

@@ -8,6 +8,7 @@ import { LOOK_MS, TROUBLE_MS } from './witness-objects.ts';
 /** Attribute by which a voter says whether it reaches the store: this word, or why it does not. */
 const STORE_ATTRIBUTE = privateAttribute('witness-object');
 const REACHED = 'reached';
+const VANISHED = 'it was deleted from the store, and is being replaced';
 const NEVER = Number.POSITIVE_INFINITY;
 
 /**
@@ -25,7 +26,8 @@ export class StoreWatch implements TimedPart {
   }
 
   advance(): void {
-    const { replica, witnessObjects, nowMs } = this.#context;
+    const { replica, witnessObjects, wonObjects, nowMs } = this.#context;
+    wonObjects.advance(this.#context);
     const { members } = replica.consensus.members;
     const { object } = members;
     this.#againAtMs = NEVER;
@@ -36,11 +38,11 @@ export class StoreWatch implements TimedPart {
     const answer = witnessObjects.ask('look', object, nowMs, LOOK_MS);
     if (answer === undefined) return;
     this.#againAtMs = nowMs + (answer.problem === undefined ? LOOK_MS : TROUBLE_MS);
-    this.#attributes.set(STORE_ATTRIBUTE, answer.problem ?? REACHED);
+    this.#attributes.set(STORE_ATTRIBUTE, answer.problem ?? (answer.vanished ? VANISHED : REACHED));
   }
 
   nextDeadlineMs(): number {
-    return this.#againAtMs;
+    return Math.min(this.#againAtMs, this.#context.wonObjects.nextDeadlineMs());
   }
 }
 

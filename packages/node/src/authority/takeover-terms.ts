@@ -1,9 +1,10 @@
-import { canFence, type FenceDevice, fenceDevices } from '@holdfast/fencing';
-import type { Configuration } from '@holdfast/model';
+import { canFence } from '@holdfast/fencing';
 import type { NodeContext } from '../node-context.ts';
 
 /** Level since which a forced recovery takes back what the log says of watchdogs. */
 const WATCHDOGS_TAKEN_BACK_LEVEL = 2;
+/** Level since which no leader recovers without proof while the cluster is in maintenance. */
+const UNSAFE_SUSPENDED_LEVEL = 7;
 
 /**
  * Terms on which others start elsewhere what runs on this member (rule 15). Where they need a power device's proof, or
@@ -11,9 +12,6 @@ const WATCHDOGS_TAKEN_BACK_LEVEL = 2;
  */
 export class TakeoverTerms {
   readonly #context: NodeContext;
-  #devicesOf: Configuration | undefined;
-  #agentsVersion = 0;
-  #devices: readonly FenceDevice[] = [];
 
   constructor(context: NodeContext) {
     this.#context = context;
@@ -30,8 +28,9 @@ export class TakeoverTerms {
 
   /** Rule 17's opt-out: others go on once this member's lease has ended. */
   get withoutProof(): boolean {
-    const { consensus, facts } = this.#context.replica;
-    return facts.flag('unsafe-recovery', false) && !consensus.isIndispensable;
+    const { consensus, facts, state } = this.#context.replica;
+    if (!facts.flag('unsafe-recovery', false) || consensus.isIndispensable) return false;
+    return facts.unsafeTerms !== null || state.featureLevel < UNSAFE_SUSPENDED_LEVEL;
   }
 
   /** True if others may go on by time, or by fencing that leaves running what runs here. */
@@ -43,14 +42,8 @@ export class TakeoverTerms {
 
   /** Rule 18: a device that cuts off storage or network does not end what it does not feed. */
   #isFencedByFabric(): boolean {
-    const { replica, fenceAgents, options } = this.#context;
-    const { configuration } = replica.state.configuration;
-    if (this.#devicesOf !== configuration || this.#agentsVersion !== fenceAgents.version) {
-      this.#devicesOf = configuration;
-      this.#agentsVersion = fenceAgents.version;
-      this.#devices = fenceDevices(configuration, { traitsOf: fenceAgents.traitsOf });
-    }
-    return this.#devices.some(
+    const { fenceSetup, options } = this.#context;
+    return fenceSetup.devices.some(
       (device) => device.traits.effect === 'fabric' && canFence(device, options.name),
     );
   }

@@ -1,9 +1,11 @@
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
 import type { FenceResult } from '@holdfast/ports';
+import type { FenceBans } from '../leader/fence-hosts.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
+import { ownFenceBans } from '../own-resources.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import { TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
@@ -36,22 +38,35 @@ export class TieBreak {
   #proof: Extract<ReplicatedCommand, { kind: 'proof' }> | undefined;
   /** Something may be under way against the other one. */
   #isFencing = false;
+  /** Read once per tie: without a leader the configuration does not change. */
+  #bans: FenceBans | undefined;
+  #yields = false;
 
   constructor(context: NodeContext, { member, runIds }: { member: LocalMember; runIds: RunIds }) {
     this.#context = context;
     this.#member = member;
-    this.#fencing = new TieFencing(context, runIds);
+    this.#fencing = new TieFencing(context, runIds, () => {
+      this.#bans ??= ownFenceBans(context, member.desk);
+      return this.#bans;
+    });
     this.#claim = new TieClaim(context);
     this.#bornMs = context.nowMs;
   }
 
   /** Looks whether there is a tie to break, and goes on breaking it. */
   advance(): void {
-    const { tie, wallMs, nowMs } = this.#context;
+    const { tie, wallMs, nowMs, autonomy } = this.#context;
+    if (this.#yields !== autonomy.yieldsInTie) {
+      // A shutdown that begins during the tie changes this node's turn.
+      this.#yields = autonomy.yieldsInTie;
+      this.#fencing.withdrawWaiting();
+      this.#claim.standDown();
+    }
     if (this.#member.startsRefused(nowMs) === null) {
       this.#standDown();
       this.#claim.standDown();
       this.#remember();
+      this.#bans = undefined;
       const none = {
         sinceMs: undefined,
         problem: undefined,
@@ -63,7 +78,7 @@ export class TieBreak {
     }
     this.#seekProof();
     tie.sinceMs ??= wallMs;
-    tie.mayGoOn = this.#together !== undefined && this.#isListOf(this.#together);
+    tie.mayGoOn = this.#together !== undefined && this.#isListOf(this.#together) && this.#ownsObjects();
     tie.problem = this.#fencing.problem;
     const { waitsUntilMs } = this.#fencing;
     tie.fencesAtMs = waitsUntilMs === undefined ? undefined : wallMs + waitsUntilMs - nowMs;
@@ -73,7 +88,7 @@ export class TieBreak {
   #isObjectOpen(): boolean {
     const needs = this.#context.replica.consensus.soleVoterNeeds;
     if (needs === undefined || needs.objects.length === 0) return false;
-    if (!this.#mayClaim(needs.other)) {
+    if (!this.#mayClaim(needs)) {
       this.#claim.standDown();
       return true;
     }
@@ -86,12 +101,21 @@ export class TieBreak {
   }
 
   /** The other one is lost, or was never heard in this life: a machine that boots alone may go on, too. */
-  #mayClaim(other: string): boolean {
-    const { replica, membership, timing, nowMs } = this.#context;
-    if (replica.consensus.leader !== undefined || replica.state.stopAll) return false;
+  #mayClaim({ other, objects }: SoleVoterNeeds): boolean {
+    const { replica, membership, timing, nowMs, autonomy } = this.#context;
+    if (replica.consensus.leader !== undefined || !autonomy.mayBreakTie) return false;
     if (membership.ownHealth !== 'good') return false;
-    if (membership.stateOf(other) === 'lost') return true;
+    // Without markers, a node that has restarted cannot tell an unclaimed object from one that was won and deleted.
+    if (!this.#together && objects.some(({ voters }) => voters === undefined)) return false;
+    if (this.#isGone(other)) return true;
     return !this.#wasHeard(other) && nowMs >= this.#bornMs + timing.startGraceMs;
+  }
+
+  /** True if the other node is silent, or has exited without the log's knowledge, so that its services may still run. */
+  #isGone(other: string): boolean {
+    const { replica, membership } = this.#context;
+    const state = membership.stateOf(other);
+    return state === 'lost' || (state === 'left' && replica.state.members.get(other)?.status !== 'left');
   }
 
   #wasHeard(other: string): boolean {
@@ -99,9 +123,11 @@ export class TieBreak {
   }
 
   #goOnByObject({ other, objects }: SoleVoterNeeds): void {
-    const { replica, incarnation, nowMs, outbox, tie } = this.#context;
+    const { replica, incarnation, nowMs, outbox, tie, wonObjects } = this.#context;
     const claims = objects.map(({ name }) => name);
-    if (!replica.consensus.commitSoleVoter({ incarnation, claims }, nowMs).ok) return;
+    const answer = replica.consensus.commitSoleVoter({ incarnation, claims }, nowMs);
+    if (!answer.ok) return;
+    wonObjects.record({ objects, loser: other, index: answer.index });
     tie.listensSinceMs = this.#wasHeard(other) ? undefined : this.#bornMs;
     this.#claim.standDown();
     this.#together = undefined;
@@ -139,14 +165,14 @@ export class TieBreak {
   }
 
   #orderAbout(together: Together): FenceOrder {
-    const { replica, options } = this.#context;
+    const { fenceSetup, options } = this.#context;
     const timeoutMs = this.#fencing.longestMs(options.name);
     const attributes = this.#member.desk.attributes.toRecord();
     return {
       id: `tie-${together.peer}`,
       target: together.peer,
       targetIncarnation: this.#newestLife(together),
-      action: replica.facts.option('fencing-action') === 'off' ? 'off' : 'reboot',
+      action: fenceSetup.action,
       delayMs: tieTurnMs(this.#context, together, timeoutMs, attributes),
       requestedBy: options.name,
       reason: 'the other one of two voters is lost (rule 9)',
@@ -181,8 +207,7 @@ export class TieBreak {
     if (together?.peer !== node || !this.#isListOf(together)) {
       return `${node} may have gone on after ${options.name} ended, with newer data`;
     }
-    const { objects = [] } = this.#context.replica.consensus.soleVoterNeeds ?? {};
-    if (!objects.every((object) => this.#context.witnessObjects.isOwn(object))) {
+    if (!this.#ownsObjects()) {
       return `${node} may have created the witness object and gone on, with newer data`;
     }
     const problem = this.#goOnAlone(together, {
@@ -196,6 +221,12 @@ export class TieBreak {
       target: node,
     });
     return undefined;
+  }
+
+  /** True if this node has created every witness object that decides the tie, or there is none. */
+  #ownsObjects(): boolean {
+    const { objects = [] } = this.#context.replica.consensus.soleVoterNeeds ?? {};
+    return objects.every((object) => this.#context.witnessObjects.isOwn(object));
   }
 
   /** The proof to be committed first by the sole voter's leadership. */
@@ -263,11 +294,10 @@ export class TieBreak {
 
   /** Exactly half, and the other one silent on every path. */
   #isTied(together: Together): boolean {
-    const { replica, membership } = this.#context;
-    const { consensus, facts, state } = replica;
-    if (consensus.leader !== undefined || !this.#isListOf(together) || state.stopAll) return false;
-    if (!facts.flag('fencing-enabled', true) || membership.ownHealth !== 'good') return false;
-    return membership.stateOf(together.peer) === 'lost' && this.#fencing.isAble(together.peer);
+    const { replica, membership, fenceSetup, autonomy } = this.#context;
+    if (replica.consensus.leader !== undefined || !this.#isListOf(together)) return false;
+    if (!fenceSetup.enabled || !autonomy.mayFenceInTie || membership.ownHealth !== 'good') return false;
+    return this.#isGone(together.peer) && this.#fencing.isAble(together.peer);
   }
 
   /** The tie is over. */
@@ -303,13 +333,14 @@ export class TieBreak {
 
   /** Returns why the log does not allow it. */
   #goOnAlone({ membersIndex, peerIncarnation }: Together, proof: Proof): string | undefined {
-    const { replica, incarnation, wallMs, nowMs, witnessObjects } = this.#context;
+    const { replica, incarnation, wallMs, nowMs, witnessObjects, wonObjects } = this.#context;
     const authority = { incarnation, membersIndex, peerIncarnation };
     const objects = replica.consensus.soleVoterNeeds?.objects ?? [];
     const claims = objects.filter((object) => witnessObjects.isOwn(object)).map(({ name }) => name);
     const facts = { incarnation, authority, proof: { ...proof, confirmedAt: String(wallMs) }, claims };
     const answer = replica.consensus.commitSoleVoter(facts, nowMs);
     if (!answer.ok) return answer.reason;
+    wonObjects.record({ objects, loser: proof.target, index: answer.index });
     this.#isFencing = false;
     this.#fencing.giveUp();
     this.#together = undefined;

@@ -1,13 +1,13 @@
 import {
-  canFence,
   type FenceAttempt,
   FenceDesk,
   type FenceDevice,
   type FenceOrder,
   type FenceOutcome,
-  fenceDevices,
 } from '@holdfast/fencing';
 import type { FenceResult } from '@holdfast/ports';
+import { fenceCommand, fenceRun } from '../fence-setup.ts';
+import type { FenceBans } from '../leader/fence-hosts.ts';
 import { tellFenceAgent } from '../member/fence-agent-ending.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
@@ -19,7 +19,6 @@ const LOOK_PAUSE_MS = 1000;
 const LOOK_TIMEOUT_MS = 20_000;
 /** An order that nobody waits for any more may still be carried out for so long. Milliseconds. */
 const LATE_MS = 20_000;
-const TIMEOUT_MS = 60_000;
 const NEVER = Number.POSITIVE_INFINITY;
 
 /**
@@ -41,9 +40,9 @@ export class TieFencing {
   readonly #runIds: RunIds;
   readonly #desk: FenceDesk;
   readonly #running = new Map<number, FenceAttempt>();
-  #devices: readonly FenceDevice[] = [];
-  #configured: unknown;
+  readonly #bans: () => FenceBans;
   #look: Look | undefined;
+  #questions = 0;
   /** Whom the orders are about. */
   #target = '';
   /** Present while an order is out: time by which a device that got it has carried it out. */
@@ -53,26 +52,47 @@ export class TieFencing {
   /** Present since the last try failed. */
   problem: TieProblem | undefined;
 
-  constructor(context: NodeContext, runIds: RunIds) {
+  /** @param bans gives the nodes that location constraints keep each device from */
+  constructor(context: NodeContext, runIds: RunIds, bans: () => FenceBans) {
     this.#context = context;
     this.#runIds = runIds;
-    this.#desk = new FenceDesk({ random: context.random });
+    this.#bans = bans;
+    const { name } = context.options;
+    this.#desk = new FenceDesk({
+      random: context.random,
+      // Device delays keep two nodes from fencing each other. Here turns do (rule 14), and delays would reorder them.
+      deviceDelays: false,
+      hostsOf: ({ device }) => (this.#mayRun(device, name) ? [name] : []),
+    });
     this.#desk.backOff.maxAttempts = NEVER;
   }
 
   /** True if any device could break a tie about this target. */
   isAble(target: string): boolean {
-    this.#configure();
-    return this.#devices.some((device) => device.traits.effect === 'power' && canFence(device, target));
+    return this.#powerDevices(target).length > 0;
   }
 
   /** The longest time that any device that could break a tie about this target may take. Milliseconds. */
   longestMs(target: string): number {
-    this.#configure();
-    const able = this.#devices.filter(
-      (device) => device.traits.effect === 'power' && canFence(device, target),
-    );
-    return Math.max(0, ...able.map(({ actions }) => actions.reboot.timeoutMs));
+    return Math.max(0, ...this.#powerDevices(target).map(({ actions }) => actions.reboot.timeoutMs));
+  }
+
+  /** The power devices in the fencing levels of the target. */
+  #powerDevices(target: string): FenceDevice[] {
+    const { fenceSetup } = this.#context;
+    const levels = fenceSetup.levelsOf(this.#desk, target, fenceSetup.action);
+    return levels.flat().filter(({ traits }) => traits.effect === 'power');
+  }
+
+  #mayRun(device: FenceDevice, node: string): boolean {
+    return !this.#bans()[device.id]?.includes(node);
+  }
+
+  /** Withdraws an order that still waits for its turn, so that the next one is timed by the present facts. */
+  withdrawWaiting(): void {
+    if (this.waitsUntilMs === undefined) return;
+    this.#desk.cancel(this.#target);
+    this.waitsUntilMs = undefined;
   }
 
   /** True while an order is out of which the end is not known. */
@@ -82,16 +102,15 @@ export class TieFencing {
 
   /** Goes on with the order, or takes it. Gives what has ended since. */
   advance(target: string, makeOrder: () => FenceOrder): readonly FenceOutcome[] {
-    const { nowMs, outbox } = this.#context;
+    const { nowMs, outbox, fenceSetup } = this.#context;
     this.#target = target;
-    this.#configure();
     this.#desk.tick(nowMs);
     const ended = this.#takeOutcomes();
     // Ordered again before the answer is taken in, one that was just shot would be shot twice.
     if (ended.length > 0) return ended;
     if (!this.#desk.isPending(target) && this.#isDue(target)) {
       const order = makeOrder();
-      if (this.#desk.request(order, new Map(), nowMs)) {
+      if (fenceSetup.request(this.#desk, order, nowMs)) {
         const { delayMs } = order;
         this.waitsUntilMs = nowMs + delayMs;
         const problem = this.#context.deafPeers.problem(target, nowMs);
@@ -105,38 +124,27 @@ export class TieFencing {
   }
 
   #runAgents(): void {
-    const { nowMs, outbox, fenceNotes } = this.#context;
+    const { nowMs, outbox, fenceNotes, replica } = this.#context;
     for (const attempt of this.#desk.takeAttempts(nowMs)) {
       const runId = this.#runIds.next();
       this.#running.set(runId, attempt);
       this.waitsUntilMs = undefined;
-      const { target, targetIncarnation, device, agentAction, targetName, targetCheck, timeoutMs } = attempt;
-      const { targetArgument, parameters, questions } = device;
+      const { target, targetIncarnation, device, agentAction, timeoutMs } = attempt;
       this.#orderedUntilMs ??= nowMs + deviceMs(this.#context, target, timeoutMs);
       if (agentAction !== 'on') {
         const note = { target, targetIncarnation, method: attempt.proves ?? null, device: device.id };
         fenceNotes.begun(runId, { ...note, untilMs: nowMs + timeoutMs });
       }
-      outbox.emit({
-        kind: 'runFence',
-        run: {
-          runId,
-          agent: device.agent,
-          action: agentAction,
-          target: targetName,
-          nodeName: target,
-          ...(targetArgument === undefined ? {} : { targetArgument }),
-          ...(targetCheck === undefined ? {} : { targetCheck, checkAction: questions[targetCheck] }),
-          parameters,
-          timeoutMs,
-        },
-      });
+      outbox.emit({ kind: 'runFence', run: fenceRun(fenceCommand(attempt, replica.consensus.term), runId) });
     }
   }
 
   #takeOutcomes(): readonly FenceOutcome[] {
     const outcomes = this.#desk.takeOutcomes();
-    if (outcomes.length > 0) this.#orderedUntilMs = undefined;
+    if (outcomes.length > 0) {
+      this.#orderedUntilMs = undefined;
+      this.waitsUntilMs = undefined;
+    }
     for (const { ok, reason } of outcomes) if (!ok) this.#failed(reason);
     return outcomes;
   }
@@ -233,25 +241,16 @@ export class TieFencing {
   }
 
   #ask(target: string): void {
-    const device = this.#devices.find((each) => each.traits.effect === 'power' && canFence(each, target));
+    const devices = this.#powerDevices(target).filter((each) =>
+      this.#mayRun(each, this.#context.options.name),
+    );
+    // In turn, since a later level must be reached also while the device of the first one stays dead.
+    const device = devices[this.#questions++ % devices.length];
     if (!device) return;
     const { agent, parameters } = device;
     const runId = this.#runIds.next();
     this.#look = { runId, dueMs: NEVER, answered: false };
     const run = { runId, agent, action: 'monitor', parameters, timeoutMs: LOOK_TIMEOUT_MS };
     this.#context.outbox.emit({ kind: 'runFence', run });
-  }
-
-  #configure(): void {
-    const { replica, fenceAgents } = this.#context;
-    const { configuration } = replica.state.configuration;
-    const basis = `${replica.state.configIndex}/${fenceAgents.version}`;
-    if (this.#configured === basis) return;
-    this.#configured = basis;
-    const timeoutMs = replica.facts.durationMs('fencing-timeout', TIMEOUT_MS) || TIMEOUT_MS;
-    const devices = fenceDevices(configuration, { traitsOf: fenceAgents.traitsOf, timeoutMs });
-    // Delays of devices keep two from ending each other. Here turns do (rule 14), and delays on top would mix those up.
-    this.#devices = devices.map(({ delayBase: _, ...device }) => ({ ...device, delayMaxMs: 0 }));
-    this.#desk.configure(this.#devices, configuration.fencingTopology);
   }
 }

@@ -1,4 +1,4 @@
-import { canFence, fenceDevices, readDelayByTarget } from '@holdfast/fencing';
+import { canFence, type FenceDevice, readDelayByTarget } from '@holdfast/fencing';
 import { type Configuration, parseScore, type Resource } from '@holdfast/model';
 import type { NodeContext } from '../node-context.ts';
 import { holdingSubject, plainValue } from '../replicated/configuration-facts.ts';
@@ -18,7 +18,7 @@ export interface TiePeer {
  * Rule 14: how long this member waits before it has the other one of two voters fenced, in turns that are longer
  * than a device takes: who goes first has won before the other one begins. First comes who holds the more important
  * services, by `priority`, then who has any at all, then whom the operator prefers, then who has more of them, then who
- * led. Who knows that its clients cannot reach it comes after everybody who does not.
+ * led. A node that is shutting down, or knows that its clients cannot reach it, comes after one that is neither.
  *
  * Both have to come to different answers, from logs of which one may end a little earlier. The leader knows every
  * commit first. So the other one, if its log ends with something that it does not know to be committed, waits
@@ -45,7 +45,9 @@ export function tieTurn(
   const { consensus } = context.replica;
   const isFirst = comparePrecedence(context, peer, led) > 0;
   const isUnsure = !led && consensus.lastIndex > consensus.commitIndex;
-  return (isUnsure ? 2 : isFirst ? 0 : 1) + (isCutOffFromClients(context, ownAttributes) ? 3 : 0);
+  // The other node may know neither of these facts, so they must outweigh every turn that it can take.
+  const yields = context.autonomy.yieldsInTie || isCutOffFromClients(context, ownAttributes);
+  return (isUnsure ? 2 : isFirst ? 0 : 1) + (yields ? 3 : 0);
 }
 
 /** Longer than the other one's device takes to end this member, or as long as the operator asks for. */
@@ -63,8 +65,12 @@ export function deviceMs({ replica, timing }: NodeContext, target: string, timeo
 }
 
 /** Above 0: this member goes first. The other one comes to the opposite, by the same log. */
-function comparePrecedence({ replica, options }: NodeContext, peer: string, led: boolean): number {
-  const { holders, configuration } = replica.state;
+function comparePrecedence(
+  { replica, options, fenceSetup }: NodeContext,
+  peer: string,
+  led: boolean,
+): number {
+  const { holders, configuration, members } = replica.state;
   const priorities = prioritiesOf(configuration.configuration);
   const weights = new Map([options.name, peer].map((name) => [name, { importance: 0, count: 0 }]));
   for (const [holding, lives] of holders) {
@@ -81,11 +87,13 @@ function comparePrecedence({ replica, options }: NodeContext, peer: string, led:
   }
   const own = weights.get(options.name)!;
   const other = weights.get(peer)!;
-  const { configuration: current } = configuration;
+  const { devices } = fenceSetup;
+  const leaves = (name: string) => Number(members.get(name)?.leaving === true);
   return (
+    leaves(peer) - leaves(options.name) ||
     own.importance - other.importance ||
     Math.min(1, own.count) - Math.min(1, other.count) ||
-    headStartMs(current, options.name) - headStartMs(current, peer) ||
+    headStartMs(devices, options.name) - headStartMs(devices, peer) ||
     own.count - other.count ||
     (led ? 1 : -1)
   );
@@ -95,8 +103,8 @@ function comparePrecedence({ replica, options }: NodeContext, peer: string, led:
  * Operators prefer a machine by a longer `pcmk_delay_base` of the device that ends it. Read of the configuration alone,
  * which both have: what each knows of its agents may differ. `pcmk_delay_max` is random, and prefers nobody.
  */
-function headStartMs(configuration: Configuration, target: string): number {
-  const able = fenceDevices(configuration).filter((device) => canFence(device, target));
+function headStartMs(devices: readonly FenceDevice[], target: string): number {
+  const able = devices.filter((device) => canFence(device, target));
   return Math.max(0, ...able.map(({ delayBase }) => readDelayByTarget(delayBase, target)));
 }
 

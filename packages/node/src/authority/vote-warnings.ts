@@ -15,12 +15,29 @@ export function isStoppingAll({ replica, options, incarnation }: NodeContext): b
   return stopAll && members.get(options.name)?.incarnation === incarnation;
 }
 
+/**
+ * True if the vote of a node counts as present. After a partition the membership layer keeps a node on probation for
+ * some seconds, while its vote already counts for the leader.
+ */
+export function isVotePresent(
+  { options, membership, replica, timing, nowMs }: NodeContext,
+  name: string,
+): boolean {
+  const state = membership.stateOf(name);
+  if (name === options.name || state === 'alive') return true;
+  const { leader, lastLeaderContactMs } = replica.consensus;
+  if (leader === undefined || state === 'suspected' || state === 'left') return false;
+  if (leader === options.name) return replica.consensus.follows(name);
+  const heardMs = name === leader ? lastLeaderContactMs : membership.peer(name)?.lastHeardMs;
+  return heardMs !== undefined && nowMs - heardMs < timing.leaseMs;
+}
+
 /** Warnings about missing votes: what they mean now, and what a person can do about it. */
 export function voteWarnings(context: NodeContext): string[] {
-  const { options, replica, membership } = context;
+  const { options, replica } = context;
   const { consensus, state } = replica;
   const { voters } = consensus.members.members;
-  const isHere = (name: string) => name === options.name || membership.stateOf(name) === 'alive';
+  const isHere = (name: string) => isVotePresent(context, name);
   const missing = voters.filter(({ name }) => !isHere(name)).map(({ name }) => name);
   const [present, needed] = [weightOf(voters, isHere), majorityWeight(voters)];
   const votes = `${present} of ${totalWeight(voters)} votes`;
@@ -36,10 +53,14 @@ export function voteWarnings(context: NodeContext): string[] {
   if (voters.length > 2)
     return [
       `${votes}, ${needed} needed${since}: ${keepsText(context)} until one more of ${names} is back. ` +
-        'If they are gone for good: holdfast cluster recover --help',
+        `If they are gone for good${recoveryAdvice(context, '--help')}`,
     ];
   const claimed = claimText(context, names);
-  if (claimed !== undefined) return [`${votes}${since}: ${keepsText(context)}. ${claimed}`];
+  if (claimed !== undefined)
+    return [
+      `${votes}${since}: ${keepsText(context)}. ${claimed} Start ${names}, or repair the link to it. ` +
+        `Only if it is destroyed: holdfast cluster recover --survivor ${options.name} --reason TEXT --yes`,
+    ];
   return context.tie.mayGoOn
     ? [
         `${votes}${since}: ${keepsText(context)} until ${names} is back or proven off.${turnText(context, names)}`,
@@ -48,8 +69,18 @@ export function voteWarnings(context: NodeContext): string[] {
     : [
         `${votes}${since}: ${options.name} waits for ${names}, ` +
           `${state.stopAll ? 'as both were stopped together' : 'which may have gone on alone with newer data'}. Start ${names}, or repair the link to it. ` +
-          `Only if it is gone for good: holdfast cluster recover --survivor ${options.name} --reason TEXT --yes`,
+          `Only if it is gone for good${recoveryAdvice(context, `--survivor ${options.name} --reason TEXT --yes`)}`,
       ];
+}
+
+/** A forced recovery leaves one survivor, so it is refused while any other node is heard, voter or not. */
+function recoveryAdvice({ options, replica, membership }: NodeContext, flags: string): string {
+  const running = [...replica.state.members.keys()].filter(
+    (name) => name === options.name || membership.peer(name)?.links.some(({ up }) => up),
+  );
+  return running.length < 2
+    ? `: holdfast cluster recover ${flags}`
+    : `, stop the daemon on all but one of ${running.join(' and ')}, then: holdfast cluster recover --help`;
 }
 
 /** An election that comes to nothing for long has a cause that a person can do something about. */
@@ -65,11 +96,12 @@ function leaderlessWarnings(context: NodeContext, votes: string): string[] {
 }
 
 /** Warnings about fencing: what would not work after a loss, as the cluster is configured. */
-export function fencingWarnings({ replica }: NodeContext, isConfigured: boolean): string[] {
+export function fencingWarnings(context: NodeContext, isConfigured: boolean): string[] {
+  const { replica } = context;
   const { consensus, state, facts } = replica;
   const { voters, object } = consensus.members.members;
   if (!isConfigured) {
-    if (!facts.flag('unsafe-recovery', false)) return watchdogWarnings(replica);
+    if (!facts.flag('unsafe-recovery', false)) return watchdogWarnings(context);
     return voters.length === 2 && object === undefined
       ? [
           'No fencing is configured, and unsafe-recovery has no effect with two votes: nothing is recovered. Add a witness.',
@@ -87,13 +119,19 @@ export function fencingWarnings({ replica }: NodeContext, isConfigured: boolean)
 }
 
 /** Without fencing only armed watchdogs prove an end (rule 11), in a tie with a witness object (rule 19). */
-function watchdogWarnings({ consensus, state }: NodeContext['replica']): string[] {
+function watchdogWarnings({ replica, handsOff }: NodeContext): string[] {
+  const { consensus, state, facts } = replica;
   const { voters, object } = consensus.members.members;
   const hosts = [...state.members.values()].filter(
     ({ status, witness }) => !witness && (status === 'admitted' || status === 'lost'),
   );
   const isTimed = voters.length !== 2 || object !== undefined;
-  const unarmed = hosts.filter(({ watchdogMs }) => watchdogMs === null).map(({ name }) => name);
+  // The status shows a maintenance by itself; a watchdog that is disarmed for it is no fault of the configuration.
+  const isPaused = (name: string) =>
+    facts.durationMs('fencing-watchdog-timeout', 0) > 0 && handsOff.coversNode(name);
+  const unarmed = hosts
+    .filter(({ name, watchdogMs }) => watchdogMs === null && !isPaused(name))
+    .map(({ name }) => name);
   if (!isTimed || unarmed.length === hosts.length)
     return ['No fencing is configured: exclusive resources are not recovered from a lost member.'];
   if (unarmed.length === 0) return [];
@@ -104,7 +142,7 @@ function watchdogWarnings({ consensus, state }: NodeContext['replica']): string[
 }
 
 /** Failed attempts of this member to fence the other one of two voters, as a leader would report them. */
-export function tieFencings({ tie, options, replica }: NodeContext): FenceReport[] {
+export function tieFencings({ tie, options, replica, fenceSetup }: NodeContext): FenceReport[] {
   const target = replica.consensus.members.members.voters.find(({ name }) => name !== options.name);
   if (!tie.problem || !target) return [];
   const { reason, atMs, failures } = tie.problem;
@@ -112,7 +150,7 @@ export function tieFencings({ tie, options, replica }: NodeContext): FenceReport
     {
       target: target.name,
       targetIncarnation: replica.state.members.get(target.name)?.incarnation ?? 0,
-      action: replica.facts.option('fencing-action') === 'off' ? 'off' : 'reboot',
+      action: fenceSetup.action,
       device: null,
       state: 'failed',
       requestedBy: options.name,
@@ -134,18 +172,19 @@ function turnText({ tie: { fencesAtMs }, options, wallMs }: NodeContext, name: s
   return ` If ${name} is not heard before, ${options.name} has it fenced at ${at}.`;
 }
 
-function keepsText({ replica }: NodeContext): string {
+function keepsText({ replica, handsOff, options }: NodeContext): string {
   const policy = replica.facts.option('no-quorum-policy');
   const keeps = policy === undefined || policy === 'ignore' || policy === 'freeze';
-  return keeps
+  return keeps || handsOff.coversNode(options.name)
     ? 'services stay where they are, and nothing is taken over'
     : `services end here (no-quorum-policy=${policy}), and nothing is taken over`;
 }
 
-function proofAdvice({ tie }: NodeContext, name: string): string[] {
+function proofAdvice({ tie, autonomy }: NodeContext, name: string): string[] {
   const { problem } = tie;
   const tried = problem ? `Power control does not confirm that ${name} is off: ${problem.reason}. ` : '';
+  const suspended = autonomy.isFencingSuspended ? `${name} is not fenced during maintenance. ` : '';
   return [
-    `${tried}If you have seen that ${name} has no power: holdfast node confirm ${name} --powered-off --reason TEXT`,
+    `${suspended}${tried}If you have seen that ${name} has no power: holdfast node confirm ${name} --powered-off --reason TEXT`,
   ];
 }

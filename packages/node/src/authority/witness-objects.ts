@@ -5,6 +5,8 @@ import type { Replica } from '../replicated/replica.ts';
 
 /** Feature level since which members know witness objects. */
 export const WITNESS_OBJECT_LEVEL = 6;
+/** Feature level since which a witness object has a marker for each voter. */
+export const WITNESS_MARKER_LEVEL = 7;
 /** Longest wait for an answer; the store's adapter gives up earlier. Milliseconds. */
 const ANSWER_MS = 15_000;
 /** Pause before an object is to be created once more, after a store that did not answer. Milliseconds. */
@@ -46,7 +48,8 @@ export class WitnessObjects {
     const key = keyOf(action, object);
     const known = this.#known.get(key);
     const troubleMs = action === 'create' ? RETRY_MS : TROUBLE_MS;
-    const countsMs = known?.answer.problem === undefined ? youngMs : Math.min(youngMs, troubleMs);
+    const isFinal = known?.answer.problem === undefined || known.answer.unsafe;
+    const countsMs = isFinal ? youngMs : Math.min(youngMs, troubleMs);
     if (known !== undefined && nowMs - known.atMs < countsMs) return known.answer;
     if (nowMs - (this.#askedMs.get(key) ?? Number.NEGATIVE_INFINITY) < ANSWER_MS) return undefined;
     this.#askedMs.set(key, nowMs);

@@ -18,6 +18,12 @@ export interface AdmissionParts extends RemainsParts {
   readonly schedule: PlanSchedule;
 }
 
+/** A node that may leave, with the instances that go on running there in maintenance. */
+interface Leaver {
+  readonly record: MemberRecord;
+  readonly keeps: readonly string[];
+}
+
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** The leader's care for the member list: who is admitted, lost or leaving (rules 6, 11, 13, 17). */
@@ -88,15 +94,17 @@ export class Admissions {
 
   advance(): void {
     this.#againAtMs = NEVER;
-    for (const record of [...this.#context.replica.state.members.values()]) {
+    const { state } = this.#context.replica;
+    for (const record of [...state.members.values()]) {
       if (this.#busy.has(record.name)) continue;
       this.#considerHello(record);
       if (record.status === 'admitted') this.#considerLoss(record);
       if (record.status === 'admitted') this.#askForReport(record);
       if (record.status === 'lost' || this.#isHalfProven(record)) this.#considerWatchdog(record);
       else this.#lostHereSinceMs.delete(record.name);
-      if (record.leaving && !this.#busy.has(record.name)) this.#considerRelease(record);
+      if (record.leaving && !state.stopAll && !this.#busy.has(record.name)) this.#considerRelease(record);
     }
+    if (state.stopAll) this.#considerReleaseOfAll();
     this.voters.advance();
   }
 
@@ -178,6 +186,10 @@ export class Admissions {
     const { name, incarnation } = record;
     const { nowMs, wallMs, replica, membership, outbox } = this.#context;
     if (name === replica.consensus.self) return;
+    if (this.#hasExitedCleanly(record)) {
+      this.#release([{ record, keeps: [] }]);
+      return;
+    }
     const dueMs = this.losses.lossDueMs(record, membership.stateOf(name));
     if (dueMs > nowMs) {
       if (dueMs < NEVER) this.#again(dueMs - nowMs);
@@ -193,6 +205,13 @@ export class Admissions {
       this.#parts.current.memberGone(name);
       this.#schedule.renewed(`${name} is lost`);
     });
+  }
+
+  /** True if a node that was shutting down has said goodbye, which it does only once nothing is active on it. */
+  #hasExitedCleanly({ name, incarnation, leaving }: MemberRecord): boolean {
+    const { membership, replica } = this.#context;
+    if (!leaving || membership.stateOf(name) !== 'left') return false;
+    return membership.peer(name)?.incarnation === incarnation && !replica.state.holdings.mayHold(name);
   }
 
   /** Rule 18: cut off from storage or network, with something left that does not need it. */
@@ -232,15 +251,11 @@ export class Admissions {
 
   #considerRelease(record: MemberRecord): void {
     const keeps = remainsOf(record, this.#context, this.#parts);
-    if (!keeps || this.#isNeeded()) return;
-    const { replica, nowMs, outbox, timing } = this.#context;
-    const { name, incarnation } = record;
+    if (!keeps) return;
+    const { replica, nowMs, timing } = this.#context;
+    const { name } = record;
     const { members } = replica.consensus.members;
     const isSelf = name === replica.consensus.self;
-    if (isSelf && replica.state.stopAll) {
-      this.#endLast(name, incarnation);
-      return;
-    }
     const rest = members.voters.filter((voter) => voter.name !== name);
     const heir = rest.find((voter) => !voter.witness && isPresent(this.#context, voter.name));
     if (isSelf && heir) {
@@ -249,7 +264,8 @@ export class Admissions {
       return;
     }
     const votes = findVoter(members, name) !== undefined;
-    if (votes && record.demote && !isSelf && !leansOnWitness(rest)) {
+    // This includes a node that began to leave in a cluster-wide stop, which the admission of another node has ended.
+    if (votes && !isSelf && !leansOnWitness(rest)) {
       const refused = replica.proposeMembershipChange(
         { type: 'demote', member: name, details: 'leave' },
         nowMs,
@@ -262,41 +278,60 @@ export class Admissions {
       this.#again(timing.heartbeatMs);
       return;
     }
-    const left = { kind: 'left', node: name, incarnation, ...(keeps.length > 0 ? { keeps } : {}) } as const;
-    this.#commit(name, left, () => {
-      if (replica.state.members.get(name)?.status !== 'left') return;
-      outbox.log('info', 'member-left', `${name} left`, { node: name, incarnation });
-      this.#board.drop(name);
-      this.#schedule.renewed(`${name} left`);
-      outbox.send(name, { kind: 'released', incarnation });
-    });
+    this.#release([{ record, keeps }]);
   }
 
-  /** When the whole cluster stops everybody stays until all services have: it takes a majority to have them stopped. */
-  #isNeeded(): boolean {
-    const { state } = this.#context.replica;
-    if (!state.stopAll) return false;
-    return [...state.members.values()].some(
-      (each) => isPresent(this.#context, each.name) && !remainsOf(each, this.#context, this.#parts),
+  /**
+   * When the whole cluster stops, every node stays until the services of all have stopped, and one entry releases them
+   * all, the leader included. A node that exited before that entry would be lost to the next leader, and fenced.
+   */
+  #considerReleaseOfAll(): void {
+    const leavers: Leaver[] = [];
+    for (const record of this.#context.replica.state.members.values()) {
+      if (record.status !== 'admitted') continue;
+      if (!record.leaving || this.#busy.has(record.name)) return;
+      const keeps = remainsOf(record, this.#context, this.#parts);
+      if (!keeps) return;
+      leavers.push({ record, keeps });
+    }
+    if (leavers.length > 0) this.#release(leavers);
+  }
+
+  #release(leavers: readonly Leaver[]): void {
+    const { replica, outbox } = this.#context;
+    const commands = leavers.map(({ record: { name: node, incarnation }, keeps }) => {
+      return { kind: 'left', node, incarnation, ...(keeps.length > 0 ? { keeps } : {}) } as const;
+    });
+    for (const { node } of commands) this.#busy.add(node);
+    // Anonymous instances and shared roles get their holdings here.
+    const holdings = leavers.flatMap(({ record: { name: node, incarnation }, keeps }) =>
+      keeps.map((instance) => ({ instance, node, incarnation })),
+    );
+    replica.propose(
+      holdings.length > 0 ? [{ kind: 'grant', holdings }, ...commands] : commands,
+      (outcomes) => {
+        for (const { node, incarnation } of commands) {
+          this.#busy.delete(node);
+          if (outcomes === null || replica.state.members.get(node)?.status !== 'left') continue;
+          outbox.log('info', 'member-left', `${node} left`, { node, incarnation });
+          this.#board.drop(node);
+          this.#schedule.renewed(`${node} left`);
+          outbox.send(node, { kind: 'released', incarnation });
+        }
+        this.#again(0);
+      },
     );
   }
 
   /**
-   * The list is frozen, so without the others this leader could not even commit that it leaves: it just ends, once they
-   * have heard that they may.
+   * The leader goes last. For a witness alone it need not wait: that has nothing to be led for. It does wait for a
+   * voter that is merely suspected or has only just reconnected, which would be left without a majority.
    */
-  #endLast(name: string, incarnation: number): void {
-    const { replica, membership, outbox, timing } = this.#context;
-    this.#again(timing.heartbeatMs);
-    const isHeard = (other: string) => other !== name && membership.stateOf(other) === 'alive';
-    if (![...replica.state.members.keys()].some(isHeard))
-      outbox.send(name, { kind: 'released', incarnation });
-  }
-
-  /** The leader goes last. For a witness alone it need not wait: that has nothing to be led for. */
   #anyoneElsePresent(self: string): boolean {
-    for (const { name, witness } of this.#context.replica.state.members.values()) {
-      if (name !== self && !witness && isPresent(this.#context, name)) return true;
+    const { state, consensus } = this.#context.replica;
+    for (const { name, witness, status } of state.members.values()) {
+      if (name === self || witness) continue;
+      if (isPresent(this.#context, name) || (status === 'admitted' && consensus.follows(name))) return true;
     }
     return false;
   }

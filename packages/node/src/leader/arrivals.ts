@@ -1,8 +1,10 @@
-import { newestRecord } from '../member/operation-history.ts';
+import type { ResourceHistory } from '@holdfast/model';
+import { newestRecord, provesStopped } from '../member/operation-history.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { Holding } from '../replicated/command.ts';
 import { readTransitionKey } from '../transition-key.ts';
 import { judge } from './holding-evidence.ts';
+import { isInterrupted, withFailedMigration } from './interrupted-migrations.ts';
 import type { BoardEntry, MemberBoard } from './member-board.ts';
 import type { TransitionsUnderWay } from './transitions-under-way.ts';
 
@@ -61,6 +63,32 @@ export class Arrivals {
     const newest = newestOrder(entry, holding.instance);
     const from = Math.max(quietSince, this.#dispatched.get(holdingName(holding)) ?? 0);
     if (newest?.term !== term || newest.transition <= from) return false;
+    return this.isQuiet(holding);
+  }
+
+  /** True if a migration to this holder was interrupted, and no stop has succeeded there since. */
+  needsStop(holding: Holding, entry: BoardEntry): boolean {
+    const history = entry.histories.get(holding.instance);
+    const { state } = this.#context.replica;
+    const source = state.members.get(holding.from?.node ?? '');
+    const atSource =
+      source && this.#board.current(source.name, source.incarnation)?.histories.get(holding.instance);
+    if (!history || !isInterrupted(state, holding, history, atSource)) return false;
+    const isStopped = provesStopped(history) && newestRecord(history)?.operation === 'stop';
+    return !(isStopped && this.isFresh(holding, entry));
+  }
+
+  /** The history of a member as the policy engine is to see it. */
+  read(member: string, entry: BoardEntry, history: ResourceHistory): ResourceHistory {
+    const { holdings, holders } = this.#context.replica.state;
+    if (!holdings.arriving.has(history.id)) return history;
+    const holder = holders.get(history.id)?.find(({ node, from }) => node === member && from);
+    if (!holder?.from || !this.needsStop({ instance: history.id, ...holder }, entry)) return history;
+    return withFailedMigration(history, holder.from.node);
+  }
+
+  /** True if nothing is in progress that could bring the instance to this holder. */
+  isQuiet(holding: Holding): boolean {
     return this.#isQuiet(holding, this.#current.migrating());
   }
 
@@ -102,7 +130,7 @@ export class Arrivals {
       return false;
     }
     if (!this.#quietSince.has(name)) this.#quietSince.set(name, this.#current.newest);
-    if (judge(entry, instance) !== 'released') {
+    if (judge(entry, instance) !== 'released' || this.needsStop(holding, entry)) {
       this.#askAtMs.delete(name);
       return false;
     }

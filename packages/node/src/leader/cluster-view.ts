@@ -5,20 +5,25 @@ import {
   type ConfiguredNode,
   isPoolState,
   isPrivateAttribute,
+  isReinitRequest,
   isReplicationReport,
   type NodeState,
   type Primitive,
   type ResourceHistory,
 } from '@holdfast/model';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
+import { type ConfigurationFacts, holdingSubject } from '../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
+import type { Definition } from '../replicated/service-identity.ts';
 import { eachPrimitive } from './each-primitive.ts';
+import { sentByLostNodes } from './interrupted-migrations.ts';
 import type { BoardEntry, MemberBoard } from './member-board.ts';
 import { asNeverRan, neverRan } from './never-ran.ts';
-import { activeRetired, withRemoved } from './removed-resources.ts';
+import { activeRetired, withoutProbesOfHeirs, withRemoved } from './removed-resources.ts';
+import { blockedByFormerNames, unattendedHistories } from './unattended.ts';
 import { withUnsureProbes } from './unsure-probes.ts';
 import { withUnfencing } from './with-unfencing.ts';
+import { withoutUnsupported } from './without-unsupported.ts';
 
 /** Parts of the replicated state that the policy engine gets to see. */
 export type ViewedState = Pick<
@@ -28,6 +33,8 @@ export type ViewedState = Pick<
 
 export interface ClusterViewOptions {
   readonly state: ViewedState;
+  /** The facts of the configuration in `state`. */
+  readonly facts: ConfigurationFacts;
   readonly board: MemberBoard;
   readonly leader: string;
   readonly wallMs: number;
@@ -47,7 +54,7 @@ export interface ClusterViewOptions {
 /** The policy engine's input: the replicated configuration and what the members reported, in the CIB's terms. */
 export function clusterView(options: ClusterViewOptions): ClusterInformation {
   const { state, leader, wallMs } = options;
-  return {
+  const view: ClusterInformation = {
     header: {
       'have-quorum': '1',
       'dc-uuid': leader,
@@ -67,6 +74,7 @@ export function clusterView(options: ClusterViewOptions): ClusterInformation {
       tickets: state.siteTickets.list,
     },
   };
+  return withoutUnsupported(view, state.configuration.configuration);
 }
 
 /**
@@ -75,9 +83,10 @@ export function clusterView(options: ClusterViewOptions): ClusterInformation {
  * to prove the contrary is left alone (rule 17).
  */
 function effectiveConfiguration(options: ClusterViewOptions): Configuration {
-  const { state, board, fencing, liveMigration, unfences } = options;
+  const { state, facts, board, fencing, liveMigration, unfences } = options;
   const removed = activeRetired(state, board);
-  const configured = withRemoved(state.configuration.configuration, removed);
+  const stopping = withRemoved(state.configuration.configuration, removed);
+  const configured = withoutProbesOfHeirs(stopping, removed, state, board);
   const configuration = fencing ? withUnfencing(configured, unfences) : configured;
   const witnesses = new Set(
     [...state.members.values()].filter(({ witness }) => witness).map(({ name }) => name),
@@ -90,8 +99,13 @@ function effectiveConfiguration(options: ClusterViewOptions): Configuration {
   const overrides = new Map<string, string>();
   if (!fencing) overrides.set('fencing-enabled', 'false');
   if (state.stopAll) overrides.set('stop-all-resources', 'true');
-  const blocked = heldBy(state, fencing ? ['left'] : ['left', 'lost']);
-  const leave = (each: Primitive) => (blocked.has(each.id) ? override(each, 'is-managed') : each);
+  const blocked = new Set([
+    ...(fencing ? [] : heldBy(state, ['lost'])),
+    ...sentByLostNodes(state).map((instance) => holdingSubject(instance).resource),
+    ...blockedByFormerNames(state, facts, fencing ? ['left'] : ['left', 'lost']).keys(),
+  ]);
+  const leave = <T extends Definition>(each: T) =>
+    blocked.has(each.id) ? override(each, 'is-managed') : each;
   const stay = (each: Primitive) => (liveMigration ? each : withoutLiveMigration(each));
   const changes = blocked.size > 0 || !liveMigration;
   return {
@@ -99,7 +113,9 @@ function effectiveConfiguration(options: ClusterViewOptions): Configuration {
     nodes,
     options: overrides.size > 0 ? overrideOptions(configuration.options, overrides) : configuration.options,
     resources: changes
-      ? configuration.resources.map((each) => eachPrimitive(each, (one) => leave(stay(one))))
+      ? configuration.resources.map((each) =>
+          each.kind === 'bundle' ? leave(each) : eachPrimitive(each, (one) => leave(stay(one))),
+        )
       : configuration.resources,
   };
 }
@@ -142,6 +158,11 @@ function nodeState(options: ClusterViewOptions, member: MemberRecord): NodeState
       hasHistory: entry !== undefined,
     };
   }
+  const { templates } = state.configuration.configuration;
+  const running =
+    status === 'left' ? unattendedHistories(state, { facts: options.facts, templates }, name) : [];
+  if (running.length > 0)
+    return { ...offlineState(name), unattended: true, resources: running, hasHistory: true };
   const unclean = status === 'lost' && holdsAnything(state, name);
   return {
     ...base,
@@ -198,7 +219,7 @@ function holdsAnything(state: ViewedState, node: string): boolean {
 
 function transientBlock(node: string, attributes: Readonly<Record<string, string>>): AttributeBlock[] {
   const isShown = (name: string) =>
-    !isPrivateAttribute(name) || isReplicationReport(name) || isPoolState(name);
+    !isPrivateAttribute(name) || isReplicationReport(name) || isReinitRequest(name) || isPoolState(name);
   const shown = Object.entries(attributes).filter(([name]) => isShown(name));
   const pairs = shown.map(([name, value]) => ({
     id: `status-${node}-${name}`,
@@ -231,7 +252,7 @@ function withoutLiveMigration(primitive: Primitive): Primitive {
 }
 
 /** The primitive with a meta attribute that is false whatever the configuration says. */
-function override(primitive: Primitive, name: 'is-managed' | 'allow-migrate'): Primitive {
+function override<T extends Definition>(primitive: T, name: 'is-managed' | 'allow-migrate'): T {
   const id = `${primitive.id}-holdfast-${name}`;
   const block: AttributeBlock = { id, score: 'INFINITY', rules: [], pairs: [{ id, name, value: 'false' }] };
   return { ...primitive, meta: [block, ...primitive.meta] };

@@ -44,6 +44,8 @@ export class Dispatch {
   readonly #schedule: PlanSchedule;
   /** First halves of live migrations that wait for the word of their targets. */
   #unannounced: Dispatched[] = [];
+  /** Actions that found the same half of a live migration in progress. */
+  readonly #overtaken = new Set<number>();
 
   constructor(context: NodeContext, transition: number, parts: DispatchParts) {
     this.#transition = transition;
@@ -69,6 +71,15 @@ export class Dispatch {
         walker.complete(action.id, true);
         continue;
       }
+      if (this.#isInProgress(action)) {
+        this.#overtaken.add(action.id);
+        deferred.push(action.id);
+        continue;
+      }
+      if (this.#overtaken.has(action.id)) {
+        this.#fail(walker, action, 'an earlier transition has executed it');
+        continue;
+      }
       const prepared = this.#prepare(walker, action);
       if (prepared === 'wait') deferred.push(action.id);
       else if (prepared === 'impossible') this.#fail(walker, action, 'its member is not there');
@@ -77,6 +88,13 @@ export class Dispatch {
     for (const id of deferred) walker.putBack(id);
     this.#survey.review(walker);
     this.#grantAndSend(walker, ready);
+  }
+
+  /** A half of a live migration that an earlier leader ordered cannot be repeated: the second run would fail. */
+  #isInProgress(action: GraphAction): boolean {
+    const { operation, resource } = action;
+    if (!operation.startsWith('migrate_') || !resource) return false;
+    return this.#board.get(placeOf(action))?.inFlight.includes(`${resource.id}_${operation}_0`) === true;
   }
 
   #fail(walker: GraphWalker, action: GraphAction, reason: string): void {

@@ -1,6 +1,6 @@
 import type { Configuration } from '@holdfast/model';
+import { metaValues } from '@holdfast/model';
 import { configuresUnfencing } from '@holdfast/policy-engine';
-import { metaValues } from '../replicated/meta-values.ts';
 
 /**
  * Rule 18: which resources a cut through storage or network ends, by id. Those that need it to be open

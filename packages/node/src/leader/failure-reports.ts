@@ -1,24 +1,37 @@
-import { OCF } from '@holdfast/model';
+import { OCF, type OperationRecord, type ResourceHistory } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
+import { isFailedMigration } from '../member/operation-history.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { Leadership } from './leadership.ts';
 import type { BoardEntry } from './member-board.ts';
 
 /** Failures on each member with their number: from the records, and from counts that outlived their record. */
-export function failureReports({ replica }: NodeContext, { board }: Leadership): FailureReport[] {
+export function failureReports({ replica }: NodeContext, { board, planner }: Leadership): FailureReport[] {
   const failures: FailureReport[] = [];
-  for (const { name, incarnation } of replica.state.members.values()) {
-    const entry = board.current(name, incarnation);
+  for (const { name, incarnation, status } of replica.state.members.values()) {
+    // A node may still report after it was declared lost. No cleanup reaches it once it is off.
+    const entry = status === 'admitted' ? board.current(name, incarnation) : undefined;
     if (entry) failures.push(...recorded(name, entry), ...onlyCounted(name, entry));
   }
-  return failures;
+  return failures.map((failure) => {
+    const retry = planner.retries.next(failure.resource);
+    const isRetried = retry?.obstacle === undefined && retry?.nodes.includes(failure.node);
+    return retry && isRetried ? { ...failure, retryInMs: retry.inMs } : failure;
+  });
+}
+
+/** A failed half of a live migration has a record of its own until the next start or stop. */
+function lastFailure(history: ResourceHistory | undefined): OperationRecord | undefined {
+  return history?.operations.findLast(
+    (each) => each.id.endsWith('_last_failure_0') || isFailedMigration(each),
+  );
 }
 
 function recorded(node: string, { histories, attributes }: BoardEntry): FailureReport[] {
   const failures: FailureReport[] = [];
   for (const history of histories.values()) {
-    for (const record of history.operations) {
-      if (!record.id.endsWith('_last_failure_0')) continue;
+    const record = lastFailure(history);
+    if (record) {
       failures.push({
         resource: history.id,
         node,
@@ -41,7 +54,7 @@ function onlyCounted(node: string, { histories, attributes }: BoardEntry): Failu
     const found = /^fail-count-((.+)#(.+)_(\d+))$/.exec(name);
     const [, key = '', resource = '', operation = '', intervalMs] = found ?? [];
     if (!found) continue;
-    const failure = histories.get(resource)?.operations.find(({ id }) => id === `${resource}_last_failure_0`);
+    const failure = lastFailure(histories.get(resource));
     if (failure?.operation === operation && failure.intervalMs === Number(intervalMs)) continue;
     failures.push({
       resource,

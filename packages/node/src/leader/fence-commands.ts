@@ -1,5 +1,6 @@
 import type { FenceAttempt } from '@holdfast/fencing';
 import type { FenceCommand } from '@holdfast/protocol';
+import { fenceCommand } from '../fence-setup.ts';
 import type { NodeContext } from '../node-context.ts';
 
 interface Sent {
@@ -20,25 +21,10 @@ export class FenceCommands {
     this.#context = context;
   }
 
-  send({ device, host, proves, targetCheck, ...attempt }: FenceAttempt): void {
+  send(attempt: FenceAttempt): void {
     const { outbox, replica, nowMs, timing } = this.#context;
-    const command: FenceCommand = {
-      kind: 'fence',
-      term: replica.consensus.term,
-      attempt: attempt.attemptId,
-      target: attempt.target,
-      agent: device.agent,
-      action: attempt.agentAction,
-      targetName: attempt.targetName,
-      targetArgument: device.targetArgument ?? null,
-      targetCheck: targetCheck ?? null,
-      parameters: device.parameters,
-      timeoutMs: attempt.timeoutMs,
-      device: device.id,
-      targetIncarnation: attempt.targetIncarnation,
-      proves: proves ?? null,
-      ...(targetCheck === undefined ? {} : { checkAction: device.questions[targetCheck] }),
-    };
+    const { host } = attempt;
+    const command = fenceCommand(attempt, replica.consensus.term);
     if (host !== replica.consensus.self)
       this.#sent.set(attempt.attemptId, { host, command, againAtMs: nowMs + timing.repeatMs });
     outbox.send(host, command);

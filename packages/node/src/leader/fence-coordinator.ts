@@ -1,7 +1,6 @@
 import {
   type DeviceLevel,
   FenceDesk,
-  type FenceDevice,
   type FenceOrder,
   type FenceOutcome,
   fenceDevices,
@@ -10,7 +9,7 @@ import type { Configuration } from '@holdfast/model';
 import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
-import { ConfigurationFacts, holdingSubject, plainValue } from '../replicated/configuration-facts.ts';
+import { ConfigurationFacts, holdingSubject } from '../replicated/configuration-facts.ts';
 import { mayAskDevices } from './device-question.ts';
 import { DeviceReturn } from './device-return.ts';
 import { behindFabric } from './fabric-scope.ts';
@@ -37,7 +36,6 @@ type Proof = Extract<ReplicatedCommand, { kind: 'proof' }>;
 
 const KEPT_HISTORY = 50;
 const RECHECK_MS = 15 * 60_000;
-const TIMEOUT_MS = 60_000;
 /** From this feature level on a proof may leave a part of what its target holds. */
 const KNOWS_KEEPS = 2;
 
@@ -51,10 +49,6 @@ export class FenceCoordinator {
   readonly #returning: ReturningMembers;
   readonly #devicesBack: DeviceReturn;
   readonly #work = new Map<string, Work>();
-  #configured: { readonly index: number; readonly agents: number } | undefined;
-  #devices: readonly FenceDevice[] = [];
-  /** They were read of this configuration, and are the same in all with its resources, templates and options. */
-  #devicesFrom: Configuration | undefined;
   /** The newest first. */
   readonly history: FenceReport[];
   /** Lives that were heard of machines when their power went, and when that was. */
@@ -82,13 +76,13 @@ export class FenceCoordinator {
   /** Devices exist and fencing is not switched off. */
   get enabled(): boolean {
     this.#configure();
-    return this.desk.configured && this.#context.replica.facts.flag('fencing-enabled', true);
+    return this.#context.fenceSetup.enabled;
   }
 
   /** Devices that would be used against a member, level by level; none where fencing is switched off. */
   levelsAgainst(target: string): readonly DeviceLevel[] {
     if (!this.enabled) return [];
-    return this.desk.levelsOf({ target, action: 'reboot', attributes: this.#attributesOf(target) });
+    return this.#context.fenceSetup.levelsOf(this.desk, target, 'reboot');
   }
 
   /** The same, if this were the configuration. */
@@ -161,7 +155,7 @@ export class FenceCoordinator {
 
   #begin(order: FenceOrder, done: FenceDone[]): void {
     const { target, targetIncarnation, action, requestedBy, reason } = order;
-    if (!this.desk.request(order, this.#attributesOf(target), this.#context.nowMs)) {
+    if (!this.#context.fenceSetup.request(this.desk, order, this.#context.nowMs)) {
       this.#work.delete(target);
       for (const each of done) each(false, 'it failed lately and is tried again after a wait');
       return;
@@ -364,41 +358,11 @@ export class FenceCoordinator {
   }
 
   #configure(): void {
-    const { replica, fenceAgents } = this.#context;
-    const { state, facts } = replica;
-    const { configIndex: index } = state;
-    if (this.#configured?.index === index && this.#configured.agents === fenceAgents.version) return;
-    const isSame = this.#configured?.agents === fenceAgents.version;
-    this.#configured = { index, agents: fenceAgents.version };
-    const { configuration } = state.configuration;
-    const { resources, templates, options } = configuration;
-    const before = this.#devicesFrom;
-    if (
-      !isSame ||
-      before?.resources !== resources ||
-      before.templates !== templates ||
-      before.options !== options
-    ) {
-      this.#devicesFrom = configuration;
-      const timeoutMs = facts.durationMs('fencing-timeout', TIMEOUT_MS) || TIMEOUT_MS;
-      this.#devices = fenceDevices(configuration, { traitsOf: fenceAgents.traitsOf, timeoutMs });
-    }
-    this.desk.configure(this.#devices, configuration.fencingTopology);
+    const { replica, fenceSetup } = this.#context;
+    const { facts } = replica;
+    fenceSetup.configure(this.desk);
     this.desk.backOff.maxAttempts = Math.max(1, facts.count('fencing-max-attempts', 10));
     this.desk.backOff.recheckMs = facts.durationMs('cluster-recheck-interval', RECHECK_MS) || RECHECK_MS;
-  }
-
-  #attributesOf(target: string): ReadonlyMap<string, string> {
-    const { configuration } = this.#context.replica.state.configuration;
-    const node = configuration.nodes.find(({ name }) => name === target);
-    const attributes = new Map<string, string>();
-    for (const { pairs } of node?.attributes ?? []) {
-      for (const { name } of pairs) {
-        const value = name === undefined ? undefined : plainValue(node?.attributes ?? [], name);
-        if (name !== undefined && value !== undefined) attributes.set(name, value);
-      }
-    }
-    return attributes;
   }
 
   #keep(report: FenceReport): void {

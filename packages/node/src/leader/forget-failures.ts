@@ -1,4 +1,4 @@
-import type { ResourceHistory } from '@holdfast/model';
+import { OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import { provesStopped } from '../member/operation-history.ts';
 import type { NodeContext } from '../node-context.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
@@ -42,8 +42,8 @@ export function forgetFailures(context: NodeContext, { resource, operation, node
 
 /**
  * Has members look anew at what is stopped there as far as they know: somebody may have started it by hand, or by
- * another manager. Nothing is started before all of them have. What runs is left alone, since its history holds what it
- * was started with (rule 20), and monitors watch it.
+ * another manager. Nothing is started before all of them have. An active instance is probed only if no monitor watches
+ * it and it has a holding, which keeps its dependents running until the result is known.
  */
 export function probeAgain(context: NodeContext, board: MemberBoard, choice: ForgottenFailures): void {
   const { replica, outbox } = context;
@@ -53,11 +53,22 @@ export function probeAgain(context: NodeContext, board: MemberBoard, choice: For
     const histories = board.get(name)?.histories ?? new Map<string, ResourceHistory>();
     const asked = choice.resource === null ? [...histories.values()] : [histories.get(choice.resource)];
     for (const history of asked) {
-      if (history === undefined || !provesStopped(history)) continue;
+      if (history === undefined) continue;
       const { id: resource } = history;
-      board.forget(name, resource);
+      if (provesStopped(history)) board.forget(name, resource);
+      else if (!replica.facts.isExclusive(resource) || !isUnmonitored(history)) continue;
       const order = { kind: 'records', term, order: 'reprobe', resource, name: null, value: null } as const;
       outbox.send(name, { ...order, operation: null });
     }
   }
+}
+
+/** True for an active instance that has no recurring monitor and no operation in progress. */
+function isUnmonitored({ copy, operations }: ResourceHistory): boolean {
+  return (
+    copy !== undefined &&
+    operations.every(({ intervalMs, opStatus }) =>
+      intervalMs > 0 ? opStatus === OP_STATUS.cancelled : opStatus !== OP_STATUS.pending,
+    )
+  );
 }

@@ -1,4 +1,5 @@
 import type { ResourceHistory } from '@holdfast/model';
+import { FEATURE_LEVEL } from '@holdfast/protocol';
 import { isFailedProbe, isFoundPromoted } from '../member/operation-history.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { Holder, Holding } from '../replicated/command.ts';
@@ -38,6 +39,7 @@ export class FoundCopies {
   /** A member has told of these. */
   reported(member: string, histories: readonly ResourceHistory[]): void {
     if (histories.length === 0) return;
+    this.reconfigured();
     const { facts } = this.#context.replica;
     const holdings: string[] = [];
     for (const { id } of histories) {
@@ -52,13 +54,13 @@ export class FoundCopies {
   reconfigured(): void {
     const before = this.#configuration;
     this.#configuration = this.#context.replica.state.configuration;
-    const holdings = newlyExclusive(before.configuration, this.#configuration.configuration);
+    const holdings = newlyExclusive(before.configuration, this.#configuration.configuration, FEATURE_LEVEL);
     if (holdings.length === 0) return;
     for (const member of this.#context.replica.state.members.keys()) this.#look(member, holdings, true);
   }
 
   #look(member: string, instances: readonly string[], changed = false): void {
-    const { state } = this.#context.replica;
+    const { state, facts } = this.#context.replica;
     const record = state.members.get(member);
     const entry = record?.status === 'admitted' && this.#board.current(member, record.incarnation);
     if (!entry) return;
@@ -69,9 +71,12 @@ export class FoundCopies {
       if (holders.some((each) => each.node === member && each.incarnation === incarnation)) continue;
       const isKnown = (history: ResourceHistory) => !neverRan(state, record, entry, history);
       if (!isHere(entry, instance, isKnown)) continue;
-      found.push({ instance, node: member, incarnation });
-      // After a change that made it exclusive there is nothing wrong with that.
-      if (!changed) this.#noteTwice(instance, member, holders);
+      const holding = { instance, node: member, incarnation };
+      found.push(holding);
+      // Several instances are expected of a clone that was just deleted, or that a change has made exclusive.
+      const isDeleted = facts.definitionOf(holdingSubject(instance).resource) === undefined;
+      if (!changed && !isDeleted && !this.#granting.has(holdingName(holding)))
+        this.#noteTwice(instance, member, holders);
     }
     this.#grant(member, found);
   }

@@ -32,6 +32,13 @@ export function judge(
   return all.some((each) => isConclusive(each) && !provesNotPromoted(each)) ? 'held' : 'unknown';
 }
 
+/** True if a member has reported a history that is about a holding. */
+export function hasRecord({ histories }: BoardEntry, holding: string): boolean {
+  const { resource, promotedRole } = holdingSubject(holding);
+  if (!promotedRole) return histories.has(holding);
+  return [...histories.keys()].some((id) => holdingSubject(id).resource === resource);
+}
+
 function isConclusive(history: ResourceHistory): boolean {
   return history.operations.some(({ opStatus }) => opStatus >= 0);
 }

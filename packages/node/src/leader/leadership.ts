@@ -1,14 +1,18 @@
 import type { Configuration } from '@holdfast/model';
+import { RUNNING_CLUSTER, readCluster } from '@holdfast/policy-engine';
 import { assert } from '@holdfast/ports';
 import type { FenceAnswer, Hello, LeaveWish, MemberReport, StatusReport } from '@holdfast/protocol';
 import type { LeaseDesk } from '../authority/lease-desk.ts';
 import { declaredFailureIn } from '../member/declared-failure.ts';
 import type { NodeContext } from '../node-context.ts';
+import { usesTicket } from '../tickets/ticket-reports.ts';
+import { TicketRevoker } from '../tickets/ticket-revoker.ts';
 import { soonestMs, type TimedPart } from '../timed-part.ts';
 import { Admissions } from './admissions.ts';
 import { AttributeDesk } from './attribute-desk.ts';
 import { BoardReview } from './board-review.ts';
 import { ClaimDesk } from './claim-desk.ts';
+import { ConnectionHoldings } from './connection-holdings.ts';
 import { DeviceAnswers } from './device-answers.ts';
 import { DeviceTrials } from './device-trials.ts';
 import { FeatureLevels } from './feature-levels.ts';
@@ -46,6 +50,7 @@ export class Leadership {
   readonly losses: LossForecaster;
   /** Members that can run fence agents, and the devices that they reach. */
   readonly hosts: FenceHosts;
+  readonly tickets: TicketRevoker;
   readonly #trials: DeviceTrials;
   readonly #ownership: OwnershipDesk;
   readonly #found: FoundCopies;
@@ -84,6 +89,16 @@ export class Leadership {
     this.admissions = new Admissions(context, { board, leases, fencing, schedule, current, planner });
     this.losses = new LossForecaster(context, { board, fencing, hosts, planner });
     this.#trials = new DeviceTrials(context, { fencing, hosts, planner });
+    this.tickets = new TicketRevoker(context, {
+      isInUse: (ticket) =>
+        readCluster(planner.view(), RUNNING_CLUSTER).instances.some(
+          // What was left running on a node without its daemon may have lost power since.
+          (each) =>
+            usesTicket(each, ticket) &&
+            context.replica.state.members.get(each.node ?? '')?.status === 'admitted',
+        ),
+      replan: (reason) => schedule.renewed(reason),
+    });
     const unsafeCare = new UnsafeCare(context, board);
     this.#parts = [
       new ClaimDesk(context, board),
@@ -92,6 +107,7 @@ export class Leadership {
       levels,
       new ObjectCare(context),
       new StagedCare(context),
+      new ConnectionHoldings(context),
       unsafeCare,
       // Ahead of fencing, for which they give way.
       this.#trials,
@@ -105,10 +121,12 @@ export class Leadership {
 
   end(): void {
     this.#ended = true;
+    this.tickets.end();
     this.current.walks = [];
   }
 
   hello(from: string, hello: Hello): void {
+    this.tickets.received(from, hello);
     if (!this.#levels.refuses(from, hello)) this.admissions.hello(from, hello);
   }
 
@@ -130,6 +148,7 @@ export class Leadership {
     if (verdict === 'repeated') return;
     this.#compareHash(from, report);
     if (record?.incarnation !== report.incarnation) return;
+    this.tickets.received(from, report);
     const isNews = report.attributes !== null && this.#attributes.told(from, before, report.dampening);
     this.fencing.heard(from, report.fencings ?? []);
     this.#ownership.review(from);
@@ -166,6 +185,8 @@ export class Leadership {
   /** Goes on as far as possible; called in every step that may have changed something. */
   advance(): void {
     if (!this.#mayDecide) return;
+    this.tickets.advance();
+    if (this.tickets.blocksLeader) return;
     const { state } = this.#context.replica;
     if (this.#memberVersion !== state.memberVersion || this.#configIndex !== state.configIndex) {
       this.#memberVersion = state.memberVersion;
@@ -184,7 +205,8 @@ export class Leadership {
     // No deadline makes this leader able to decide; and a part that is due and cannot act would be due again without
     // end.
     if (!this.#mayDecide) return Number.POSITIVE_INFINITY;
-    return soonestMs(this.#parts);
+    const ticketsMs = this.tickets.nextDeadlineMs();
+    return this.tickets.blocksLeader ? ticketsMs : Math.min(ticketsMs, soonestMs(this.#parts));
   }
 
   /** A state that lags behind the log is nothing to decide by. */

@@ -171,7 +171,8 @@ export class LossJudge {
    * that has been probed since has followed the log up to there.
    */
   releasesWithoutProof({ probed }: MemberRecord): boolean {
-    return this.isUnsafe() && this.#context.replica.state.unsafeKnown && probed;
+    const { state, facts } = this.#context.replica;
+    return this.isUnsafe() && facts.unsafeTerms !== null && state.unsafeKnown && probed;
   }
 
   /**

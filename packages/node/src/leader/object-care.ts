@@ -1,9 +1,9 @@
 import type { WitnessObject } from '@holdfast/consensus';
-import { LOOK_MS, WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
+import { LOOK_MS, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { TimedPart } from '../timed-part.ts';
 
-/** So long the answer counts that a store keeps to the rules. Milliseconds. */
+/** How long the result of a store's trial stays valid. Milliseconds. */
 const TRIED_MS = 3_600_000;
 const AGAIN_MS = 1000;
 const NEVER = Number.POSITIVE_INFINITY;
@@ -14,6 +14,10 @@ const NEVER = Number.POSITIVE_INFINITY;
  */
 export class ObjectCare implements TimedPart {
   readonly #context: NodeContext;
+  /** The object whose markers are being created. */
+  #next: WitnessObject | undefined;
+  /** Name of the last object whose deletion was logged. */
+  #vanished = '';
   #againAtMs = NEVER;
 
   constructor(context: NodeContext) {
@@ -28,36 +32,48 @@ export class ObjectCare implements TimedPart {
     const wanted = replica.facts.option('witness-object') || undefined;
     if (members.object === undefined && wanted === undefined) return;
     if (replica.state.featureLevel < WITNESS_OBJECT_LEVEL || index > replica.consensus.commitIndex) return;
-    if (members.object?.store === wanted && !this.#isCreated(members.object)) return;
+    if (members.object?.store === wanted && !this.#isSpent(members.object)) return;
     const object = wanted === undefined ? null : this.#newObject(wanted);
-    if (object === undefined) return;
+    if (object === undefined || (object === null && members.object === undefined)) return;
     const refused = replica.proposeMembershipChange({ type: 'object', object }, nowMs);
-    if (refused !== undefined) this.#againAtMs = nowMs + AGAIN_MS;
+    if (refused === undefined) this.#next = undefined;
+    else this.#againAtMs = nowMs + AGAIN_MS;
   }
 
   nextDeadlineMs(): number {
     return this.#againAtMs;
   }
 
-  /** Somebody has created it, and did not go on alone. */
-  #isCreated(object: WitnessObject | undefined): boolean {
+  /** True if the object cannot decide a tie for both nodes: it is claimed, deleted, or has no markers. */
+  #isSpent(object: WitnessObject | undefined): boolean {
     if (object === undefined) return false;
-    const { witnessObjects, nowMs } = this.#context;
+    const { replica, witnessObjects, outbox, nowMs } = this.#context;
+    if (object.voters === undefined && replica.state.featureLevel >= WITNESS_MARKER_LEVEL) return true;
     const answer = witnessObjects.ask('look', object, nowMs, LOOK_MS);
     this.#againAtMs = nowMs + (answer === undefined || answer.problem !== undefined ? AGAIN_MS : LOOK_MS);
-    return answer?.owner !== undefined;
+    if (answer?.vanished && this.#vanished !== object.name) {
+      this.#vanished = object.name;
+      const text = `the witness object ${object.name} vanished from its store, and is being replaced`;
+      outbox.log('warn', 'witness-object-vanished', text, { object: object.name });
+    }
+    return answer?.owner !== undefined || answer?.vanished === true;
   }
 
-  /** Undefined until the store has shown that it refuses to create what exists. */
-  #newObject(store: string): WitnessObject | undefined {
+  /** Undefined until the store has passed its trial and holds the markers; null if it has failed the trial. */
+  #newObject(store: string): WitnessObject | null | undefined {
     const { options, replica, witnessObjects, nowMs } = this.#context;
-    const { term, lastIndex } = replica.consensus;
-    const answer = witnessObjects.ask('try', { store, name: `${options.clusterUuid}/try` }, nowMs, TRIED_MS);
-    if (answer === undefined || answer.problem !== undefined) {
-      this.#againAtMs = nowMs + AGAIN_MS;
-      return undefined;
-    }
-    // Term and place in the log belong to one entry only.
-    return { store, name: `${options.clusterUuid}/${term}-${lastIndex + 1}` };
+    const { term, lastIndex, members } = replica.consensus;
+    this.#againAtMs = nowMs + AGAIN_MS;
+    const trial = witnessObjects.ask('try', { store, name: `${options.clusterUuid}/try` }, nowMs, TRIED_MS);
+    if (trial?.unsafe) return null;
+    if (trial === undefined || trial.problem !== undefined) return undefined;
+    // A leader proposes at most one object for each term and position of its log.
+    const name = `${options.clusterUuid}/${term}-${lastIndex + 1}`;
+    if (replica.state.featureLevel < WITNESS_MARKER_LEVEL) return { store, name };
+    const voters = members.members.voters.map((voter) => voter.name);
+    if (this.#next?.store !== store || this.#next.voters?.join() !== voters.join())
+      this.#next = { store, name, voters };
+    const prepared = witnessObjects.ask('prepare', this.#next, nowMs, NEVER);
+    return prepared === undefined || prepared.problem !== undefined ? undefined : this.#next;
   }
 }

@@ -2,9 +2,12 @@ import type { GraphAction, ResourceHistory } from '@holdfast/model';
 import type { NodeContext } from '../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../replicated/command.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
-import { isHeir } from '../replicated/retired-resources.ts';
+import type { MemberRecord } from '../replicated/member-record.ts';
+import { isHeir } from '../replicated/retirement.ts';
+import { rivalsOf } from '../replicated/start-gate.ts';
 import { Arrivals, holdingName } from './arrivals.ts';
-import { judge } from './holding-evidence.ts';
+import { hasRecord, judge } from './holding-evidence.ts';
+import { hasArrived } from './interrupted-migrations.ts';
 import type { BoardEntry, MemberBoard } from './member-board.ts';
 import type { TransitionsUnderWay } from './transitions-under-way.ts';
 
@@ -14,30 +17,64 @@ const GRANTED: ReadonlySet<string> = new Set(['start', 'migrate_to', 'migrate_fr
 /** Halves of a live migration: the target may get the service without executing anything itself. */
 const MIGRATING: ReadonlySet<string> = new Set(['migrate_to', 'migrate_from']);
 const ARRIVING = { arriving: true } as const;
+/** From this feature level on, every leader records the end of a migration whose source is in the log. */
+const RECORDS_SOURCE = 7;
+
+/** The changes of holdings that the reports of one member call for. */
+interface Findings {
+  readonly stopped: readonly Holding[];
+  /** Held by an earlier incarnation, and found by the present one. */
+  readonly moved: readonly Holding[];
+  /** Recorded only while the daemon was stopped. */
+  readonly reported: readonly Holding[];
+  /** Their live migration is complete. */
+  readonly arrived: readonly Holding[];
+}
 
 /** Keeps the log's record of who may hold an exclusive instance, and guards starts by it. */
 export class OwnershipDesk {
   readonly arrivals: Arrivals;
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
+  readonly #current: TransitionsUnderWay;
   /** Instance and life -> the transition in which a start was last dispatched there. */
   readonly #dispatched = new Map<string, number>();
   readonly #releasing = new Set<string>();
+  /** Nodes with a holding that is kept only because a start from an earlier transition could still arrive. */
+  readonly #awaitingBarrier = new Set<string>();
   /** Histories that show a copy: with each report there are hundreds that are still the same. */
   readonly #held = new WeakSet<ResourceHistory>();
+  #reviewed = '';
 
   constructor(context: NodeContext, board: MemberBoard, current: TransitionsUnderWay) {
     this.#context = context;
     this.#board = board;
+    this.#current = current;
     this.arrivals = new Arrivals(context, { board, current, dispatched: this.#dispatched });
   }
 
   advance(): void {
+    const { state } = this.#context.replica;
+    // Whether anybody will probe for a holding depends on the configuration and on the members' records.
+    const basis = `${state.configIndex} ${state.memberVersion}`;
+    if (basis !== this.#reviewed) for (const member of state.members.keys()) this.review(member);
+    this.#reviewed = basis;
     for (const member of this.arrivals.advance()) this.review(member);
+    if (!this.#isBarrierDue) return;
+    for (const member of this.#awaitingBarrier) this.#current.barrier(member);
+    this.#awaitingBarrier.clear();
   }
 
   nextDeadlineMs(): number {
-    return this.arrivals.nextDeadlineMs();
+    return this.#isBarrierDue ? this.#context.nowMs : this.arrivals.nextDeadlineMs();
+  }
+
+  /**
+   * If no later transition has an action for such a node, only a barrier can rule the start out. A barrier also
+   * cancels the commands of transitions in progress, so it waits for their end.
+   */
+  get #isBarrierDue(): boolean {
+    return this.#awaitingBarrier.size > 0 && this.#current.walks.length === 0;
   }
 
   /** The holding that must be in the log before this action, or undefined when it needs none. */
@@ -50,8 +87,11 @@ export class OwnershipDesk {
     if (role === undefined && !facts.isExclusive(own)) return undefined;
     const holder =
       action.operation === 'migrate_to' ? (action.attributes.CRM_meta_migrate_target ?? node) : node;
-    const incarnation = this.#context.replica.state.members.get(holder)?.incarnation ?? 0;
-    return { instance, node: holder, incarnation, ...(MIGRATING.has(action.operation) ? ARRIVING : {}) };
+    const { members, featureLevel } = this.#context.replica.state;
+    const on = (name: string) => ({ node: name, incarnation: members.get(name)?.incarnation ?? 0 });
+    const from =
+      action.operation === 'migrate_to' && featureLevel >= RECORDS_SOURCE ? { from: on(node) } : {};
+    return { instance, ...on(holder), ...(MIGRATING.has(action.operation) ? ARRIVING : {}), ...from };
   }
 
   isGranted(holding: Holding): boolean {
@@ -59,8 +99,12 @@ export class OwnershipDesk {
     if (this.#releasing.has(holdingName(holding))) return false;
     const holders = this.#context.replica.state.holders.get(holding.instance) ?? [];
     return holders.some(
-      ({ node, incarnation, arriving }) =>
-        node === holding.node && incarnation === holding.incarnation && (arriving || !holding.arriving),
+      ({ node, incarnation, arriving, from }) =>
+        node === holding.node &&
+        incarnation === holding.incarnation &&
+        (arriving || !holding.arriving) &&
+        (!holding.from ||
+          (from?.node === holding.from.node && from.incarnation === holding.from.incarnation)),
     );
   }
 
@@ -69,28 +113,28 @@ export class OwnershipDesk {
    * that is to start it. Anything but an empty answer forbids the start.
    */
   rivals(action: GraphAction, holding: Holding): Holding[] {
-    const { instance } = holding;
-    const holders = this.#context.replica.state.holders.get(instance) ?? [];
-    const source = migrationSource(action);
-    const own = holders.filter(
-      ({ node, incarnation }) =>
-        node !== source && (node !== holding.node || incarnation !== holding.incarnation),
-    );
-    return [...own.map((each) => ({ instance, ...each })), ...this.#formerHoldings(instance)];
+    const { state, facts } = this.#context.replica;
+    return [...rivalsOf(state, facts, holding, migrationSource(action)), ...this.#rivalsByReport(holding)];
   }
 
-  /** Lives that may still hold the same service under a name that was deleted. */
-  #formerHoldings(instance: string): Holding[] {
+  /**
+   * A resource whose agent was changed while it was unmanaged still runs with the previous agent, which only the
+   * report of its node names. Once it is deleted, a resource with that agent may be the same service.
+   */
+  #rivalsByReport(wanted: Holding): Holding[] {
     const { state, facts } = this.#context.replica;
-    if (state.retired.size === 0) return [];
-    const present = facts.primitives.get(holdingSubject(instance).resource)?.primitive;
-    const former: Holding[] = [];
-    for (const [id, retired] of state.retired.entries()) {
-      const holders = state.holders.get(id) ?? [];
-      if (holders.length === 0 || !present || !isHeir(retired, present)) continue;
-      former.push(...holders.map((each) => ({ instance: id, ...each })));
+    const successor = facts.definitionOf(holdingSubject(wanted.instance).resource);
+    if (successor?.kind !== 'primitive') return [];
+    const rivals: Holding[] = [];
+    for (const [former, held] of state.retired.held(state.holdings)) {
+      const { definition } = former;
+      if (definition.kind !== 'primitive' || definition.type === successor.type) continue;
+      const started = { ...successor, id: definition.id, params: definition.params };
+      if (!isHeir({ ...former, definition: started }, successor)) continue;
+      const typeOn = ({ node, instance }: Holding) => this.#board.get(node)?.histories.get(instance)?.type;
+      rivals.push(...held.filter((each) => typeOn(each) === successor.type));
     }
-    return former;
+    return rivals;
   }
 
   /** True if the log is about to say that this life holds the instance no more. */
@@ -126,37 +170,70 @@ export class OwnershipDesk {
     if (record?.status !== 'admitted') return;
     const entry = this.#board.current(member, record.incarnation);
     if (!entry) return;
+    this.#awaitingBarrier.delete(member);
     const stopped: Holding[] = [];
     const moved: Holding[] = [];
+    const reported: Holding[] = [];
+    const arrived: Holding[] = [];
     for (const instance of replica.state.holdings.heldAt(member)) {
       for (const holder of replica.state.holders.get(instance) ?? []) {
         const { node, incarnation } = holder;
         if (node !== member || incarnation > record.incarnation) continue;
         const history = entry.histories.get(instance);
-        if (history && incarnation === record.incarnation && this.#held.has(history)) continue;
+        const isNeeded = record.leaving || this.#isTracked(instance);
+        if (
+          history &&
+          isNeeded &&
+          !holder.from &&
+          incarnation === record.incarnation &&
+          this.#held.has(history)
+        )
+          continue;
         const { since: _, ...held } = holder;
         const holding: Holding = { instance, ...held };
-        const evidence = this.#endedUnseen(holding, entry) ? 'released' : judge(entry, instance, incarnation);
+        const isUnseen = this.#endedUnseen(holding, record, entry);
+        const evidence = isUnseen ? 'released' : judge(entry, instance, incarnation);
         if (evidence === 'held' && history) this.#held.add(history);
         if (evidence === 'unknown' || this.#releasing.has(holdingName(holding))) continue;
         if (evidence === 'released') {
-          const fresh = !holder.arriving || this.arrivals.isFresh(holding, entry);
-          if (fresh && this.#isSettled(holding, entry) && !this.#isUnlooked(holding, entry))
+          const { arrivals } = this;
+          const fresh =
+            !holder.arriving ||
+            (isUnseen
+              ? arrivals.isQuiet(holding)
+              : arrivals.isFresh(holding, entry) && !arrivals.needsStop(holding, entry));
+          if (fresh && this.#isSettled(holding, entry) && (isUnseen || !this.#isUnlooked(holding, entry)))
             stopped.push(holding);
-        } else if (incarnation < record.incarnation) moved.push(holding);
+        } else if (!isNeeded) reported.push(holding);
+        else if (incarnation < record.incarnation) moved.push(holding);
+        else if (holder.from && history && hasArrived(history)) arrived.push(holding);
       }
     }
-    this.#propose(stopped, moved, record.incarnation);
+    this.#propose({ stopped, moved, reported, arrived }, record);
+  }
+
+  /** False for an anonymous instance or a shared role: those have holdings only while no daemon reports them. */
+  #isTracked(instance: string): boolean {
+    const { facts } = this.#context.replica;
+    const { resource, promotedRole } = holdingSubject(instance);
+    const placed = facts.primitives.get(resource);
+    if (placed === undefined) return true;
+    return promotedRole ? placed.singlePromoted : placed.exclusive || placed.single || placed.unique;
   }
 
   /**
-   * True if the copy ended with a boot of its machine, and was deleted before anybody looked there again: nobody will.
-   * Without this the same service under another name could never start.
+   * True if the member has no record of a holding and will never get one. Such a holding would otherwise block the same
+   * service under another name, and the member could never leave.
    */
-  #endedUnseen({ instance, incarnation }: Holding, { histories, bootSince }: BoardEntry): boolean {
-    const { retired } = this.#context.replica.state;
-    if (incarnation >= bootSince || histories.has(instance)) return false;
-    return retired.get(holdingSubject(instance).resource) !== undefined;
+  #endedUnseen({ instance, incarnation }: Holding, { probed }: MemberRecord, entry: BoardEntry): boolean {
+    if (hasRecord(entry, instance)) return false;
+    const { state, facts } = this.#context.replica;
+    const { resource } = holdingSubject(instance);
+    const isConfigured = facts.definitionOf(resource) !== undefined;
+    // The machine has booted since. A configured resource is probed first: the boot may have started it.
+    if (incarnation < entry.bootSince) return probed || !isConfigured;
+    // Snapshots before version 0.10.0 lack deleted definitions. The member probes every instance that it remembers.
+    return probed && !isConfigured && state.retired.get(resource) === undefined;
   }
 
   /**
@@ -175,23 +252,30 @@ export class OwnershipDesk {
     );
   }
 
-  #propose(stopped: readonly Holding[], moved: readonly Holding[], incarnation: number): void {
+  #propose({ stopped, moved, reported, arrived }: Findings, { name, incarnation }: MemberRecord): void {
     const commands: ReplicatedCommand[] = [];
     if (moved.length > 0) {
       // The newer life found it running: it holds it now, and what the older life held is the same copy.
       commands.push({ kind: 'grant', holdings: moved.map((each) => ({ ...each, incarnation })) });
       commands.push({ kind: 'release', holdings: moved, evidence: 'probed' });
     }
+    if (arrived.length > 0) {
+      commands.push({ kind: 'release', holdings: arrived, evidence: 'probed' });
+      commands.push({ kind: 'grant', holdings: arrived.map(({ from: _, ...each }) => each) });
+    }
+    if (reported.length > 0) commands.push({ kind: 'release', holdings: reported, evidence: 'probed' });
     if (stopped.length > 0) commands.push({ kind: 'release', holdings: stopped, evidence: 'stopped' });
     if (commands.length === 0) return;
-    const keys = [...stopped, ...moved].map(holdingName);
+    const keys = [...stopped, ...moved, ...reported, ...arrived].map(holdingName);
     for (const key of keys) this.#releasing.add(key);
-    this.#context.replica.propose(commands, () => {
+    this.#context.replica.propose(commands, (outcomes) => {
       for (const key of keys) this.#releasing.delete(key);
+      // A stop that was reported meanwhile concerns the holding that this entry has granted.
+      if (outcomes !== null && arrived.length + moved.length > 0) this.review(name);
     });
   }
 
-  /** No start of an older plan can still take effect there. */
+  /** True if no start of an earlier transition can still take effect there. Otherwise a barrier is requested. */
   #isSettled(holding: Holding, entry: BoardEntry): boolean {
     const { resource, promotedRole } = holdingSubject(holding.instance);
     const prefix = promotedRole ? resource : holding.instance;
@@ -201,7 +285,9 @@ export class OwnershipDesk {
     if (transition === undefined) return true;
     const { obeyed } = entry;
     const { term } = this.#context.replica.consensus;
-    return obeyed.term === term && obeyed.transition > transition;
+    if (obeyed.term === term && obeyed.transition > transition) return true;
+    this.#awaitingBarrier.add(holding.node);
+    return false;
   }
 }
 

@@ -43,7 +43,13 @@ export class PlannedFencing {
   /** Carries out the action of a plan. `complete` is called once, unless this leader ends before. */
   carryOut(action: GraphAction, complete: (success: boolean) => void): void {
     const target = action.onNode ?? '';
-    const { replica, deafPeers, nowMs } = this.#context;
+    const { replica, deafPeers, outbox, nowMs } = this.#context;
+    // The log cannot record a proof for a name that is not a member, so every transition would fence it again.
+    if (!replica.state.members.has(target)) {
+      outbox.log('error', 'fencing-refused', `${target} is not a member and is not fenced`, { target });
+      complete(false);
+      return;
+    }
     if (replica.state.members.get(target)?.status === 'fenced') {
       complete(true);
       return;

@@ -1,7 +1,8 @@
 import type { ActionGraph, Synapse } from '@holdfast/model';
 import { isProbe, placeOf } from '@holdfast/transition';
 import { type ConfigurationFacts, holdingSubject } from '../replicated/configuration-facts.ts';
-import { isHeir, type RetiredResources } from '../replicated/retired-resources.ts';
+import type { RetiredResources } from '../replicated/retired-resources.ts';
+import { isHeir } from '../replicated/retirement.ts';
 
 /**
  * The plan in which what may be the same service under another name is looked for only after the old name has stopped
@@ -20,7 +21,7 @@ export function withHeirsProbedLast(
   const byId = new Map(graph.synapses.map((synapse) => [synapse.action.id, synapse]));
   const synapses = graph.synapses.map((synapse) => {
     const { action } = synapse;
-    const heir = isProbe(action) ? facts.primitives.get(subjectOf(action))?.primitive : undefined;
+    const heir = isProbe(action) ? facts.definitionOf(subjectOf(action)) : undefined;
     if (heir === undefined) return synapse;
     const before = stops.filter((stop) => {
       const old = retired.get(subjectOf(stop.action));
@@ -42,7 +43,7 @@ function subjectOf({ resource }: Synapse['action']): string {
 }
 
 /** True if an action waits for another one, at once or by way of others. */
-function dependsOn(byId: ReadonlyMap<number, Synapse>, { inputs }: Synapse, id: number): boolean {
+export function dependsOn(byId: ReadonlyMap<number, Synapse>, { inputs }: Synapse, id: number): boolean {
   const seen = new Set(inputs);
   for (const input of seen) for (const next of byId.get(input)?.inputs ?? []) seen.add(next);
   return seen.has(id);

@@ -1,6 +1,7 @@
-import { isNotInstalled, provesStopped } from '../member/operation-history.ts';
+import type { ResourceHistory } from '@holdfast/model';
+import { isFoundPromoted, isNotInstalled, newestRecord, provesStopped } from '../member/operation-history.ts';
 import type { NodeContext } from '../node-context.ts';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
+import { holdingSubject, promotedHolding } from '../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
 import type { MemberBoard } from './member-board.ts';
 import { neverRan } from './never-ran.ts';
@@ -18,7 +19,7 @@ export interface RemainsParts {
 }
 
 /**
- * Exclusive instances that go on at a member that wants to leave, once nothing else is active or under way there;
+ * Instances and roles that go on at a member that wants to leave, once nothing else is active or under way there;
  * undefined while something is. In maintenance services go on without their daemon, and its next life finds them.
  */
 export function remainsOf(
@@ -32,16 +33,21 @@ export function remainsOf(
   if (!entry || entry.inFlight.length > 0 || current.isBusy(name)) return undefined;
   const alone = new Set(state.featureLevel < LEAVES_SERVICES ? [] : planner.leftAlone(name));
   const goesOn = (id: string) => alone.has(holdingSubject(id).resource);
-  const keeps: string[] = [];
-  for (const [instance, holders] of state.holders) {
-    if (!holders.some((each) => each.node === name)) continue;
-    if (!goesOn(instance)) return undefined;
-    keeps.push(instance);
+  const keeps = new Set(state.holdings.heldAt(name));
+  if (![...keeps].every(goesOn)) return undefined;
+  for (const history of entry.histories.values()) {
+    // A resource whose agent is missing was never granted to this member, as the log has just said.
+    if (provesStopped(history) || isNotInstalled(history) || neverRan(state, member, entry, history))
+      continue;
+    if (!goesOn(history.id)) return undefined;
+    if (history.class === 'stonith') continue;
+    // Anonymous instances need no grant to start. Without a daemon to report them, only a holding records them.
+    keeps.add(history.id);
+    if (isPromoted(history)) keeps.add(promotedHolding(holdingSubject(history.id).resource));
   }
-  // A resource whose agent is missing was never granted to this member, as the log has just said.
-  const isOver = [...entry.histories.values()].every(
-    (each) =>
-      provesStopped(each) || isNotInstalled(each) || neverRan(state, member, entry, each) || goesOn(each.id),
-  );
-  return isOver ? keeps : undefined;
+  return [...keeps];
+}
+
+function isPromoted(history: ResourceHistory): boolean {
+  return isFoundPromoted(history) || newestRecord(history)?.operation === 'promote';
 }

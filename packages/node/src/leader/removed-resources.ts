@@ -4,7 +4,6 @@ import {
   type Constraint,
   type OrderConstraint,
   type Primitive,
-  primitivesOf,
   type Resource,
   removedMark,
 } from '@holdfast/model';
@@ -12,8 +11,18 @@ import { provesStopped } from '../member/operation-history.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
-import { changedSince, isHeir, type Retired } from '../replicated/retired-resources.ts';
+import { idsOf, namesIn, type Retired, type Retirement, wasPeer } from '../replicated/retirement.ts';
+import { definitionsOf, serviceKeys } from '../replicated/service-identity.ts';
+import { hasRecord } from './holding-evidence.ts';
 import type { MemberBoard } from './member-board.ts';
+
+/** A transition orders the stops of at most this many deleted resources. The others are stopped in any order. */
+const MAX_ORDERED = 500;
+
+export interface ActiveRetired extends Retired {
+  /** A node holds it according to the log and reports no history of it, so that node must probe it. */
+  readonly needsProbe?: true;
+}
 
 /**
  * Deleted primitives of which a member that is there reports a copy that is not proven gone, or may have one by the log
@@ -22,22 +31,25 @@ import type { MemberBoard } from './member-board.ts';
 export function activeRetired(
   { retired, members, holders }: Pick<ReplicatedState, 'retired' | 'members' | 'holders'>,
   board: MemberBoard,
-): ReadonlyMap<string, Retired> {
-  const active = new Map<string, Retired>();
+): ReadonlyMap<string, ActiveRetired> {
+  const active = new Map<string, ActiveRetired>();
   if (retired.size === 0) return active;
+  const add = (known: ActiveRetired) => {
+    if (active.size < MAX_ORDERED) active.set(known.definition.id, known);
+  };
   for (const { name, status, incarnation } of members.values()) {
     if (status !== 'admitted') continue;
     for (const history of board.current(name, incarnation)?.histories.values() ?? []) {
       const { resource } = holdingSubject(history.id);
       const known = retired.get(resource);
-      if (known && history.copy !== undefined && !provesStopped(history)) active.set(resource, known);
+      if (known && history.copy !== undefined && !provesStopped(history)) add(known);
     }
   }
   for (const [instance, all] of holders) {
     const { resource } = holdingSubject(instance);
     const known = retired.get(resource);
     if (known && all.some(({ node }) => saysNothing(members.get(node), board, instance)))
-      active.set(resource, known);
+      add({ ...known, needsProbe: true });
   }
   return active;
 }
@@ -45,10 +57,7 @@ export function activeRetired(
 /** True if the member is there and has no record that could tell of the holding. */
 function saysNothing(member: MemberRecord | undefined, board: MemberBoard, holding: string): boolean {
   const entry = member?.status === 'admitted' && board.current(member.name, member.incarnation);
-  if (!entry) return false;
-  const { resource, promotedRole } = holdingSubject(holding);
-  if (!promotedRole) return !entry.histories.has(holding);
-  return [...entry.histories.keys()].every((id) => holdingSubject(id).resource !== resource);
+  return entry ? !hasRecord(entry, holding) : false;
 }
 
 /**
@@ -58,24 +67,33 @@ function saysNothing(member: MemberRecord | undefined, board: MemberBoard, holdi
  */
 export function withRemoved(
   configuration: Configuration,
-  active: ReadonlyMap<string, Retired>,
+  active: ReadonlyMap<string, ActiveRetired>,
 ): Configuration {
   if (active.size === 0) return configuration;
   const present = new Set(configuration.resources.flatMap(idsOf));
   const added = new Map<string, Resource>();
   const orders: Constraint[] = [];
-  for (const [id, { primitive, top }] of active) {
+  for (const [id, { definition, top, needsProbe }] of active) {
     if (idsOf(top).every((each) => !present.has(each) || added.has(top.id))) added.set(top.id, stopped(top));
-    else if (isPlain(top)) {
-      added.set(id, stopped(primitive));
-      orders.push(...neighbours(primitive, top, present));
+    else if (isPlain(top) && definition.kind === 'primitive') {
+      added.set(id, stopped(definition));
+      orders.push(...neighbours(definition, top, present));
+    } else if (
+      top.kind === 'clone' &&
+      definition.kind === 'primitive' &&
+      (needsProbe || top.child.id === id)
+    ) {
+      // The clone still exists with other children. The engine probes only configured instances, and only those can
+      // be ordered to stop before their successors start.
+      const former = { ...top, id: `${removedMark(id)}-clone`, child: definition };
+      added.set(former.id, stopped(former));
     }
   }
   for (const id of [...added.values()].flatMap(idsOf)) present.add(id);
   const known = new Set(configuration.constraints.map(({ id }) => id));
-  for (const before of new Set([...active.values()].map((each) => each.before)))
-    for (const each of before.constraints) {
-      const names = each.kind === 'order' ? namesIn(each) : [];
+  for (const retirement of retirementsOf(active))
+    for (const each of retirement.orders) {
+      const names = namesIn(each);
       if (!names.some((name) => added.has(name) || active.has(name))) continue;
       if (!names.every((name) => present.has(name))) continue;
       const id = known.has(each.id) ? `${each.id}-before` : each.id;
@@ -90,11 +108,63 @@ export function withRemoved(
   };
 }
 
-/** Ids of a resource and of all it holds. */
-function idsOf(resource: Resource): string[] {
-  const inside =
-    resource.kind === 'clone' ? idsOf(resource.child) : primitivesOf(resource).map(({ id }) => id);
-  return resource.kind === 'primitive' ? [resource.id] : [resource.id, ...inside];
+/**
+ * Keeps the policy engine from probing a deleted resource on a node that runs the same service under another name and
+ * does not hold the old one. The probe would find the successor, and the stop after it would interrupt that.
+ *
+ * @param configuration the result of `withRemoved`
+ */
+export function withoutProbesOfHeirs(
+  configuration: Configuration,
+  active: ReadonlyMap<string, ActiveRetired>,
+  { members, holders, configuration: stored }: Pick<ReplicatedState, 'members' | 'holders' | 'configuration'>,
+  board: MemberBoard,
+): Configuration {
+  if (active.size === 0) return configuration;
+  const heirsOf = heirFinder(stored.configuration, active);
+  const running = new Map<string, Set<string>>();
+  const note = (instance: string, node: string) => {
+    const { resource } = holdingSubject(instance);
+    running.set(resource, (running.get(resource) ?? new Set()).add(node));
+  };
+  for (const { name, incarnation } of members.values())
+    for (const history of board.current(name, incarnation)?.histories.values() ?? [])
+      if (history.copy !== undefined && !provesStopped(history)) note(history.id, name);
+  const heirNodes = new Map(
+    [...active].map(([id, retired]) => [
+      id,
+      heirsOf(retired).flatMap((heir) => [...(running.get(heir) ?? [])]),
+    ]),
+  );
+  for (const [instance, all] of holders) for (const { node } of all) note(instance, node);
+  const configured = new Set(stored.configuration.resources.map(({ id }) => id));
+  const skips = configuration.resources
+    .filter(({ id }) => !configured.has(id))
+    .flatMap((top) => {
+      const ids = idsOf(top);
+      const nodes = new Set(ids.flatMap((id) => heirNodes.get(id) ?? []));
+      return [...nodes]
+        .filter((node) => !ids.some((id) => running.get(id)?.has(node)))
+        .map(
+          (node): Constraint => ({
+            kind: 'location',
+            id: `${removedMark(top.id)}-on-${node}`,
+            resource: top.id,
+            node,
+            score: '-INFINITY',
+            resourceDiscovery: 'never',
+            sets: [],
+            rules: [],
+          }),
+        );
+    });
+  return skips.length === 0
+    ? configuration
+    : { ...configuration, constraints: [...configuration.constraints, ...skips] };
+}
+
+function retirementsOf(active: ReadonlyMap<string, Retired>): Retirement[] {
+  return [...new Set([...active.values()].map(({ retirement }) => retirement))];
 }
 
 /** Copies of a member of a clone that still exists are the engine's matter: they go by the clone's instances. */
@@ -121,26 +191,37 @@ function order(first: string, then: string, more: Partial<OrderConstraint> = {})
 }
 
 function heirs(
-  { resources }: Configuration,
+  configuration: Configuration,
   active: ReadonlyMap<string, Retired>,
   present: ReadonlySet<string>,
 ): Constraint[] {
-  const primitives = resources.flatMap(primitivesOf);
   const stopFirst = { firstAction: 'stop', thenAction: 'start', symmetrical: 'false' };
-  const candidates = new Map<Configuration, readonly Primitive[]>();
-  for (const { before } of active.values())
-    if (!candidates.has(before)) candidates.set(before, changedSince(before, primitives));
-  return [...active].flatMap(([id, retired]) =>
-    present.has(id)
-      ? (candidates.get(retired.before) ?? [])
-          .filter((each) => isHeir(retired, each))
-          .map((each) => order(id, each.id, stopFirst))
-      : [],
-  );
+  const heirsOf = heirFinder(configuration, active);
+  return [...active]
+    .filter(([id]) => present.has(id))
+    .flatMap(([id, retired]) => heirsOf(retired).map((heir) => order(id, heir, stopFirst)));
 }
 
-function namesIn({ first, then, sets }: OrderConstraint): string[] {
-  return [first, then, ...sets.flatMap(({ members }) => members)].filter((name) => name !== undefined);
+/** Finds the configured resources that are the same service as a deleted one. */
+function heirFinder(
+  { resources }: Configuration,
+  active: ReadonlyMap<string, Retired>,
+): (retired: Retired) => string[] {
+  const byKey = new Map<string, string[]>();
+  for (const { definition } of active.values()) for (const key of serviceKeys(definition)) byKey.set(key, []);
+  for (const each of resources.flatMap(definitionsOf))
+    for (const key of serviceKeys(each)) byKey.get(key)?.push(each.id);
+  // Hundreds of deleted resources may share one key with hundreds of others.
+  const found = new Map<Retirement, Map<string, readonly string[]>>();
+  const heirsBy = (retirement: Retirement, key: string): readonly string[] => {
+    const known = found.get(retirement) ?? new Map<string, readonly string[]>();
+    const ids = known.get(key) ?? (byKey.get(key) ?? []).filter((id) => !wasPeer(retirement, key, id));
+    found.set(retirement, known.set(key, ids));
+    return ids;
+  };
+  return ({ definition, retirement }) => [
+    ...new Set(serviceKeys(definition).flatMap((key) => heirsBy(retirement, key))),
+  ];
 }
 
 function withTemplates(
@@ -149,13 +230,10 @@ function withTemplates(
 ): Configuration['templates'] {
   const known = new Set(templates.map(({ id }) => id));
   const added: Configuration['templates'][number][] = [];
-  for (const { top, before } of active.values())
-    for (const { template } of primitivesOf(top)) {
-      const old = before.templates.find(({ id }) => id === template);
-      if (old === undefined || known.has(old.id)) continue;
-      known.add(old.id);
-      added.push(old);
-    }
+  for (const old of retirementsOf(active).flatMap((each) => each.templates)) {
+    if (!known.has(old.id)) added.push(old);
+    known.add(old.id);
+  }
   return added.length > 0 ? [...templates, ...added] : templates;
 }
 

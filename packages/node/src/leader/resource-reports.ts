@@ -7,10 +7,14 @@ import type { NodeContext } from '../node-context.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import { heldBy } from './cluster-view.ts';
+import { hasArrived, openMigrations } from './interrupted-migrations.ts';
 import type { Leadership } from './leadership.ts';
 import type { MemberBoard } from './member-board.ts';
 import { whyUnusable } from './never-ran.ts';
 import type { InstancesByResource } from './resource-reading.ts';
+import type { PlannedRetry } from './start-retries.ts';
+import { blockedByFormerNames } from './unattended.ts';
+import { inertPrimitives } from './without-unsupported.ts';
 
 /** Everything that is known of the resources, each by the id of its primitive. */
 export interface ResourceFacts {
@@ -24,12 +28,16 @@ export interface ResourceFacts {
   readonly away: ReadonlySet<string>;
   /** Starts that the release gate refused, with the reason. */
   readonly refused: ReadonlyMap<string, string>;
+  /** Resources that an absent node may run under another name. @default none */
+  readonly renamed?: ReadonlySet<string>;
+  /** Instances whose live migration has begun and is not complete. @default none */
+  readonly migrating?: ReadonlySet<string>;
   /** Resources that never ran and cannot, with the words of their agent. */
   readonly unusable: ReadonlyMap<string, string>;
   /** Starts that wait for something else, by primitive: for what. */
   readonly waits: ReadonlyMap<string, string>;
-  /** Milliseconds until a resource is tried again by itself; undefined if it is not. */
-  readonly retryInMs: (resource: string) => number | undefined;
+  /** The next automatic retry of a resource; undefined if there is none. */
+  readonly nextRetry: (resource: string) => PlannedRetry | undefined;
   /** Why something is stopped or blocked, by the last plan. */
   readonly reasons: Readonly<Record<string, string>>;
   /** Instances of globally-unique clones. @default none */
@@ -42,17 +50,23 @@ export interface ResourceFacts {
 export function resourceReports({ replica }: NodeContext, leadership: Leadership): ResourceReport[] {
   const { kept, retries } = leadership.planner;
   const { resources } = replica.state.configuration.configuration;
+  const renamed = blockedByFormerNames(replica.state, replica.facts, ['left', 'lost']);
   return reportResources({
     primitives: replica.facts.primitives,
     bundles: resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
     found: leadership.reading.latest().instances,
     held: heldBy(replica.state, ['lost']),
     away: heldBy(replica.state, ['left']),
-    refused: leadership.current.refused,
+    refused: new Map([...leadership.current.refused, ...renamed]),
+    renamed: new Set(renamed.keys()),
+    migrating: migratingInstances(replica.state, leadership.board),
     unusable: unusableResources(replica.state, leadership.board),
     waits: startsThatWait(leadership.current.waits()),
-    retryInMs: (resource) => retries.dueInMs(resource),
-    reasons: kept[0]?.answer.reasons ?? {},
+    nextRetry: (resource) => retries.next(resource),
+    reasons: {
+      ...kept[0]?.answer.reasons,
+      ...Object.fromEntries(inertPrimitives(replica.state.configuration.configuration)),
+    },
     uniqueInstances: kept[0]?.answer.uniqueInstances ?? [],
     postponed: postponedMoves(replica.state, kept[0]?.answer),
   });
@@ -86,6 +100,16 @@ function inWords(action: GraphAction): string {
   return resource === undefined ? `${what} on ${node}` : `the ${what} of ${resource.id} on ${node}`;
 }
 
+function migratingInstances(state: ReplicatedState, board: MemberBoard): Set<string> {
+  const found = new Set<string>();
+  for (const [instance, { node, from }] of openMigrations(state)) {
+    const [target, source] = [node, from.node].map((name) => board.get(name)?.histories.get(instance));
+    const hasBegun = source?.operations.some(({ operation }) => operation === 'migrate_to') ?? false;
+    if (hasBegun && !(target && hasArrived(target))) found.add(instance);
+  }
+  return found;
+}
+
 function unusableResources(state: ReplicatedState, board: MemberBoard): Map<string, string> {
   const found = new Map<string, string>();
   for (const member of state.members.values()) {
@@ -106,7 +130,11 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
   const { primitives, found } = facts;
   const unique = new Set(facts.uniqueInstances);
   const reports = [...primitives].map(([id, { parents }]) => {
-    const instances = found.get(id) ?? [];
+    const instances = (found.get(id) ?? []).map((each) =>
+      each.pending === null && !each.failed && facts.migrating?.has(each.id)
+        ? { ...each, pending: 'migrate_from' }
+        : each,
+    );
     const report = explained(reportOf(id, parents, instances), facts);
     const missing = report.nodes.length === 0 ? [] : missingOf(instances, unique, facts.reasons);
     return missing.length === 0 ? report : { ...report, missing };
@@ -141,29 +169,36 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
   const { id, role } = report;
   const { held, away, refused, reasons } = facts;
   const isHeld = held.has(id);
-  const isAway = away.has(id);
+  const isRenamed = facts.renamed?.has(id) === true;
+  const isAway = away.has(id) && !isRenamed;
   const unusable = role === 'Stopped' ? facts.unusable.get(id) : undefined;
-  const blocked = report.blocked || isHeld || isAway || refused.has(id) || unusable !== undefined;
+  const blocked = report.blocked || isHeld || refused.has(id) || unusable !== undefined;
   const absent = isHeld
     ? 'a lost member may still run it and there is no proof that it does not'
     : isAway
-      ? 'it goes on where the daemon was stopped in maintenance, until that is back'
+      ? 'it keeps running, unmanaged, on a node whose daemon was stopped in maintenance'
       : undefined;
-  const retry = () => withRetry(reasons[id], facts.retryInMs(id));
+  const retry = () => withRetry(reasons[id], facts.nextRetry(id));
   const why = absent ?? refused.get(id) ?? unusable ?? facts.waits.get(id) ?? retry();
   return {
     ...report,
     // To leave alone what a lost member may have is the cluster's decision, nobody's wish.
-    managed: report.managed || isHeld,
+    managed: report.managed || isHeld || isRenamed,
     failed: report.failed || unusable !== undefined,
     blocked,
-    reason: (role === 'Stopped' || blocked ? why : facts.postponed.get(id)) ?? null,
+    reason: (role === 'Stopped' || blocked || isAway ? why : facts.postponed.get(id)) ?? null,
   };
 }
 
-function withRetry(reason: string | undefined, dueInMs: number | undefined): string | undefined {
-  if (reason === undefined || dueInMs === undefined) return reason;
-  return `${reason} (tried again by itself in ${Math.ceil(dueInMs / 1000)} s)`;
+/** The retry goes before the advice, which readers cut off. */
+function withRetry(reason: string | undefined, retry: PlannedRetry | undefined): string | undefined {
+  if (reason === undefined || retry === undefined) return reason;
+  const { inMs, nodes, obstacle } = retry;
+  const text =
+    obstacle === undefined
+      ? `tried again by itself in ${Math.ceil(inMs / 1000)} s on ${nodes.join(', ')}`
+      : `not tried again by itself while ${obstacle}`;
+  return reason.replace(/(; when that is put right: .*)?$/, (advice) => ` (${text})${advice}`);
 }
 
 function reportOf(

@@ -1,13 +1,20 @@
 import { isMajority, majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
-import { fenceDevices } from '@holdfast/fencing';
-import { findSharedAddresses, isTrue } from '@holdfast/model';
+import { findSharedAddresses, findUnsupported, isTrue } from '@holdfast/model';
 import type { NodeStanding } from '@holdfast/policy-engine';
 import type { NodeReport, StatusReport } from '@holdfast/protocol';
 import { objectWarnings } from '../authority/object-warnings.ts';
-import { fencingWarnings, isStoppingAll, tieFencings, voteWarnings } from '../authority/vote-warnings.ts';
+import {
+  fencingWarnings,
+  isStoppingAll,
+  isVotePresent,
+  tieFencings,
+  voteWarnings,
+} from '../authority/vote-warnings.ts';
 import type { NodeContext } from '../node-context.ts';
 import { plainValue } from '../replicated/configuration-facts.ts';
+import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { neverJoined } from './cluster-view.ts';
+import { databaseOutlook, withDatabaseLosses, withMissingPrimary } from './database-outlook.ts';
 import { failureReports } from './failure-reports.ts';
 import { FeatureLevels } from './feature-levels.ts';
 import { RUNNING_TWICE } from './found-copies.ts';
@@ -17,15 +24,19 @@ import { resourceReports } from './resource-reports.ts';
 
 /** Status of the cluster as this member can tell it: as leader everything, else what the log and its own ears tell. */
 export function statusReport(context: NodeContext, leadership: Leadership | undefined): StatusReport {
-  const { options, replica, membership } = context;
+  const { options, replica } = context;
   const { consensus, state } = replica;
   const { voters, object } = consensus.members.members;
   const standings = leadership?.reading.latest().nodes ?? new Map<string, NodeStanding>();
-  const isHere = (name: string) => name === options.name || membership.stateOf(name) === 'alive';
+  const isHere = (name: string) => isVotePresent(context, name);
   // Without plans nothing would be recovered, whatever was foreseen.
   const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
   const advice = adviceOf(context, leadership);
   const unreached = leadership?.hosts.answers.unreached() ?? [];
+  const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances) : [];
+  const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
+  const resources = leadership ? resourceReports(context, leadership) : [];
+  const databases = leadership && databaseOutlook(context, leadership.board, resources);
   const report: StatusReport = {
     cluster: {
       name: options.clusterName,
@@ -45,9 +56,12 @@ export function statusReport(context: NodeContext, leadership: Leadership | unde
     appliedIndex: replica.appliedIndex,
     ageMs: leadership ? 0 : null,
     nodes: [...state.members.keys()].map((name) => nodeReport(context, name, standings.get(name))),
-    resources: leadership ? resourceReports(context, leadership) : [],
+    resources: resources.map((each) =>
+      withAwaitedTicket(withMissingPrimary(each, databases), tickets, awaited),
+    ),
+    ...(tickets.length === 0 ? {} : { tickets }),
     fencing: {
-      configured: isFencingConfigured(context, leadership),
+      configured: context.fenceSetup.enabled,
       unsafe: replica.facts.flag('unsafe-recovery', false),
       pending: leadership?.fencing.pendingReports() ?? [],
       history: leadership?.fencing.history ?? tieFencings(context),
@@ -62,9 +76,15 @@ export function statusReport(context: NodeContext, leadership: Leadership | unde
           done: leadership.current.doneCount,
         }
       : null,
-    warnings: [...voteWarnings(context), ...warnings(context, leadership), ...advice],
+    warnings: [
+      ...voteWarnings(context),
+      ...warnings(context, leadership),
+      ...(databases?.warnings ?? []),
+      ...ticketWarnings(tickets),
+      ...advice,
+    ],
     advice,
-    ...(forecast === undefined ? {} : { forecast }),
+    ...(forecast && databases ? { forecast: withDatabaseLosses(forecast, databases) } : {}),
   };
   return leadership ? leadership.troubles.stamp(report, context.wallMs) : report;
 }
@@ -112,13 +132,6 @@ function stateWithoutLeader(context: NodeContext, name: string): 'unknown' | 'pe
   return isAdmitted && membership.stateOf(name) !== 'alive' ? 'unknown' : undefined;
 }
 
-/** Fencing is on, and there is a device. */
-function isFencingConfigured({ replica }: NodeContext, leadership: Leadership | undefined): boolean {
-  if (leadership) return leadership.fencing.enabled;
-  const { configuration } = replica.state.configuration;
-  return replica.facts.flag('fencing-enabled', true) && fenceDevices(configuration).length > 0;
-}
-
 /** A disk that confirms nothing for so long hangs, in detection times. */
 const HUNG_DETECTIONS = 5;
 /** Somebody should see it the next morning. */
@@ -144,10 +157,7 @@ function warnings(context: NodeContext, leadership: Leadership | undefined): str
       `Nothing is started, moved or recovered, since the policy engine has no answer (${problem}). ` +
         'To see what was changed last: holdfast history',
     );
-  found.push(
-    ...fencingWarnings(context, isFencingConfigured(context, leadership)),
-    ...objectWarnings(context),
-  );
+  found.push(...fencingWarnings(context, context.fenceSetup.enabled), ...objectWarnings(context));
   for (const { name, status, outdated, witness } of state.members.values()) {
     if (outdated)
       found.push(
@@ -195,6 +205,8 @@ function warnings(context: NodeContext, leadership: Leadership | undefined): str
     found.push(`${what}. Let nothing but the cluster start it.`);
   }
   for (const { problem } of findSharedAddresses(state.configuration.configuration)) found.push(`${problem}.`);
+  for (const { problem } of findUnsupported(state.configuration.configuration))
+    found.push(`The cluster ignores a part of its configuration. ${problem}.`);
   if (isStoppingAll(context)) found.push('The whole cluster is being stopped.');
   found.push(...(leadership?.planner.kept[0]?.answer.warnings ?? []));
   return found;

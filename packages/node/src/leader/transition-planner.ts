@@ -9,6 +9,7 @@ import { clusterView } from './cluster-view.ts';
 import { CopiesInCare } from './copies-in-care.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 import { Families, independentPart } from './independent-part.ts';
+import { sentByLostNodes } from './interrupted-migrations.ts';
 import type { MemberBoard } from './member-board.ts';
 import { plannedSteps } from './planned-steps.ts';
 import { ProbeSurvey } from './probe-survey.ts';
@@ -71,11 +72,16 @@ export class TransitionPlanner {
   #nextToken = 1;
   /** True if a deleted resource still ran when the last plan was asked for. */
   #isRemoving = false;
+  /** Number of migrations that the last plan left alone until their sources are fenced. */
+  #heldMigrations = 0;
 
   constructor(context: NodeContext, parts: PlannerParts) {
     this.#context = context;
     this.#parts = parts;
-    this.retries = new StartRetries(context);
+    this.retries = new StartRetries(context, {
+      view: () => withoutPlaces(this.view(), this.#notYet),
+      compute: (input) => this.#emit(input),
+    });
     this.#survey = new ProbeSurvey(context, parts.board);
     this.#reports = new AwaitedReports(context, parts.board);
     this.#care = new CopiesInCare(context);
@@ -94,15 +100,22 @@ export class TransitionPlanner {
     return this.#walks.length === 0 && !this.#computing && !this.#parts.schedule.isOutdated;
   }
 
+  /** True if no transition is computed, executed or due. One that keeps failing is due only after its back-off. */
+  get #isQuiet(): boolean {
+    const { schedule } = this.#parts;
+    return this.#walks.length === 0 && !this.#computing && !(schedule.isOutdated && schedule.isPlanDue);
+  }
+
   /** Goes on as far as possible. */
   advance(): void {
     const { schedule, planned } = this.#parts;
     schedule.advance();
     this.#unclear.advance();
-    if (this.retries.advance()) schedule.renewed('what failed everywhere is tried again');
     for (const walk of this.#walks) walk.advance();
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
     this.#noteProbed();
+    this.#noteFencedSources();
+    if (this.#isQuiet) this.retries.advance();
     if (!schedule.isOutdated || this.#computing || !this.#reports.areHere()) return;
     if (this.#walks.length === 0) {
       if (schedule.isPlanDue && !this.#survey.isRecording) this.#compute();
@@ -128,13 +141,15 @@ export class TransitionPlanner {
   }
 
   computed(token: number, answer: PolicyAnswer): void {
+    if (this.retries.computed(token, answer, this.#isQuiet))
+      this.#parts.schedule.renewed('what failed everywhere is tried again');
     const computing = this.#computing;
     if (computing?.token !== token) return;
     this.#computing = undefined;
     const { schedule, planned } = this.#parts;
     if (answer.error === undefined) {
       planned.learn(answer);
-      this.retries.learn(answer.exhausted ?? []);
+      this.retries.learn(answer.exhausted ?? {});
     }
     if (computing.beside) {
       if (this.#walks.length > 0 && answer.error === undefined) this.#beside(computing, answer);
@@ -169,6 +184,14 @@ export class TransitionPlanner {
     if (probed.length === 0) return;
     this.#notYet = this.#notYet.filter((name) => !probed.includes(name));
     this.#parts.schedule.changed(`${probed.join(', ')} can take services now`);
+  }
+
+  #noteFencedSources(): void {
+    if (this.#heldMigrations === 0) return;
+    const held = sentByLostNodes(this.#context.replica.state).length;
+    if (held < this.#heldMigrations)
+      this.#parts.schedule.renewed('the source of a live migration was fenced');
+    this.#heldMigrations = held;
   }
 
   /**
@@ -223,7 +246,8 @@ export class TransitionPlanner {
   }
 
   readonly #isAside = (action: GraphAction): boolean =>
-    isAside(this.#context, this.#care, action) || this.#unclear.isAsked(action);
+    isAside(this.#context, { care: this.#care, board: this.#parts.board }, action) ||
+    this.#unclear.isAsked(action);
 
   /** Probes of a member that has just come back keep nothing elsewhere from being recovered. */
   #withoutWaits(graph: ActionGraph): ActionGraph {
@@ -250,15 +274,20 @@ export class TransitionPlanner {
 
   #ask(beside: boolean): void {
     const { board } = this.#parts;
-    const { outbox, replica } = this.#context;
+    const { replica } = this.#context;
     this.#care.look();
     this.#unclear.look();
     this.#notYet = notYetPlaces(this.#context, board);
     const input = withoutPlaces(this.view(), this.#notYet);
+    this.#heldMigrations = sentByLostNodes(replica.state).length;
     this.#isRemoving = activeRetired(replica.state, board).size > 0;
+    this.#computing = { token: this.#emit(input), input, boardVersion: board.version, beside };
+  }
+
+  #emit(input: ClusterInformation): number {
     const token = this.#nextToken++;
-    this.#computing = { token, input, boardVersion: board.version, beside };
-    outbox.emit({ kind: 'compute', token, input });
+    this.#context.outbox.emit({ kind: 'compute', token, input });
+    return token;
   }
 
   /**
@@ -288,7 +317,7 @@ export class TransitionPlanner {
     const facts = configuration ? new ConfigurationFacts(configuration.configuration) : replica.facts;
     const { holders, holdings, stopAll, siteTickets } = state;
     const retired = configuration
-      ? state.retired.after(state.configuration.configuration, configuration.configuration)
+      ? state.retired.after(state.configuration.configuration, configuration.configuration, state)
       : state.retired;
     return clusterView({
       state: {
@@ -300,13 +329,15 @@ export class TransitionPlanner {
         siteTickets,
         configuration: configuration ?? state.configuration,
       },
+      facts,
       board,
       leader: replica.consensus.self,
       wallMs,
       fencing: isFencing,
       haveWatchdog: false,
       liveMigration: isFencing || !facts.flag('unsafe-recovery', false),
-      read: this.#unclear.read,
+      read: (member, entry, history) =>
+        this.#parts.ownership.arrivals.read(member.name, entry, this.#unclear.read(member, entry, history)),
       unfences: (agent) => this.#context.fenceAgents.traitsOf(agent).unfences,
       utcOffsetSeconds: utcOffsetOf(this.#context),
     });

@@ -4,6 +4,8 @@ import { GraphWalker, isProbe, placeOf } from '@holdfast/transition';
 import type { PolicyAnswer } from '../io.ts';
 import type { NodeContext } from '../node-context.ts';
 import { Dispatch, type DispatchParts } from './dispatch.ts';
+import { withHeldProbedFirst } from './held-probes.ts';
+import { withNumberedStops } from './numbered-instances.ts';
 import { withPatience } from './patience.ts';
 import type { Conclusion } from './plan-schedule.ts';
 import type { PlannedFencing } from './planned-fencing.ts';
@@ -43,8 +45,11 @@ export class TransitionWalk implements UnderWay {
     this.number = number;
     this.#beganAtMs = context.nowMs;
     this.#dispatch = new Dispatch(context, number, parts);
+    const { holdings, retired, configuration } = replica.state;
+    const patient = withPatience(withNumberedStops(graph, parts.board), parts.board);
+    const ordered = withHeirsProbedLast(patient, retired, facts);
     this.walker = new GraphWalker({
-      graph: withHeirsProbedLast(withPatience(graph, parts.board), replica.state.retired, facts),
+      graph: withHeldProbedFirst(ordered, holdings, configuration.configuration),
       limits: {
         batchLimit: Number(graph.header['batch-limit'] ?? 0) || 0,
         migrationLimit: Number(graph.header['migration-limit'] ?? 0) || 0,

@@ -1,4 +1,9 @@
-import type { NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
+import {
+  isStoppedOnPurpose,
+  type NodeReport,
+  type ResourceReport,
+  type StatusReport,
+} from '@holdfast/protocol';
 
 /**
  * Since when something is not as it should be. Reports carry it, so that the next leader goes on with the times of the
@@ -44,6 +49,6 @@ function isTroubled(report: ResourceReport): boolean {
   return failed || blocked || nodes.length === 0 || role === 'Starting' || isPart;
 }
 
-function isExpected({ disabled, failed, blocked }: ResourceReport, nodes: readonly NodeReport[]): boolean {
-  return (disabled && !failed && !blocked) || nodes.length === 0;
+function isExpected(report: ResourceReport, nodes: readonly NodeReport[]): boolean {
+  return (isStoppedOnPurpose(report) && !report.failed && !report.blocked) || nodes.length === 0;
 }

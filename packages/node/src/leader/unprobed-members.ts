@@ -1,6 +1,7 @@
 import type { ActionGraph, ClusterInformation, Constraint, GraphAction } from '@holdfast/model';
 import { isProbe, placeOf } from '@holdfast/transition';
 import type { NodeContext } from '../node-context.ts';
+import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { CopiesInCare } from './copies-in-care.ts';
 import type { MemberBoard } from './member-board.ts';
 
@@ -50,13 +51,21 @@ export function withoutPlaces(input: ClusterInformation, members: readonly strin
  * True if nothing elsewhere has to wait for a probe of a member that has just come back: it looks for a copy that would
  * have run beside another one, or for one of many.
  */
-export function isAside({ replica }: NodeContext, care: CopiesInCare, action: GraphAction): boolean {
+export function isAside(
+  { replica }: NodeContext,
+  { care, board }: { care: CopiesInCare; board: MemberBoard },
+  action: GraphAction,
+): boolean {
   const member = placeOf(action);
   const { resource } = action;
   if (!resource || !isProbe(action) || replica.state.members.get(member)?.probed !== false) return false;
   const role = replica.facts.promotedRole(resource.id);
   if (role !== undefined && !care.wasBeside(member, role)) return false;
-  return !replica.facts.isExclusive(resource.id) || care.wasBeside(member, resource.id);
+  if (replica.facts.isExclusive(resource.id)) return care.wasBeside(member, resource.id);
+  // An instance that survived a restart of the daemon counts against clone-max.
+  const entry = board.get(member);
+  const hasBooted = entry !== undefined && entry.bootSince === entry.incarnation;
+  return hasBooted || replica.facts.runsEverywhere(holdingSubject(resource.id).resource);
 }
 
 /** The plan without the waits of actions elsewhere for these probes. */

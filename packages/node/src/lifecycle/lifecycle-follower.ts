@@ -11,25 +11,25 @@ export class LifecycleFollower {
   readonly #seat: LeaderSeat;
   /** Facts that the lifecycle was told last, as bits, and the state that they led to. */
   #told = -1;
-  #toldState: LifecycleState = 'booting';
+  #toldState: LifecycleState = 'joining';
 
-  constructor(context: NodeContext, parts: { lifecycle: Lifecycle; member: LocalMember; seat: LeaderSeat }) {
+  constructor(context: NodeContext, parts: { member: LocalMember; seat: LeaderSeat }) {
     this.#context = context;
-    this.#lifecycle = parts.lifecycle;
+    this.#lifecycle = context.lifecycle;
     this.#member = parts.member;
     this.#seat = parts.seat;
   }
 
   advance(): void {
     const { nowMs, outbox, attention } = this.#context;
-    const before = this.#lifecycle.state;
+    const before = this.#toldState;
     const { admitted } = this.#member;
     const authority = this.#member.startsRefused(nowMs) === null;
     attention.knowsAuthority = authority;
     const leads = this.#seat.leadership !== undefined;
     const told = (admitted ? 1 : 0) + (authority ? 2 : 0) + (leads ? 4 : 0);
     // In most steps nothing of it is news.
-    if (told === this.#told && before === this.#toldState) return;
+    if (told === this.#told && before === this.#lifecycle.state) return;
     this.#lifecycle.send(admitted ? 'admitted' : 'expelled');
     this.#lifecycle.send(authority ? 'authorized' : 'lapsed');
     this.#lifecycle.send(leads ? 'elected' : 'deposed');

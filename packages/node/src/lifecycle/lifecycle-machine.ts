@@ -1,11 +1,17 @@
 import { createMachine, initialTransition, transition } from 'xstate';
 
 /**
- * Life of one daemon run as a member.
+ * State of one incarnation of a node.
  *
- * `booting`: the incarnation is not on disk yet. `joining`: no leader has acknowledged it. `pending`: acknowledged,
- * without authority (rule 6). `member`: has authority. `leader`: the same and leads. `lostQuorum`: authority has
- * lapsed. `leaving`: wants to go. `stopped`: the end.
+ * - `booting`: the incarnation is not on disk yet.
+ * - `joining`: no leader has admitted it.
+ * - `pending`: admitted, without authority (rule 6).
+ * - `member`, `leader`: it has authority.
+ * - `lostQuorum`: its authority has lapsed.
+ * - `leaving`: it is shutting down, and gives up its vote (rule 13).
+ * - `stoppingAll`: it is shutting down with the whole cluster, and keeps its vote.
+ * - `fenced`: the log has a proof against it, and it still runs (rule 18).
+ * - `stopped`: it has exited.
  */
 export type LifecycleState =
   | 'booting'
@@ -15,6 +21,8 @@ export type LifecycleState =
   | 'leader'
   | 'lostQuorum'
   | 'leaving'
+  | 'stoppingAll'
+  | 'fenced'
   | 'stopped';
 
 export type LifecycleEvent =
@@ -26,9 +34,12 @@ export type LifecycleEvent =
   | { readonly type: 'elected' }
   | { readonly type: 'deposed' }
   | { readonly type: 'leave' }
+  | { readonly type: 'stopAll' }
+  | { readonly type: 'fenced' }
   | { readonly type: 'ended' };
 
-const anywhere = { leave: 'leaving', ended: 'stopped' } as const;
+const endings = { fenced: 'fenced', ended: 'stopped' } as const;
+const admitted = { expelled: 'joining', leave: 'leaving', stopAll: 'stoppingAll', ...endings } as const;
 
 const machine = createMachine({
   id: 'member',
@@ -36,17 +47,19 @@ const machine = createMachine({
   initial: 'booting',
   states: {
     booting: { on: { booted: 'joining', ended: 'stopped' } },
-    joining: { on: { admitted: 'pending', ...anywhere } },
-    pending: { on: { authorized: 'member', expelled: 'joining', ...anywhere } },
-    member: { on: { elected: 'leader', lapsed: 'lostQuorum', expelled: 'joining', ...anywhere } },
-    leader: { on: { deposed: 'member', lapsed: 'lostQuorum', expelled: 'joining', ...anywhere } },
-    lostQuorum: { on: { authorized: 'member', expelled: 'joining', ...anywhere } },
-    leaving: { on: { ended: 'stopped' } },
+    joining: { on: { admitted: 'pending', leave: 'leaving', ...endings } },
+    pending: { on: { authorized: 'member', ...admitted } },
+    member: { on: { elected: 'leader', lapsed: 'lostQuorum', ...admitted } },
+    leader: { on: { deposed: 'member', lapsed: 'lostQuorum', ...admitted } },
+    lostQuorum: { on: { authorized: 'member', ...admitted } },
+    leaving: { on: endings },
+    stoppingAll: { on: endings },
+    fenced: { on: { ended: 'stopped' } },
     stopped: { type: 'final' },
   },
 });
 
-/** The statechart of one run, advanced by pure steps. */
+/** The statechart that says what this node is doing. No other part keeps a flag for shutdown or for being fenced. */
 export class Lifecycle {
   #snapshot = initialTransition(machine)[0];
 
@@ -54,8 +67,14 @@ export class Lifecycle {
     return this.#snapshot.value as LifecycleState;
   }
 
-  /** Events that mean nothing in the present state are ignored. */
-  send(type: LifecycleEvent['type']): void {
+  get isShuttingDown(): boolean {
+    return this.state === 'leaving' || this.state === 'stoppingAll';
+  }
+
+  /** Returns whether the state changed. An event that means nothing in the present state is ignored. */
+  send(type: LifecycleEvent['type']): boolean {
+    const before = this.state;
     this.#snapshot = transition(machine, this.#snapshot, { type })[0];
+    return this.state !== before;
   }
 }

@@ -1,5 +1,6 @@
 import type { FenceResult } from '@holdfast/ports';
 import type { FenceAnswer, FenceCommand } from '@holdfast/protocol';
+import { fenceRun } from '../fence-setup.ts';
 import type { NodeContext } from '../node-context.ts';
 import { tellFenceAgent } from './fence-agent-ending.ts';
 import type { RunIds } from './run-ids.ts';
@@ -56,27 +57,12 @@ export class FenceExecutor {
     }
     const runId = this.#runIds.next();
     this.#running.set(runId, { leader, command });
-    const { agent, action, target, targetName, targetArgument, targetCheck, checkAction } = command;
-    const { parameters, timeoutMs, targetIncarnation, proves = null, device = agent } = command;
+    const { agent, action, target, timeoutMs, targetIncarnation, proves = null, device = agent } = command;
     if (targetIncarnation !== undefined && action !== 'on') {
       const untilMs = nowMs + timeoutMs;
       fenceNotes.begun(runId, { target, targetIncarnation, method: proves, device, untilMs });
     }
-    outbox.emit({
-      kind: 'runFence',
-      run: {
-        runId,
-        agent,
-        action,
-        target: targetName,
-        nodeName: target,
-        ...(targetArgument === null ? {} : { targetArgument }),
-        ...(targetCheck === null ? {} : { targetCheck }),
-        ...(checkAction === undefined ? {} : { checkAction }),
-        parameters,
-        timeoutMs,
-      },
-    });
+    outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
   }
 
   /** Returns whether the result belongs to a run of the leader. Only exit code 0 counts (rule 8). */

@@ -1,13 +1,14 @@
 import type { GraphAction } from '@holdfast/model';
+import { metaValues } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
 import type { Barrier, Command, FenceCommand, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-desk.ts';
 import { TakeoverTerms } from '../authority/takeover-terms.ts';
 import type { NodeContext } from '../node-context.ts';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
+import { HOLDS_SINGLE_INSTANCES, holdingSubject } from '../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
-import { metaValues } from '../replicated/meta-values.ts';
+import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { endingTimeMs } from './ending-time.ts';
 import { FenceExecutor } from './fence-executor.ts';
 import type { MemberFacts } from './member-facts.ts';
@@ -39,6 +40,7 @@ export class LocalMember implements MemberFacts {
   readonly #memory: MemberMemory;
   readonly #keeper: WatchdogKeeper;
   readonly #bootSince: number;
+  readonly #outages = new OutageTracker();
   /** Instances that may come here by a live migration, with the log index since which they may. */
   #expected: ReadonlyMap<string, number> = new Map();
   /** Log index since which `unsafe-recovery` asks of this member what it does now, as far as it was told. */
@@ -46,10 +48,10 @@ export class LocalMember implements MemberFacts {
   /** Newest claim that this member has heard of. */
   #claimIndex = 0;
   /** The configuration by which it was last looked for what that does not name any more. */
-  #lookedAtIndex = -1;
+  #lookedAt = '';
   #helloAtMs = 0;
-  #leaveAtMs = NEVER;
-  #leaveDemotes = true;
+  /** Time at which the request to leave is sent again. */
+  #leaveAtMs = 0;
   /** Received commands to be acknowledged in this step, by leader, term and transition. */
   #received: { to: string; term: number; transition: number; actions: number[] }[] = [];
 
@@ -95,6 +97,10 @@ export class LocalMember implements MemberFacts {
     return Number.isInteger(value) ? value : 0;
   }
 
+  isConfigured(instance: string): boolean {
+    return this.#context.replica.facts.definitionOf(holdingSubject(instance).resource) !== undefined;
+  }
+
   get startFailureIsFatal(): boolean {
     return this.#context.replica.facts.flag('start-failure-is-fatal', true);
   }
@@ -106,6 +112,9 @@ export class LocalMember implements MemberFacts {
     const role = operation === 'promote' ? facts.promotedRole(own) : undefined;
     const instance = role ?? own;
     if (role === undefined && !facts.isExclusive(own)) return null;
+    // A leader of an earlier version starts such an instance without a holding.
+    const isSingle = role === undefined && facts.primitives.get(holdingSubject(own).resource)?.single;
+    if (isSingle && state.featureLevel < HOLDS_SINGLE_INSTANCES) return null;
     const place = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? this.name) : this.name;
     const granted = (state.holders.get(instance) ?? []).some(
       ({ node, incarnation }) => node === place && (place !== this.name || incarnation === this.incarnation),
@@ -203,19 +212,13 @@ export class LocalMember implements MemberFacts {
    */
   endFenced(reset: boolean): boolean {
     if (reset && this.#keeper.isArmed) return true;
-    this.#quorumLoss.endAll();
     return this.#quorumLoss.hasEnded;
   }
 
-  /** Wants to leave from now on; repeated to every leader until released. */
-  leave(demote: boolean): void {
-    this.#leaveAtMs = this.#context.nowMs;
-    this.#leaveDemotes = demote;
-  }
-
   advance(): void {
-    const { nowMs, wallMs, replica, outbox, incarnation } = this.#context;
+    const { nowMs, wallMs, replica, outbox, incarnation, lifecycle } = this.#context;
     const { leader, term } = replica.consensus;
+    this.#outages.observe(nowMs, this.lease.untilMs);
     this.#expectArrivals();
     this.#followUnsafeTerms();
     this.#fences.advance();
@@ -243,27 +246,29 @@ export class LocalMember implements MemberFacts {
     const basis = {
       incarnation,
       bootSince,
+      afterOutage: this.#outages.isRecent(nowMs),
       appliedIndex: replica.appliedIndex,
       stateHash: replica.state.hash,
       fencings: this.#context.fenceNotes.list(nowMs),
     };
     const report = this.#reporter.take(nowMs, basis);
     if (report) outbox.send(leader, report);
-    if (nowMs >= this.#leaveAtMs) {
+    if (lifecycle.isShuttingDown && nowMs >= this.#leaveAtMs) {
       this.#leaveAtMs = nowMs + this.#context.timing.repeatMs;
-      outbox.send(leader, { kind: 'leave', incarnation, demote: this.#leaveDemotes });
+      outbox.send(leader, { kind: 'leave', incarnation, demote: lifecycle.state === 'leaving' });
     }
   }
 
   nextDeadlineMs(): number {
     const hasLeader = this.#context.replica.consensus.leader !== undefined;
+    const leaveAtMs = this.#context.lifecycle.isShuttingDown ? this.#leaveAtMs : NEVER;
     return Math.min(
       this.desk.nextDeadlineMs(),
       this.#memory.nextDeadlineMs(),
       this.#quorumLoss.nextDeadlineMs(),
       this.#keeper.nextDeadlineMs(),
       hasLeader && (!this.admitted || this.#keeper.mustTell) ? this.#helloAtMs : NEVER,
-      hasLeader && this.admitted ? Math.min(this.#reporter.nextDeadlineMs(), this.#leaveAtMs) : NEVER,
+      hasLeader && this.admitted ? Math.min(this.#reporter.nextDeadlineMs(), leaveAtMs) : NEVER,
     );
   }
 
@@ -273,8 +278,36 @@ export class LocalMember implements MemberFacts {
     const proof = replica.state.proofs.get(options.name);
     const { writtenBy } = this.#memory;
     const fenced = proof !== undefined && writtenBy > 0 && proof.targetIncarnation >= writtenBy;
-    if (fenced && proof.targetIncarnation < this.#context.incarnation) this.#forgetPast();
+    if (fenced && proof.targetIncarnation < this.#context.incarnation) {
+      this.#memory.forgetAttributes();
+      this.desk.attributes.clear();
+    }
     this.#memory.advance(nowMs, this.desk);
+  }
+
+  /**
+   * True if services may be active here that nobody decided to leave running. An incarnation that has not probed yet
+   * goes by what earlier ones on this boot of the machine started, or were allowed to start.
+   */
+  get mayRunServices(): boolean {
+    if (this.stopsMs > 0) return true;
+    const status = this.record?.status;
+    if (status === 'left' || status === 'fenced') return false;
+    if ([...this.#memory.untaken()].some(({ copy }) => copy !== undefined)) return true;
+    const { holdings } = this.#context.replica.state;
+    return [...holdings.heldAt(this.name)].some((instance) =>
+      this.mayHold(holdingSubject(instance).resource),
+    );
+  }
+
+  /** Disarms the watchdog, on which no other node may count any more. */
+  releaseWatchdog(): void {
+    this.#keeper.letGo();
+  }
+
+  /** Disarms the watchdog if nothing is here that its reset would have to end. */
+  releaseIdleWatchdog(): void {
+    if (!this.#keeper.mayHost) this.#keeper.letGo();
   }
 
   /** The time that what is active here may take to stop, one after the other; 0: nothing is. Milliseconds. */
@@ -286,9 +319,9 @@ export class LocalMember implements MemberFacts {
 
   /** This member leaves: what happened here is of no use to whoever comes back. */
   left(): void {
-    this.#keeper.letGo();
     // In maintenance services go on, and the next life has to know with what they were started.
-    if (this.stopsMs === 0) this.#forgetPast();
+    // An instance that this incarnation has not probed yet may be running too.
+    if (this.stopsMs === 0 && !this.#memory.hasUnprobed) this.#forgetPast();
     this.#memory.write(this.desk);
   }
 
@@ -322,11 +355,16 @@ export class LocalMember implements MemberFacts {
   #lookForLeftovers(): void {
     const { replica, wallMs } = this.#context;
     const { configIndex } = replica.state;
-    if (!this.admitted || (this.#lookedAtIndex === configIndex && !this.desk.slots.hasForgotten)) return;
-    this.#lookedAtIndex = configIndex;
+    const probed = this.record?.probed === true;
+    const basis = `${configIndex} ${probed}`;
+    if (!this.admitted || (this.#lookedAt === basis && !this.desk.slots.hasForgotten)) return;
+    this.#lookedAt = basis;
     this.desk.slots.hasForgotten = false;
     const { primitives } = replica.facts;
-    this.desk.lookForLeftovers((id) => primitives.has(holdingSubject(id).resource), wallMs);
+    // The leader never asks for an instance that the configuration has lost, such as one above a lowered clone-max.
+    const unasked = new Set(probed ? [...this.#memory.untaken()].map(({ id }) => id) : []);
+    const isAsked = (id: string) => primitives.has(holdingSubject(id).resource) && !unasked.has(id);
+    this.desk.lookForLeftovers(isAsked, wallMs);
   }
 
   /** The leader waits for everybody's word that they know, and hears it by how far they have followed the log. */

@@ -11,6 +11,8 @@ export interface MemberFacts {
   notGranted(action: GraphAction): string | null;
   /** True if by the log any life on this boot of the machine may have this resource active. */
   mayHold(resource: string): boolean;
+  /** False for an instance of a resource that was deleted or renamed. */
+  isConfigured(instance: string): boolean;
   /** `monitor-retries`: how often a monitor that timed out is asked again before it counts as failed. */
   monitorRetries(resource: string): number;
   /** `start-failure-is-fatal`. */

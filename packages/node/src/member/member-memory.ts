@@ -30,7 +30,7 @@ const NEVER = Number.POSITIVE_INFINITY;
  * operation history what each resource was started with: agent, parameters, options and their digests.
  *
  * A daemon that restarts on a machine that stayed up finds the same services with the same failures, so all of it
- * stands. It ends with a boot of the machine, a proof that the member was fenced, or a clean leave: what failed then
+ * stands. It ends with a boot of the machine or a clean leave, and the attributes also with fencing: what failed then
  * has been started from scratch, or is for another member. That is what Pacemaker's `reboot` lifetime means.
  * Nothing waits for these writes: a crash may lose the last moments, which a probe and the next failure make good.
  */
@@ -99,6 +99,11 @@ export class MemberMemory {
     return this.#remembered.values();
   }
 
+  /** True if an earlier incarnation started an instance that this one has not probed. */
+  get hasUnprobed(): boolean {
+    return this.#remembered.size > 0;
+  }
+
   /** The history of a resource changed, or was removed. */
   note(resource: string): void {
     this.#changed.add(resource);
@@ -107,9 +112,17 @@ export class MemberMemory {
   /** The machine was switched off since, or the member left: nothing of the past is true any more. */
   forgetAll(): void {
     this.#remembered.clear();
+    for (const key of this.#onDisk) this.#changed.add(key.slice(RESOURCE_PREFIX.length));
+    this.forgetAttributes();
+  }
+
+  /**
+   * The node was fenced without a reboot. Instances that may run on several nodes can have survived that, and one whose
+   * resource has been deleted since is found only through this memory.
+   */
+  forgetAttributes(): void {
     this.#restored = {};
     this.#life = undefined;
-    for (const key of this.#onDisk) this.#changed.add(key.slice(RESOURCE_PREFIX.length));
     this.#attributesVersion = -1;
   }
 

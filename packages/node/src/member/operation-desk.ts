@@ -366,7 +366,8 @@ export class OperationDesk {
     }
     const ended = slot.copy;
     slot.noteCopy(running, result);
-    if (job.operation === 'stop' && ended && slot.copy === undefined) this.slots.forgetSame(slot, ended);
+    if (job.operation === 'stop' && ended && slot.copy === undefined)
+      this.slots.forgetSame(slot, ended, !this.#facts.isConfigured(slot.id));
     this.#noteActivity(slot, job, result);
     if (isEnded) {
       // Ended by this member, not failed; whether it took effect is open, and the stop that follows will tell.

@@ -59,6 +59,7 @@ export class OperationHistory {
     const { operation, intervalMs } = executed;
     const make = (recordId: string) => this.#make(recordId, executed, result, wallSeconds);
     this.#recall(result);
+    this.#trackRecovery(operation);
     if (operation === 'start' || operation === 'stop') this.#forgetMigration();
     if (operation.startsWith('migrate_')) {
       this.#put(make(`${id}_${operation}_0`));
@@ -77,6 +78,7 @@ export class OperationHistory {
   recordPending(executed: ExecutedOperation): void {
     const { id } = this.resource;
     if (executed.intervalMs > 0 || RELOADS.has(executed.operation)) return;
+    if (executed.operation === 'demote') this.#trackRecovery(executed.operation);
     const pending: AgentResult = {
       runId: 0,
       rcCode: OCF.unknown,
@@ -110,14 +112,41 @@ export class OperationHistory {
     this.#records.delete(`${this.resource.id}_${operation}_${intervalMs}`);
   }
 
+  /**
+   * A promotion after a failure proves that the failure was recovered, and a demotion does not. The record of that
+   * promotion is therefore kept when a demotion replaces it. Otherwise the policy engine would recover again.
+   */
+  #trackRecovery(operation: string): void {
+    const { id } = this.resource;
+    const last = this.#records.get(`${id}_last_0`);
+    const failure = this.#records.get(`${id}_last_failure_0`);
+    if (operation === 'start' || operation === 'stop') this.#records.delete(`${id}_promote_0`);
+    else if (
+      operation === 'demote' &&
+      failure &&
+      last?.operation === 'promote' &&
+      last.callId > failure.callId
+    )
+      this.#put({ ...last, id: `${id}_promote_0` });
+  }
+
   /** Started or stopped here since: what was sent off or taken in before is no half of a migration any more. */
   #forgetMigration(): void {
-    for (const half of ['migrate_to', 'migrate_from']) this.#records.delete(`${this.resource.id}_${half}_0`);
+    const { id } = this.resource;
+    for (const half of ['migrate_to', 'migrate_from']) {
+      const record = this.#records.get(`${id}_${half}_0`);
+      this.#records.delete(`${id}_${half}_0`);
+      if (!record || !isFailedMigration(record)) continue;
+      // The failure stays on record for the operator. Without the node names it says nothing about the other node.
+      const { migrateSource: _source, migrateTarget: _target, ...failure } = record;
+      this.#put({ ...failure, id: `${id}_last_failure_0` });
+    }
   }
 
   /** An operator has looked at the failure. */
   forgetFailures(): void {
     this.#records.delete(`${this.resource.id}_last_failure_0`);
+    this.#records.delete(`${this.resource.id}_promote_0`);
   }
 
   get hasFailure(): boolean {
@@ -164,7 +193,8 @@ export class OperationHistory {
     if (isProbe && this.#started) return { ...record, ...this.#started };
     if (!this.#facts) this.#incomplete.set(recordId, executed);
     const digests = operationDigests(action, executed, this.#facts);
-    if (operation === 'start' || (isProbe && isRunning(result))) this.#started = digests;
+    if (operation === 'start' || operation === 'migrate_from' || (isProbe && isRunning(result)))
+      this.#started = digests;
     return { ...record, ...digests };
   }
 
@@ -178,6 +208,12 @@ function isFinding({ operation, intervalMs }: ExecutedOperation, { opStatus, rcC
   if (operation !== 'monitor' || intervalMs > 0 || opStatus !== OP_STATUS.done) return false;
   const found = foundBy(rcCode);
   return found !== undefined && found.condition !== 'failed';
+}
+
+/** True for either half of a live migration that has ended with a failure. */
+export function isFailedMigration({ operation, opStatus, rcCode }: OperationRecord): boolean {
+  if (opStatus === OP_STATUS.pending || opStatus === OP_STATUS.cancelled) return false;
+  return operation.startsWith('migrate_') && hasFailed(opStatus, rcCode, OCF.ok);
 }
 
 function isRunning({ rcCode }: AgentResult): boolean {

@@ -28,9 +28,7 @@ export class QuorumLoss {
   readonly #tried = new Set<string>();
   /** A stop failed: the watchdog must not be petted any more. */
   selfFence = false;
-  /** The log says that this life was put out of action, and it goes on: what must not run twice ends at once. */
-  #fenced = false;
-  /** Nothing of that is left, or nothing more can be done about it. */
+  /** Nothing that must not run twice is left, or nothing more can be done about it. */
   hasEnded = false;
 
   constructor(context: NodeContext, desk: OperationDesk, lease: AuthorityLease, terms: LossTerms) {
@@ -41,15 +39,11 @@ export class QuorumLoss {
     this.#firstLeaseMs = context.nowMs + context.timing.leaseMs;
   }
 
-  /** This life was fenced, by what did not end it (rule 18). */
-  endAll(): void {
-    this.#fenced = true;
-  }
-
   /** Ends queued starts at once; after the delay stops (or demotes) what must not run twice, newest first. */
   advance(): void {
-    const { nowMs, wallMs, outbox, replica } = this.#context;
-    if (this.#lease.holds(nowMs) && !this.#fenced) {
+    const { nowMs, wallMs, outbox, replica, autonomy } = this.#context;
+    const { mustStopAll } = autonomy;
+    if (this.#lease.holds(nowMs) && !mustStopAll) {
       this.#lapsed = false;
       this.selfFence = false;
       if (this.#tried.size > 0) this.#tried.clear();
@@ -59,12 +53,15 @@ export class QuorumLoss {
       this.#lapsed = true;
       this.#desk.refuseStarts('this member has lost its authority');
     }
-    const policy = this.#fenced ? 'stop' : this.#policy();
-    if ((nowMs < this.#stopAtMs() && !this.#fenced) || policy === 'leave') return;
-    if (policy === 'fence') this.selfFence = true;
+    const policy = mustStopAll ? 'stop' : this.#policy();
+    if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
+    if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;
+    // Where others recover without proof, this stop takes the place of fencing, which spares no unmanaged resource.
+    const sparesUnmanaged = !this.#terms.withoutProof();
     const active = this.#desk.slots
       .activeResources()
-      .filter((id) => mustNotRunTwice(replica.facts, this.#desk, id));
+      .filter((id) => mustNotRunTwice(replica.facts, this.#desk, id))
+      .filter((id) => !sparesUnmanaged || autonomy.mayStop(id));
     this.#desk.makeWayForStops(active);
     if (active.some((id) => this.#desk.slots.isBusy(id))) return;
     for (const id of active) {

@@ -5,6 +5,7 @@ import type { OperationDesk } from './operation-desk.ts';
 export interface ReportBasis {
   readonly incarnation: number;
   readonly bootSince: number;
+  readonly afterOutage?: boolean;
   readonly appliedIndex: number;
   readonly stateHash: string;
   readonly fencings: readonly FencingNote[];
@@ -97,6 +98,7 @@ export class Reporter {
       term: this.#term,
       incarnation: basis.incarnation,
       bootSince: basis.bootSince,
+      ...(basis.afterOutage ? { afterOutage: true } : {}),
       sequence: ++this.#sequence,
       full,
       unsolicited: changes.unsolicited,

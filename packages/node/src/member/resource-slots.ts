@@ -1,5 +1,6 @@
 import { type GraphAction, OCF } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
+import { mayBeOneService } from '../replicated/service-identity.ts';
 import { type AgentKnowledge, isSameAgent } from './agent-knowledge.ts';
 import type { ChangeLog } from './change-log.ts';
 import type { MemberMemory } from './member-memory.ts';
@@ -153,13 +154,17 @@ export class ResourceSlots {
   /**
    * A copy was stopped: what is known of the same service under another name is not true any more. That happens to a
    * resource that was renamed while it ran, when its copy is found by the new name before the old one has stopped it.
+   *
+   * @param isDeleted the stopped resource is no longer configured, so its successor may have other parameters too
    */
-  forgetSame(stopped: ResourceSlot, copy: StartedCopy): void {
+  forgetSame(stopped: ResourceSlot, copy: StartedCopy, isDeleted: boolean): void {
     for (const other of [...this.#slots.values()]) {
-      if (
-        !other.copy?.found ||
-        !isSameUnderTwoNames({ slot: stopped, copy }, { slot: other, copy: other.copy })
-      )
+      if (!other.copy?.found) continue;
+      const isSuccessor =
+        isDeleted &&
+        isSameAgent(stopped.history.resource, other.history.resource) &&
+        mayBeOneService(copy.parameters, other.copy.parameters);
+      if (!isSuccessor && !isSameUnderTwoNames({ slot: stopped, copy }, { slot: other, copy: other.copy }))
         continue;
       if (other.idle) this.lose(other.id);
       else other.wasAnothers = true;

@@ -8,6 +8,8 @@ import { isParameter } from '@holdfast/policy-engine';
 export interface StartedCopy {
   readonly parameters: Readonly<Record<string, string>>;
   readonly options?: CopyOptions;
+  /** The `CRM_meta_*` variables of its clone, by which an agent tells instances apart. Absent before 0.10.0. */
+  readonly clone?: Readonly<Record<string, string>>;
   /** A probe found it: it may be known here by another name, too. */
   readonly found?: true;
 }
@@ -15,13 +17,26 @@ export interface StartedCopy {
 /** Operations that bring a copy up with the parameters of the configuration, or give it those. */
 export const CONFIGURING: ReadonlySet<string> = new Set(['start', 'migrate_from', 'reload', 'reload-agent']);
 
+const UNIQUE = 'CRM_meta_globally_unique';
+const INSTANCE = 'CRM_meta_clone';
+const CLONE_VARIABLES = [
+  UNIQUE,
+  INSTANCE,
+  ...['clone', 'promoted', 'master'].flatMap((kind) => [`CRM_meta_${kind}_max`, `CRM_meta_${kind}_node_max`]),
+];
+
 /** The copy that the action starts or looks for: all that it says but what is for this one operation. */
 export function copyOf({ attributes, ownParameters = [], copyOptions }: GraphAction): StartedCopy {
   const parameters = Object.entries(attributes).filter(
     ([name]) => isParameter(name) && !ownParameters.includes(name),
   );
+  const clone = CLONE_VARIABLES.flatMap((name) => {
+    const value = attributes[name];
+    return value === undefined ? [] : [[name, value] as const];
+  });
   return {
     parameters: Object.fromEntries(parameters),
+    ...(clone.length === 0 ? {} : { clone: Object.fromEntries(clone) }),
     ...(copyOptions === undefined ? {} : { options: copyOptions }),
   };
 }
@@ -37,7 +52,11 @@ export function attributesFor(action: GraphAction, copy: StartedCopy | undefined
     // Leaders of before do not name an operation's own parameters; those that are in use begin like this.
     ([name]) => !isParameter(name) || ownParameters.includes(name) || name.startsWith('OCF_'),
   );
-  return { ...copy.parameters, ...Object.fromEntries(own) };
+  const given = { ...copy.parameters, ...Object.fromEntries(own) };
+  if (copy.clone === undefined || (operation !== 'stop' && operation !== 'demote')) return given;
+  // The action of a deleted resource has no clone variables, and those of a changed clone may name another instance.
+  const isAnonymous = copy.clone[UNIQUE] !== 'true' && attributes[UNIQUE] !== 'true';
+  return isAnonymous ? { ...copy.clone, ...given } : { ...given, ...copy.clone };
 }
 
 /** Time for an operation: what the copy was started with, or more if the configuration gives more now. */

@@ -41,6 +41,8 @@ export class WatchdogKeeper {
   /** The probes of this life were recorded: what runs here is known. */
   #surveyed = false;
   #petAtMs = NEVER;
+  /** Time at which a date rule may begin or end a maintenance. */
+  #recheckAtMs = NEVER;
 
   constructor(context: NodeContext, hooks: WatchdogHooks) {
     this.#context = context;
@@ -77,6 +79,7 @@ export class WatchdogKeeper {
   }
 
   advance(): void {
+    this.#recheckAtMs = NEVER;
     if (this.#hooks.admitted()) {
       this.#surveyed ||= this.#hooks.record()?.probed === true;
       this.#follow();
@@ -84,20 +87,23 @@ export class WatchdogKeeper {
     this.#feed();
   }
 
-  /** A clean end of this life: with nothing left here that must not run twice, the host need not be reset for it. */
+  /** Disarms the device at the exit of the daemon. */
   letGo(): void {
-    if (this.#device === 'idle' || this.#device === 'disarming' || this.#mayHost()) return;
+    if (this.#device === 'idle' || this.#device === 'disarming') return;
     this.#device = 'disarming';
     this.#context.outbox.emit({ kind: 'watchdog', action: 'disarm' });
   }
 
   nextDeadlineMs(): number {
-    return this.#petAtMs;
+    return Math.min(this.#petAtMs, this.#recheckAtMs);
   }
 
   #follow(): void {
-    const { replica, outbox } = this.#context;
-    const wantedMs = replica.facts.durationMs('fencing-watchdog-timeout', 0);
+    const { replica, outbox, autonomy, handsOff, nowMs, wallMs } = this.#context;
+    const configuredMs = replica.facts.durationMs('fencing-watchdog-timeout', 0);
+    // Rule 21: in maintenance the watchdog is disarmed, in the same order as when it is switched off.
+    const wantedMs = configuredMs > 0 && autonomy.maySelfFence ? configuredMs : 0;
+    if (configuredMs > 0) this.#recheckAtMs = nowMs + handsOff.changesAtMs - wallMs;
     if (this.#device === 'idle') {
       if (wantedMs > 0 && wantedMs !== this.#askedMs) {
         this.#device = 'arming';
@@ -133,13 +139,13 @@ export class WatchdogKeeper {
     const { nowMs, outbox } = this.#context;
     if (nowMs < this.#petAtMs) return;
     this.#petAtMs = nowMs + Math.floor(this.#armedMs / 8);
-    const mayStay = this.#hooks.mayRunOn() || !this.#mayHost();
+    const mayStay = this.#hooks.mayRunOn() || !this.mayHost;
     if (this.#hooks.selfFence() || !mayStay) return;
     outbox.emit({ kind: 'watchdog', action: 'pet' });
   }
 
   /** Before its probes are recorded a life does not know what an earlier one has left running. */
-  #mayHost(): boolean {
+  get mayHost(): boolean {
     return !this.#surveyed || this.#hooks.hostsExclusive();
   }
 }

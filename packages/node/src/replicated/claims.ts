@@ -1,6 +1,7 @@
 import type { ClaimReport } from '@holdfast/protocol';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import type { MemberRecord } from './member-record.ts';
+import type { SnapshotData } from './snapshot-data.ts';
 
 /** More names are not kept. */
 export const MOST_CLAIMS = 1000;
@@ -68,16 +69,19 @@ export class Claims {
       if (claim.node === node && claim.incarnation <= upToIncarnation) this.#byName.delete(claim.name);
   }
 
-  /** @param claims of a snapshot; absent in older ones */
-  restore(claims: readonly Claim[] = []): void {
+  /** Older snapshots lack these fields. */
+  restore({ claims = [], newestClaim = 0 }: Pick<SnapshotData, 'claims' | 'newestClaim'>): void {
     this.#byName.clear();
     for (const claim of claims) this.#byName.set(claim.name, claim);
-    this.#newest = Math.max(0, ...claims.map(({ index }) => index));
+    this.#newest = Math.max(newestClaim, ...claims.map(({ index }) => index));
   }
 
   /** Part of a snapshot; none while there are none, so that older members can read it. */
-  toSnapshot(): { readonly claims?: readonly Claim[] } {
-    return this.#byName.size > 0 ? { claims: [...this.#byName.values()] } : {};
+  toSnapshot(): Pick<SnapshotData, 'claims' | 'newestClaim'> {
+    return {
+      ...(this.#byName.size > 0 ? { claims: [...this.#byName.values()] } : {}),
+      ...(this.#newest > 0 ? { newestClaim: this.#newest } : {}),
+    };
   }
 }
 

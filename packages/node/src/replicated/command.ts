@@ -8,6 +8,8 @@ export interface Holder {
   readonly incarnation: number;
   /** It may come there by a live migration, without an operation on that member. Absent: it may not. */
   readonly arriving?: true;
+  /** The source of that migration, until the target is known to have completed it. From level 7. */
+  readonly from?: { readonly node: string; readonly incarnation: number };
   /** Log index since which it may come there. Only in the state, not in commands. */
   readonly since?: number;
 }

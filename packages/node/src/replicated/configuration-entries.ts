@@ -4,8 +4,11 @@ import type { AppliedChange, PreparedChange } from './apply-queue.ts';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import { failed } from './command-outcome.ts';
 import { ConfigurationFacts } from './configuration-facts.ts';
-import { newlyExclusive } from './newly-exclusive.ts';
+import { formerlyAnonymous, newlyExclusive } from './newly-exclusive.ts';
 import type { ReplicatedState } from './replicated-state.ts';
+
+/** From this feature level on, a lost member holds the anonymous instances that a change removes. */
+const HOLDS_REMOVED_INSTANCES = 7;
 
 /** Applies a change, which may have been prepared in slices. */
 export function configure(
@@ -72,8 +75,9 @@ function configured(
 ): CommandOutcome {
   if (next instanceof HoldfastError) return failed(next);
   guardNewlyExclusive(state, index, next.configuration);
+  guardRemovedInstances(state, index, next.configuration);
   noteUnsafeTerms(state, index, next.configuration);
-  state.retired.follow(state.configuration.configuration, next.configuration);
+  state.retired.follow(state.configuration.configuration, next.configuration, state);
   state.configuration = next;
   state.configIndex = index;
   return { ok: true, value: { revision: next.counter, index } };
@@ -85,7 +89,7 @@ function configured(
  * each member has to say anew, in the knowledge of this change, that its watchdog is armed.
  */
 function guardNewlyExclusive(state: ReplicatedState, index: number, configuration: Configuration): void {
-  const instances = newlyExclusive(state.configuration.configuration, configuration);
+  const instances = newlyExclusive(state.configuration.configuration, configuration, state.featureLevel);
   if (instances.length === 0) return;
   for (const member of [...state.members.values()]) {
     const { name: node, incarnation, status } = member;
@@ -93,6 +97,16 @@ function guardNewlyExclusive(state: ReplicatedState, index: number, configuratio
     if (status !== 'lost' || member.witness) continue;
     for (const instance of instances) state.holdings.add(index, { instance, node, incarnation });
   }
+}
+
+/** A lost member may run an instance of a clone that is removed, and the service may return as an exclusive one. */
+function guardRemovedInstances(state: ReplicatedState, index: number, configuration: Configuration): void {
+  if (state.featureLevel < HOLDS_REMOVED_INSTANCES) return;
+  const lost = [...state.members.values()].filter(({ status, witness }) => status === 'lost' && !witness);
+  if (lost.length === 0) return;
+  for (const instance of formerlyAnonymous(state.configuration.configuration, configuration))
+    for (const { name: node, incarnation } of lost)
+      state.holdings.add(index, { instance, node, incarnation });
 }
 
 function noteUnsafeTerms(state: ReplicatedState, index: number, configuration: Configuration): void {

@@ -1,6 +1,7 @@
 import {
   type AttributeBlock,
   type BlockById,
+  type Bundle,
   type Clone,
   type Configuration,
   currentOptionName,
@@ -11,6 +12,7 @@ import {
   type Resource,
   resourceBlocks,
 } from '@holdfast/model';
+import { bundleOfPart, type Definition } from './service-identity.ts';
 
 /** One primitive and the containers around it, from the outermost inward. */
 export interface PlacedPrimitive {
@@ -20,9 +22,21 @@ export interface PlacedPrimitive {
   readonly unique: boolean;
   /** Instance of a promotable clone of which one copy at a time may be promoted. */
   readonly singlePromoted: boolean;
+  /** Instance of a clone that sets `clone-max`. */
+  readonly limited: boolean;
+  /** The only instance of an anonymous clone with `clone-max=1`. It is as exclusive as a primitive. */
+  readonly single: boolean;
 }
 
+/** Feature level from which every leader records a holding for the instance of a clone with `clone-max=1`. */
+export const HOLDS_SINGLE_INSTANCES = 7;
+
 const PROMOTED_SUFFIX = '#promoted';
+
+/** The holding for the promoted role of a resource. */
+export function promotedHolding(resource: string): string {
+  return `${resource}${PROMOTED_SUFFIX}`;
+}
 
 /** The resource a holding is about, without instance number, and whether it is about the promoted role only. */
 export function holdingSubject(holding: string): {
@@ -41,6 +55,7 @@ export function holdingSubject(holding: string): {
 export class ConfigurationFacts {
   readonly #configuration: Configuration;
   #placed: ReadonlyMap<string, PlacedPrimitive> | undefined;
+  #bundleById: ReadonlyMap<string, Bundle> | undefined;
   #named: ReadonlyMap<string, string> | undefined;
   /** Options as durations, read once: some are asked for with every step. */
   #durations = new Map<string, number | undefined>();
@@ -67,6 +82,30 @@ export class ConfigurationFacts {
     return this.#placed;
   }
 
+  get #bundles(): ReadonlyMap<string, Bundle> {
+    this.#bundleById ??= new Map(
+      this.#configuration.resources.filter((each) => each.kind === 'bundle').map((each) => [each.id, each]),
+    );
+    return this.#bundleById;
+  }
+
+  /** The primitive with this id, or the bundle to which this container or address belongs. */
+  definitionOf(resource: string): Definition | undefined {
+    return this.primitives.get(resource)?.primitive ?? this.#bundles.get(bundleOfPart(resource) ?? '');
+  }
+
+  /** All primitives and bundles. */
+  *definitions(): Generator<Definition> {
+    for (const { primitive } of this.primitives.values()) yield primitive;
+    yield* this.#bundles.values();
+  }
+
+  /** True if an instance on one node never prevents an instance on another node. */
+  runsEverywhere(resource: string): boolean {
+    const placed = this.primitives.get(resource);
+    return placed !== undefined && !placed.exclusive && !placed.unique && !placed.limited;
+  }
+
   /** A cluster option by its current name. */
   option(name: string): string | undefined {
     this.#named ??= optionsByName(this.#configuration.options);
@@ -75,9 +114,10 @@ export class ConfigurationFacts {
 
   /**
    * Delay after which a member that is cut off stops by itself, where others go on without proof; null where they do
-   * not.
+   * not, as in maintenance.
    */
   get unsafeTerms(): string | null {
+    if (this.flag('maintenance-mode', false)) return null;
     return this.flag('unsafe-recovery', false) ? `${this.durationMs('no-quorum-delay', 0)}` : null;
   }
 
@@ -103,7 +143,7 @@ export class ConfigurationFacts {
   isExclusive(instance: string): boolean {
     const known = this.primitives.get(instance) ?? this.primitives.get(instance.replace(/:\d+$/, ''));
     if (!known) return !instance.includes(':');
-    return known.exclusive || (known.unique && instance.includes(':'));
+    return known.exclusive || known.single || (known.unique && instance.includes(':'));
   }
 
   /**
@@ -112,7 +152,7 @@ export class ConfigurationFacts {
    */
   promotedRole(instance: string): string | undefined {
     const base = instance.replace(/:\d+$/, '');
-    return this.primitives.get(base)?.singlePromoted ? `${base}${PROMOTED_SUFFIX}` : undefined;
+    return this.primitives.get(base)?.singlePromoted ? promotedHolding(base) : undefined;
   }
 }
 
@@ -128,10 +168,15 @@ function optionsByName(blocks: Configuration['options']): ReadonlyMap<string, st
   return options;
 }
 
-type InstanceKind = Pick<PlacedPrimitive, 'exclusive' | 'unique' | 'singlePromoted'>;
+type InstanceKind = Pick<PlacedPrimitive, 'exclusive' | 'unique' | 'singlePromoted' | 'limited' | 'single'>;
 
-const PLAIN: InstanceKind = { exclusive: true, unique: false, singlePromoted: false };
-const ANYWHERE: InstanceKind = { exclusive: false, unique: false, singlePromoted: false };
+const PLAIN: InstanceKind = {
+  exclusive: true,
+  unique: false,
+  singlePromoted: false,
+  limited: false,
+  single: false,
+};
 
 interface Place {
   readonly resource: Resource;
@@ -146,7 +191,8 @@ function place(placed: Map<string, PlacedPrimitive>, at: Place): void {
   switch (resource.kind) {
     case 'primitive': {
       const exclusive = kind.exclusive && resource.class !== 'stonith';
-      placed.set(resource.id, { primitive: resource, parents, ...kind, exclusive });
+      const single = kind.single && resource.class !== 'stonith';
+      placed.set(resource.id, { primitive: resource, parents, ...kind, exclusive, single });
       return;
     }
     case 'group':
@@ -156,8 +202,14 @@ function place(placed: Map<string, PlacedPrimitive>, at: Place): void {
       place(placed, { ...at, resource: resource.child, parents, kind: cloneKind(resource, at.blockById) });
       return;
     case 'bundle':
-      if (resource.child) place(placed, { ...at, resource: resource.child, parents, kind: ANYWHERE });
+      if (resource.child)
+        place(placed, { ...at, resource: resource.child, parents, kind: bundleKind(resource) });
   }
+}
+
+function bundleKind({ container: { attributes } }: Bundle): InstanceKind {
+  const singlePromoted = Number(attributes['promoted-max'] ?? attributes['masters']) === 1;
+  return { exclusive: false, unique: false, singlePromoted, limited: false, single: false };
 }
 
 /** Whatever its rules say at the moment: what may be exclusive at some time is exclusive. */
@@ -170,7 +222,15 @@ function cloneKind(clone: Clone, blockById: BlockById): InstanceKind {
   const promotable = clone.legacyMaster === true || flag('promotable');
   const most = values('promoted-max', 'master-max').map(Number);
   const single = most.length === 0 || most.some((value) => !(value > 1));
-  return { exclusive: false, unique: flag('globally-unique'), singlePromoted: promotable && single };
+  const limits = values('clone-max');
+  const unique = flag('globally-unique');
+  return {
+    exclusive: false,
+    unique,
+    singlePromoted: promotable && single,
+    limited: limits.length > 0,
+    single: !unique && limits.length > 0 && limits.every((value) => Number(value) === 1),
+  };
 }
 
 /** The value of a name at any time: what has a rule does not count. */

@@ -1,5 +1,6 @@
 import type { Holder, Holding } from './command.ts';
 import { holdingSubject } from './configuration-facts.ts';
+import { bundleOfPart, type Definition } from './service-identity.ts';
 
 /** Lives that may hold each exclusive instance (S2). */
 export class Holdings {
@@ -31,6 +32,17 @@ export class Holdings {
     return this.#instances.get(resource) ?? [];
   }
 
+  /** The holdings of every instance and role of a primitive, or of every container and address of a bundle. */
+  of({ kind, id }: Definition): Holding[] {
+    const instances =
+      kind === 'bundle'
+        ? [...this.holders.keys()].filter((each) => bundleOfPart(each) === id)
+        : [...this.instancesOf(id)];
+    return instances
+      .sort()
+      .flatMap((instance) => (this.holders.get(instance) ?? []).map((each) => ({ instance, ...each })));
+  }
+
   /** Instances that a life of this member may hold. */
   heldAt(node: string): Iterable<string> {
     return this.#heldAt.get(node) ?? [];
@@ -46,11 +58,16 @@ export class Holdings {
   }
 
   /** `index`: of the log entry that grants it. */
-  add(index: number, { instance, node, incarnation, arriving }: Holding): void {
+  add(index: number, { instance, node, incarnation, arriving, from }: Holding): void {
     const holders = this.holders.get(instance) ?? [];
     const known = holders.find((each) => each.node === node && each.incarnation === incarnation);
-    if (known && (known.arriving || !arriving)) return;
-    const holder: Holder = { node, incarnation, ...(arriving ? { arriving, since: index } : {}) };
+    if (known && !from && (known.arriving || !arriving)) return;
+    const holder: Holder = {
+      node,
+      incarnation,
+      ...(arriving ? { arriving, since: index } : {}),
+      ...(from ? { from } : {}),
+    };
     this.#set(instance, [...holders.filter((each) => each !== known), holder]);
   }
 

@@ -1,11 +1,12 @@
 import type { Configuration, Resource } from '@holdfast/model';
-import { ConfigurationFacts } from './configuration-facts.ts';
+import { ConfigurationFacts, HOLDS_SINGLE_INSTANCES } from './configuration-facts.ts';
 
 /**
  * Instances, or promoted roles, that may be active once only by the second configuration and were not kept in the log's
- * record of holders by the first: an anonymous clone became a primitive, or gets one promoted copy instead of several.
+ * record of holders by the first: an anonymous clone became a primitive, or is limited to one instance or one
+ * promoted instance.
  */
-export function newlyExclusive(before: Configuration, after: Configuration): string[] {
+export function newlyExclusive(before: Configuration, after: Configuration, featureLevel: number): string[] {
   if (!changedContainer(before.resources, after.resources)) return [];
   const found: string[] = [];
   const facts = new ConfigurationFacts(after);
@@ -15,6 +16,22 @@ export function newlyExclusive(before: Configuration, after: Configuration): str
     const role = facts.promotedRole(id);
     if (is.exclusive) found.push(id);
     else if (role !== undefined && !was.singlePromoted) found.push(role);
+    if (is.single && !was.single && featureLevel >= HOLDS_SINGLE_INSTANCES) found.push(id);
+  }
+  return found;
+}
+
+/**
+ * Anonymous clone instances that the second configuration does not have, because the clone was deleted or became
+ * globally unique. They have no holdings, yet they may be active.
+ */
+export function formerlyAnonymous(before: Configuration, after: Configuration): string[] {
+  if (!changedContainer(before.resources, after.resources)) return [];
+  const facts = new ConfigurationFacts(after);
+  const found: string[] = [];
+  for (const [id, was] of new ConfigurationFacts(before).primitives) {
+    if (was.exclusive || was.unique || was.primitive.class === 'stonith') continue;
+    if (facts.primitives.get(id)?.unique ?? true) found.push(id);
   }
   return found;
 }

@@ -42,7 +42,7 @@ export class ReplicatedState {
   readonly siteTickets = new SiteTickets();
   readonly claims = new Claims();
   configuration: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
-  /** Resources that were deleted lately, as they were. */
+  /** Resources that were deleted and may still be active. */
   readonly retired = new RetiredResources();
   /** Large changes that are not whole yet. */
   readonly staged = new StagedChanges();
@@ -93,6 +93,7 @@ export class ReplicatedState {
       ...this.pageTokens.toSnapshot(),
       ...this.siteTickets.toSnapshot(),
       ...this.claims.toSnapshot(),
+      ...this.retired.toSnapshot(),
       configIndex: this.configIndex,
       stopAll: this.stopAll,
       recovery: this.recovery,
@@ -128,9 +129,9 @@ export class ReplicatedState {
     this.replaced.list = data.replaced ?? [];
     this.pageTokens.restore(data);
     this.siteTickets.restore(data.siteTickets);
-    this.claims.restore(data.claims);
+    this.claims.restore(data);
     this.configuration = data.configuration;
-    this.retired.clear();
+    this.retired.restore(data.retired);
     this.staged.restore(data.staged);
     this.configIndex = data.configIndex;
     this.stopAll = data.stopAll;

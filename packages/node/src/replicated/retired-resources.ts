@@ -1,144 +1,154 @@
-import { type Configuration, type Primitive, primitivesOf, type Resource } from '@holdfast/model';
+import type { Configuration } from '@holdfast/model';
+import type { Holding } from './command.ts';
+import type { Holdings } from './holdings.ts';
+import type { MemberRecord } from './member-record.ts';
+import { entriesOf, narrowed, type Retired, type Retirement, retire } from './retirement.ts';
+import { bundleOfPart, type Definition, definitionsOf, serviceKeys } from './service-identity.ts';
 
-/** A primitive that was deleted, as it was configured last. */
-export interface Retired {
-  readonly primitive: Primitive;
-  /** The outermost resource it was in, or itself. */
-  readonly top: Resource;
-  /** The configuration before the change that deleted it. */
-  readonly before: Configuration;
+/**
+ * A definition that nobody holds is kept only within these limits. Anonymous clone instances have no holdings, and a
+ * grant may be committed just after the deletion. A definition that somebody holds is always kept.
+ */
+const UNHELD = { retirements: 32, definitions: 500 } as const;
+
+/** The parts of the replicated state that say who may still run a definition. */
+export interface Ownership {
+  readonly holdings: Holdings;
+  readonly members: ReadonlyMap<string, MemberRecord>;
 }
 
 /**
- * Most deletions that are remembered. What is older has stopped, or is stopped without regard to what it had to do with
- * others.
- */
-const MAX_RETIRED = 500;
-
-/**
- * The last definitions of deleted primitives, for as long as copies of them may be active: what depended on them stops
- * before them, and what is the same service under another name does not start before they have ended.
- *
- * Every member follows them along with the log. They are no part of snapshots: a member that begins with one that was
- * made in between knows the copies' own parameters and times, and lacks the order.
+ * The last definitions of deleted resources, for as long as instances of them may be active. Their dependents stop
+ * before them, and the same service under another name does not start until they have stopped. The start gate reads
+ * this, so it is part of the snapshot (rule 22).
  */
 export class RetiredResources {
-  readonly #retired = new Map<string, Retired>();
+  /** Oldest first. */
+  #retirements: readonly Retirement[] = [];
+  /** The definitions whose ids are not configured. */
+  #deleted = new Map<string, Retired>();
 
   get size(): number {
-    return this.#retired.size;
+    return this.#deleted.size;
   }
 
-  get(primitive: string): Retired | undefined {
-    return this.#retired.get(primitive);
+  /** The deleted definition of a primitive or a bundle, or of the bundle to which a container or address belonged. */
+  get(resource: string): Retired | undefined {
+    const own = this.#deleted.get(resource);
+    if (own || this.#deleted.size === 0) return own;
+    const bundle = this.#deleted.get(bundleOfPart(resource) ?? '');
+    return bundle?.definition.kind === 'bundle' ? bundle : undefined;
   }
 
   entries(): IterableIterator<[string, Retired]> {
-    return this.#retired.entries();
+    return this.#deleted.entries();
   }
 
-  /** A change was applied. */
-  follow(before: Configuration, after: Configuration): void {
+  /** Every removed definition that may still be active, with its holdings. */
+  *held(holdings: Holdings): Generator<readonly [Retired, readonly Holding[]]> {
+    for (const retirement of this.#retirements)
+      for (const retired of entriesOf(retirement)) {
+        const all = holdingsOf(retired, holdings);
+        if (all.length > 0) yield [retired, all];
+      }
+  }
+
+  /** Takes a configuration change into account. */
+  follow(before: Configuration, after: Configuration, ownership: Ownership): void {
     if (before.resources === after.resources) return;
     const [old, present] = [new Set(before.resources), new Set(after.resources)];
-    const changed = after.resources.filter((each) => !old.has(each)).flatMap(primitivesOf);
-    const named = new Set(changed.map(({ id }) => id));
-    for (const id of named) this.#retired.delete(id);
-    for (const top of before.resources) {
-      if (present.has(top)) continue;
-      for (const primitive of primitivesOf(top))
-        if (!named.has(primitive.id)) this.#retired.set(primitive.id, { primitive, top, before });
-    }
-    for (const id of this.#retired.keys()) {
-      if (this.#retired.size <= MAX_RETIRED) return;
-      this.#retired.delete(id);
-    }
+    const changed = after.resources.filter((each) => !old.has(each)).flatMap(definitionsOf);
+    const named = new Map(changed.map((each) => [each.id, each]));
+    const previous = before.resources
+      .filter((top) => !present.has(top))
+      .flatMap((top) => definitionsOf(top).map((definition) => ({ definition, top })));
+    const deleted = previous.filter(({ definition }) => !named.has(definition.id));
+    const redefined = previous.filter(
+      ({ definition }) =>
+        losesKeys(definition, named.get(definition.id)) && absentHolders(definition, ownership).length > 0,
+    );
+    const next = this.#retirements.flatMap((each) => withoutReusedIds(each, named, ownership));
+    if (redefined.length > 0) next.push(superseded(retire(before, redefined), ownership));
+    if (deleted.length > 0) next.push(retire(before, deleted));
+    const kept = pruned(next, ownership.holdings);
+    const known = this.#retirements;
+    if (kept.length !== known.length || kept.some((each, at) => each !== known[at])) this.restore(kept);
   }
 
-  /** The same after another change, which is only thought of. */
-  after(before: Configuration, after: Configuration): RetiredResources {
+  /** The result of a change that is only previewed. */
+  after(before: Configuration, after: Configuration, ownership: Ownership): RetiredResources {
     const next = new RetiredResources();
-    for (const [id, each] of this.#retired) next.#retired.set(id, each);
-    next.follow(before, after);
+    next.restore(this.#retirements);
+    next.follow(before, after, ownership);
     return next;
   }
 
-  clear(): void {
-    this.#retired.clear();
+  /** @param retirements from a snapshot; absent in those of versions before 0.10.0 */
+  restore(retirements: readonly Retirement[] = []): void {
+    this.#retirements = retirements;
+    const deleted = retirements.filter(({ holders }) => holders === undefined).flatMap(entriesOf);
+    this.#deleted = new Map(deleted.map((each) => [each.definition.id, each]));
+  }
+
+  toSnapshot(): { readonly retired?: readonly Retirement[] } {
+    return this.#retirements.length > 0 ? { retired: this.#retirements } : {};
   }
 }
 
-/**
- * True if two definitions may be of one and the same service: the same agent, and a parameter in common that says more
- * than a number or a switch, or none at all. So a renamed resource is known by its address, device or directory.
- */
-function isSameService(one: Primitive, other: Primitive): boolean {
-  if (one.class !== other.class || one.provider !== other.provider || one.type !== other.type) return false;
-  if (one.class === 'stonith') return false;
-  const [mine, theirs] = [valuesOf(one), valuesOf(other)];
-  if (mine.size === 0 && theirs.size === 0) return one.template === other.template;
-  for (const [name, value] of mine) if (theirs.get(name) === value && isTelling(value)) return true;
-  return false;
+function losesKeys(old: Definition, next: Definition | undefined): boolean {
+  if (next === undefined || next === old) return false;
+  return serviceKeys(old).some((key) => !serviceKeys(next).includes(key));
 }
 
-/**
- * True if this may be the deleted service under another name, or under one that was given to it since. Others that were
- * to run beside it are not: what they had in common with it then, such as a network interface, tells nothing.
- */
-export function isHeir({ primitive, before }: Retired, other: Primitive): boolean {
-  if (!isSameService(primitive, other)) return false;
-  const earlier = besideIn(before).get(other.id);
-  if (earlier === other) return false;
-  if (earlier === undefined || !isSameService(primitive, earlier)) return true;
-  const [theirs, known] = [valuesOf(other), valuesOf(earlier)];
-  return [...valuesOf(primitive)].some(
-    ([name, value]) => theirs.get(name) === value && known.get(name) !== value && isTelling(value),
+function holdingsOf({ definition, retirement: { holders } }: Retired, holdings: Holdings): Holding[] {
+  const all = holdings.of(definition);
+  if (holders === undefined) return all;
+  return all.filter(({ instance, node, incarnation }) =>
+    holders.some(
+      (each) => each.instance === instance && each.node === node && each.incarnation === incarnation,
+    ),
   );
 }
 
-/** Primitives that are not what they were in a configuration before, or were not to run in it. */
-export function changedSince(before: Configuration, primitives: readonly Primitive[]): Primitive[] {
-  const known = besideIn(before);
-  return primitives.filter((each) => known.get(each.id) !== each);
+function absentHolders(definition: Definition, { holdings, members }: Ownership): Holding[] {
+  return holdings.of(definition).filter(({ node, incarnation }) => {
+    const member = members.get(node);
+    return member?.status !== 'admitted' || member.incarnation !== incarnation;
+  });
 }
 
-const besideByConfiguration = new WeakMap<Configuration, ReadonlyMap<string, Primitive>>();
-
-/** Primitives that were to run by a configuration. What was kept stopped may be there to take the place of another. */
-function besideIn(configuration: Configuration): ReadonlyMap<string, Primitive> {
-  const known = besideByConfiguration.get(configuration);
-  if (known) return known;
-  const found = new Map<string, Primitive>();
-  const stopped = new Set(configuration.templates.filter(mayBeStopped).map(({ id }) => id));
-  const visit = (resource: Resource): void => {
-    if (mayBeStopped(resource)) return;
-    if (resource.kind === 'group') resource.members.forEach(visit);
-    else if (resource.kind === 'clone') visit(resource.child);
-    else if (resource.kind === 'bundle') primitivesOf(resource).forEach(visit);
-    else if (!stopped.has(resource.template ?? '')) found.set(resource.id, resource);
-  };
-  if (!mayBeStopped({ meta: configuration.resourceDefaults })) configuration.resources.forEach(visit);
-  besideByConfiguration.set(configuration, found);
-  return found;
+function superseded(retirement: Retirement, ownership: Ownership): Retirement {
+  const holders = entriesOf(retirement).flatMap(({ definition }) => absentHolders(definition, ownership));
+  return { ...retirement, holders };
 }
 
-/** Blocks and pairs that are defined elsewhere may say so, too. */
-function mayBeStopped({ meta }: Pick<Primitive, 'meta'>): boolean {
-  const says = (name?: string, value?: string) =>
-    name === undefined || (name === 'target-role' && value?.toLowerCase() === 'stopped');
-  return meta.some(
-    ({ idRef, pairs }) => idRef !== undefined || pairs.some((each) => says(each.name, each.value)),
-  );
+/** Splits off the deleted definitions whose ids are configured again: only absent holders can still run those. */
+function withoutReusedIds(
+  retirement: Retirement,
+  named: ReadonlyMap<string, unknown>,
+  ownership: Ownership,
+): Retirement[] {
+  const reused = retirement.holders ? [] : retirement.ids.filter((id) => named.has(id));
+  if (reused.length === 0) return [retirement];
+  const rest = retirement.ids.filter((id) => !named.has(id));
+  return [superseded(narrowed(retirement, reused), ownership), narrowed(retirement, rest)];
 }
 
-function valuesOf({ params }: Primitive): Map<string, string> {
-  const values = new Map<string, string>();
-  for (const { pairs } of params)
-    for (const { name, value } of pairs)
-      if (name !== undefined && value !== undefined && !values.has(name)) values.set(name, value);
-  return values;
-}
-
-function isTelling(value: string): boolean {
-  return !/^(\d+(\.\d+)?[a-z%]*|true|false|yes|no|on|off|)$/i.test(value);
+/** Drops the definitions that nobody holds, except for the most recently deleted ones. */
+function pruned(retirements: readonly Retirement[], holdings: Holdings): Retirement[] {
+  const kept: Retirement[] = [];
+  let room: number = UNHELD.definitions;
+  for (const retirement of retirements.toReversed()) {
+    const isRecent = retirement.holders === undefined && kept.length < UNHELD.retirements;
+    if (isRecent && retirement.ids.length <= room) {
+      room -= retirement.ids.length;
+      if (retirement.ids.length > 0) kept.push(retirement);
+      continue;
+    }
+    const ids = entriesOf(retirement)
+      .filter((each) => holdingsOf(each, holdings).length > 0 || (isRecent && room-- > 0))
+      .map(({ definition }) => definition.id);
+    if (ids.length > 0) kept.push(narrowed(retirement, ids));
+  }
+  return kept.reverse();
 }

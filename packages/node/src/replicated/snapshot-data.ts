@@ -9,6 +9,7 @@ import type { Claim } from './claims.ts';
 import type { Holder } from './command.ts';
 import type { Invitation, MemberRecord, ProofRecord } from './member-record.ts';
 import type { ReplacedIdentity } from './replaced-identities.ts';
+import type { Retirement } from './retirement.ts';
 import type { OwnAttributes } from './told-attributes.ts';
 
 /** Content of a snapshot of the replicated state, as JSON. */
@@ -29,6 +30,10 @@ export interface SnapshotData<C = unknown> {
   readonly siteTickets?: readonly TicketState[];
   /** Absent when there are none, as below level 4. */
   readonly claims?: readonly Claim[];
+  /** Log index of the newest claim, even if it has ended. Absent before the first, and before version 0.10.0. */
+  readonly newestClaim?: number;
+  /** Absent when there are none, and before version 0.10.0. */
+  readonly retired?: readonly Retirement[];
   readonly configuration: C;
   readonly configIndex: number;
   readonly stopAll: boolean;

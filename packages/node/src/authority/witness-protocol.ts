@@ -1,0 +1,167 @@
+import type { WitnessObject } from '@holdfast/consensus';
+import type { ObjectAnswer, ObjectQuestion } from '../io.ts';
+
+/**
+ * The requests to an object store by which two voters break a tie (rule 19). The daemon sends them over HTTP, the
+ * simulator to its own store.
+ *
+ * A tie is decided by three objects. The *claim* `NAME` is created with `If-None-Match: *`, and picks the one node that
+ * goes on to the next step. Each voter also has a *marker* `NAME.VOTER`, which the leader creates as "open" before the
+ * voter list names the object. A node wins if it sets its own marker to "claimed" and then reads the other one as
+ * "open". Two nodes cannot both see that, even if the conditional create is not atomic, and a deleted marker is not
+ * "open". `test/simulation/witness-object-model.ts` searches every interleaving of these steps.
+ */
+export type WitnessExchange = Generator<readonly StoreRequest[], ObjectAnswer, readonly StoreReply[]>;
+
+/** `create` is a PUT that the store must refuse if the object exists. The requests of one step are sent concurrently. */
+export type StoreRequest =
+  | { readonly method: 'get' | 'delete'; readonly name: string }
+  | { readonly method: 'create' | 'put'; readonly name: string; readonly body: string };
+
+/** A request that `failed` may or may not have taken effect, and may still do so later. */
+export type StoreReply =
+  | { readonly status: 'done'; readonly body?: string }
+  | { readonly status: 'missing' | 'exists' }
+  | { readonly status: 'failed'; readonly problem: string };
+
+/** The node that asks. */
+export interface WitnessClient {
+  readonly self: string;
+  /** The time, for people who read the objects. */
+  readonly at: string;
+  /** Never used before; names the objects of a trial. */
+  readonly nonce: string;
+}
+
+/** Rounds of the trial, and concurrent creates in each. A store that checks first and writes later fails the first. */
+const TRIAL = { rounds: 4, creates: 8 };
+const OPEN = JSON.stringify({ state: 'open' });
+
+type Step<Result> = Generator<readonly StoreRequest[], Result, readonly StoreReply[]>;
+
+class StoreProblem extends Error {}
+
+/** The exchange that answers a question. It never throws: a problem is an answer. */
+export function* witnessExchange(
+  { action, object }: Pick<ObjectQuestion, 'action' | 'object'>,
+  client: WitnessClient,
+): WitnessExchange {
+  try {
+    return yield* { create: claim, look, keep, prepare, try: trial }[action](object, client);
+  } catch (error) {
+    if (error instanceof StoreProblem) return { problem: error.message };
+    throw error;
+  }
+}
+
+function* prepare(object: WitnessObject): WitnessExchange {
+  const { voters = [] } = object;
+  yield* send(voters.map((voter) => ({ method: 'create', name: markerOf(object, voter), body: OPEN })));
+  return {};
+}
+
+function* claim(object: WitnessObject, client: WitnessClient): WitnessExchange {
+  const { name, voters } = object;
+  const body = claimOf(client);
+  yield* send([{ method: 'create', name, body }]);
+  const [stored] = yield* read([name]);
+  if (stored === undefined) return { problem: 'it does not keep what it has created' };
+  const owner = ownerIn(stored, name);
+  if (owner !== client.self) return { owner };
+  const other = voters?.find((voter) => voter !== client.self);
+  if (other === undefined) {
+    // An object of feature level 6 has no markers, so everything rests on the condition.
+    const [again] = yield* send([{ method: 'create', name, body }]);
+    return again?.status === 'exists' ? { owner } : { problem: IGNORES_CONDITION };
+  }
+  yield* send([{ method: 'put', name: markerOf(object, client.self), body }]);
+  const [marker] = yield* read([markerOf(object, other)]);
+  if (marker === undefined)
+    return {
+      problem: `it was deleted from the store, so ${other} may have won this tie already`,
+      vanished: true,
+    };
+  return { owner: marker === OPEN ? owner : other };
+}
+
+function* look(object: WitnessObject): WitnessExchange {
+  const { name, voters = [] } = object;
+  const [stored, ...markers] = yield* read([name, ...voters.map((voter) => markerOf(object, voter))]);
+  const claimed = stored ?? markers.find((marker) => marker !== undefined && marker !== OPEN);
+  if (claimed !== undefined) return { owner: ownerIn(claimed, name) };
+  return markers.includes(undefined) ? { vanished: true } : {};
+}
+
+/** The winner writes its claim and its marker again if the store has lost them, or has gone back to a backup. */
+function* keep(object: WitnessObject, client: WitnessClient): WitnessExchange {
+  const names = [object.name, ...(object.voters ? [markerOf(object, client.self)] : [])];
+  const stored = yield* read(names);
+  if (stored.every((body) => body !== undefined && body !== OPEN)) return { owner: client.self };
+  yield* send(names.map((name) => ({ method: 'put', name, body: claimOf(client) })));
+  return { owner: client.self, vanished: true };
+}
+
+const IGNORES_CONDITION = 'it creates what exists: it does not keep to If-None-Match';
+
+/** Tests what a tie needs of the store, with objects that do not stay. */
+function* trial({ name }: WitnessObject, { nonce }: WitnessClient): WitnessExchange {
+  const names = Array.from({ length: TRIAL.rounds }, (_, round) => `${name}-${nonce}-${round}`);
+  const [first = name] = names;
+  const deletion = names.map((each) => ({ method: 'delete', name: each }) as const);
+  try {
+    yield* send([{ method: 'create', name: first, body: OPEN }]);
+    const [again] = yield* send([{ method: 'create', name: first, body: OPEN }]);
+    if (again?.status !== 'exists') return { problem: IGNORES_CONDITION, unsafe: true };
+    for (const each of names.slice(1)) {
+      if (yield* hasOneWinner(each)) continue;
+      const problem = 'its conditional PUT is not atomic: several concurrent creates of one object succeeded';
+      return { problem, unsafe: true };
+    }
+    yield* send([{ method: 'put', name: first, body: `"${nonce}"` }]);
+    const [stored] = yield* read([first]);
+    return stored === `"${nonce}"` ? {} : { problem: 'a read does not return the last write', unsafe: true };
+  } finally {
+    yield deletion;
+  }
+}
+
+/** Stores refuse the losers of such a race with 412, or as a conflict that is to be retried. */
+function* hasOneWinner(name: string): Step<boolean> {
+  const replies = yield Array.from({ length: TRIAL.creates }, (_, at) => ({
+    method: 'create',
+    name,
+    body: `${at}`,
+  }));
+  if (replies.every(({ status }) => status === 'failed')) demandSuccess(replies);
+  return replies.filter(({ status }) => status === 'done').length <= 1;
+}
+
+function* send(requests: readonly StoreRequest[]): Step<readonly StoreReply[]> {
+  const replies = yield requests;
+  demandSuccess(replies);
+  return replies;
+}
+
+/** The content of each object; undefined if it does not exist. */
+function* read(names: readonly string[]): Step<(string | undefined)[]> {
+  const replies = yield* send(names.map((name) => ({ method: 'get', name })));
+  return replies.map((reply) => (reply.status === 'done' ? (reply.body ?? '') : undefined));
+}
+
+function demandSuccess(replies: readonly StoreReply[]): void {
+  for (const reply of replies) if (reply.status === 'failed') throw new StoreProblem(reply.problem);
+}
+
+function markerOf({ name }: WitnessObject, voter: string): string {
+  return `${name}.${voter}`;
+}
+
+function claimOf({ self, at }: WitnessClient): string {
+  return JSON.stringify({ member: self, at });
+}
+
+function ownerIn(body: string, name: string): string {
+  const [, member] = /^\{"member":"([^"]+)"/.exec(body) ?? [];
+  if (member === undefined) throw new StoreProblem(`${name} is not an object of this cluster`);
+  return member;
+}

@@ -1,0 +1,66 @@
+import { findVoter, type WitnessObject } from '@holdfast/consensus';
+import type { StoreOperation } from '@holdfast/ports';
+import type { NodeContext } from '../node-context.ts';
+import { TROUBLE_MS } from './witness-objects.ts';
+
+const WON_KEY = 'witness-won';
+const NEVER = Number.POSITIVE_INFINITY;
+
+interface WonTie {
+  readonly objects: readonly WitnessObject[];
+  /** The node that lost, and may not know it yet. */
+  readonly loser: string;
+  /** Log index of the voter list without the loser. */
+  readonly index: number;
+}
+
+/**
+ * The winner of a tie keeps its witness objects in the store until the loser votes again (rule 19). They are all that
+ * tells a loser which boots alone that it has lost. The record is on disk, so it survives a restart of the winner.
+ */
+export class WonObjects {
+  readonly #persist: (batch: readonly StoreOperation[]) => void;
+  #won: WonTie | undefined;
+  #vanished = false;
+  #againAtMs = NEVER;
+
+  constructor(records: ReadonlyMap<string, unknown>, persist: (batch: readonly StoreOperation[]) => void) {
+    this.#won = records.get(WON_KEY) as WonTie | undefined;
+    this.#persist = persist;
+  }
+
+  /** The node that is still away, if the store has lost an object that this node won against it. */
+  get vanishedAgainst(): string | undefined {
+    return this.#vanished ? this.#won?.loser : undefined;
+  }
+
+  record(won: WonTie): void {
+    if (won.objects.length === 0) return;
+    this.#won = won;
+    this.#persist([{ op: 'put', key: WON_KEY, value: won }]);
+  }
+
+  advance({ replica, witnessObjects, outbox, nowMs }: NodeContext): void {
+    this.#againAtMs = NEVER;
+    if (this.#won === undefined || replica.appliedIndex < this.#won.index) return;
+    const { objects, loser } = this.#won;
+    const votes = findVoter(replica.consensus.committedMembers.members, loser) !== undefined;
+    if (votes || !replica.state.members.has(loser)) {
+      this.#won = undefined;
+      this.#vanished = false;
+      this.#persist([{ op: 'delete', key: WON_KEY }]);
+      return;
+    }
+    this.#againAtMs = nowMs + TROUBLE_MS;
+    for (const object of objects) {
+      if (!witnessObjects.ask('keep', object, nowMs, TROUBLE_MS)?.vanished || this.#vanished) continue;
+      this.#vanished = true;
+      const text = `the witness object ${object.name} vanished from its store, and was written again`;
+      outbox.log('warn', 'witness-object-vanished', text, { object: object.name });
+    }
+  }
+
+  nextDeadlineMs(): number {
+    return this.#againAtMs;
+  }
+}

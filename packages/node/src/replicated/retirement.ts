@@ -1,0 +1,110 @@
+import type { Configuration, OrderConstraint, Resource } from '@holdfast/model';
+import type { Holding } from './command.ts';
+import { type Definition, definitionsOf, enabledDefinitions, serviceKeys } from './service-identity.ts';
+
+/**
+ * The definitions that one configuration change removed, with the parts of the previous configuration that are needed
+ * to stop them and to recognize them under another name. Plain data: snapshots store it as it is.
+ */
+export interface Retirement {
+  /** The removed primitives and bundles. */
+  readonly ids: readonly string[];
+  /** The top-level resources that contained them. */
+  readonly resources: readonly Resource[];
+  /** The ordering constraints that named those resources or their parts. */
+  readonly orders: readonly OrderConstraint[];
+  readonly templates: Configuration['templates'];
+  /** Service key -> the resources that had this key too and were meant to run, and so are different services. */
+  readonly peers: readonly (readonly [key: string, ids: readonly string[]])[];
+  /**
+   * Present if the ids are configured with another definition now. Only these holders, which were absent at that
+   * change, can still run the old one.
+   */
+  readonly holders?: readonly Holding[];
+}
+
+/** One removed definition. */
+export interface Retired {
+  readonly definition: Definition;
+  /** The top-level resource that contained it, or the definition itself. */
+  readonly top: Resource;
+  readonly retirement: Retirement;
+}
+
+/** Records the removal of definitions from a configuration. */
+export function retire(before: Configuration, removed: readonly Omit<Retired, 'retirement'>[]): Retirement {
+  const resources = [...new Set(removed.map(({ top }) => top))];
+  const names = new Set(resources.flatMap(idsOf));
+  const templates = new Set(
+    resources.flatMap(definitionsOf).map((each) => (each.kind === 'primitive' ? each.template : undefined)),
+  );
+  const peers = new Map<string, string[]>();
+  for (const { definition } of removed) for (const key of serviceKeys(definition)) peers.set(key, []);
+  const ids = new Set(removed.map(({ definition }) => definition.id));
+  for (const each of enabledDefinitions(before))
+    if (!ids.has(each.id)) for (const key of serviceKeys(each)) peers.get(key)?.push(each.id);
+  return {
+    ids: [...ids],
+    resources,
+    orders: before.constraints
+      .filter((each) => each.kind === 'order')
+      .filter((each) => namesIn(each).some((name) => names.has(name))),
+    templates: before.templates.filter(({ id }) => templates.has(id)),
+    peers: [...peers].filter(([, each]) => each.length > 0),
+  };
+}
+
+/** The same retirement for some of its definitions. */
+export function narrowed(retirement: Retirement, ids: readonly string[]): Retirement {
+  if (ids.length === retirement.ids.length) return retirement;
+  const kept = new Set(ids);
+  const resources = retirement.resources.filter((top) => definitionsOf(top).some(({ id }) => kept.has(id)));
+  return { ...retirement, ids, resources };
+}
+
+const entriesByRetirement = new WeakMap<Retirement, readonly Retired[]>();
+
+/** The definitions of a retirement. */
+export function entriesOf(retirement: Retirement): readonly Retired[] {
+  const known = entriesByRetirement.get(retirement);
+  if (known) return known;
+  const ids = new Set(retirement.ids);
+  const entries = retirement.resources.flatMap((top) =>
+    definitionsOf(top)
+      .filter(({ id }) => ids.has(id))
+      .map((definition) => ({ definition, top, retirement })),
+  );
+  entriesByRetirement.set(retirement, entries);
+  return entries;
+}
+
+const peersByList = new WeakMap<Retirement['peers'], ReadonlyMap<string, ReadonlySet<string>>>();
+
+/** True if a resource had this service key while the removed definitions were configured. */
+export function wasPeer({ peers }: Retirement, key: string, id: string): boolean {
+  const byKey = peersByList.get(peers) ?? new Map(peers.map(([each, ids]) => [each, new Set(ids)]));
+  peersByList.set(peers, byKey);
+  return byKey.get(key)?.has(id) === true;
+}
+
+/**
+ * True if a definition may be the removed service under another name. What the two already had in common while both
+ * were meant to run, such as a network interface, is no evidence.
+ */
+export function isHeir({ definition, retirement }: Retired, other: Definition): boolean {
+  if (other.id === definition.id) return false;
+  const keys = serviceKeys(definition);
+  return serviceKeys(other).some((key) => keys.includes(key) && !wasPeer(retirement, key, other.id));
+}
+
+/** The ids of a resource and of everything in it. */
+export function idsOf(resource: Resource): string[] {
+  if (resource.kind === 'primitive') return [resource.id];
+  if (resource.kind === 'group') return [resource.id, ...resource.members.map(({ id }) => id)];
+  return [resource.id, ...(resource.child ? idsOf(resource.child) : [])];
+}
+
+/** The resources that an ordering constraint names. */
+export function namesIn({ first, then, sets }: OrderConstraint): string[] {
+  return [first, then, ...sets.flatMap(({ members }) => members)].filter((name) => name !== undefined);
+}

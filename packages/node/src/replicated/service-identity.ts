@@ -1,0 +1,92 @@
+import {
+  type Bundle,
+  type Configuration,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+} from '@holdfast/model';
+
+/** A resource that a node can hold: a primitive, or a bundle with its containers and addresses. */
+export type Definition = Primitive | Bundle;
+
+/** The primitives and bundles of a resource, including the resource itself. */
+export function definitionsOf(resource: Resource): readonly Definition[] {
+  return resource.kind === 'bundle' ? [resource, ...primitivesOf(resource)] : primitivesOf(resource);
+}
+
+const BUNDLE_PART = /^(.+)-(?:(?:docker|podman|rkt)-\d+|ip-[\d.]+)$/;
+
+/** The bundle to which a container or an address with this id would belong. */
+export function bundleOfPart(resource: string): string | undefined {
+  return BUNDLE_PART.exec(resource)?.[1];
+}
+
+const keysByDefinition = new WeakMap<Definition, readonly string[]>();
+
+/**
+ * Two definitions may describe the same service if they share one of these keys. A key is the agent with one parameter
+ * that is more than a number or a switch, such as an address, a device or a directory. A definition without such a
+ * parameter has a single key, made of the agent and all its parameters.
+ */
+export function serviceKeys(definition: Definition): readonly string[] {
+  const keys = keysByDefinition.get(definition) ?? readKeys(definition);
+  keysByDefinition.set(definition, keys);
+  return keys;
+}
+
+function readKeys(definition: Definition): string[] {
+  if (definition.kind === 'bundle') {
+    const { container, network } = definition;
+    return keysFor('bundle', '', Object.entries({ ...network?.attributes, ...container.attributes }));
+  }
+  if (definition.class === 'stonith') return [];
+  const values = new Map<string, string>();
+  for (const { pairs } of definition.params)
+    for (const { name, value } of pairs)
+      if (name !== undefined && value !== undefined && !values.has(name)) values.set(name, value);
+  const agent = [definition.class, definition.provider, definition.type].join(':');
+  return keysFor(agent, definition.template ?? '', [...values]);
+}
+
+/** True if two parameter sets of one agent share a service key. */
+export function mayBeOneService(
+  one: Readonly<Record<string, string>>,
+  other: Readonly<Record<string, string>>,
+): boolean {
+  const keys = keysFor('', '', Object.entries(one));
+  return keysFor('', '', Object.entries(other)).some((key) => keys.includes(key));
+}
+
+function keysFor(agent: string, template: string, values: readonly (readonly [string, string])[]): string[] {
+  const distinctive = values.filter(([, value]) => isDistinctive(value));
+  if (distinctive.length > 0) return distinctive.map((pair) => `${agent} ${pair.join('=')}`);
+  return [[`${agent}@${template}`, ...values.map((pair) => pair.join('=')).sort()].join(' ')];
+}
+
+function isDistinctive(value: string): boolean {
+  return !/^(\d+(\.\d+)?[a-z%]*|true|false|yes|no|on|off|)$/i.test(value);
+}
+
+/** The definitions that a configuration wants running. A stopped one may be waiting to replace another. */
+export function enabledDefinitions(configuration: Configuration): Definition[] {
+  const found: Definition[] = [];
+  const stopped = new Set(configuration.templates.filter(mayBeStopped).map(({ id }) => id));
+  const visit = (resource: Resource): void => {
+    if (mayBeStopped(resource)) return;
+    if (resource.kind === 'group') resource.members.forEach(visit);
+    else if (resource.kind === 'clone') visit(resource.child);
+    else if (resource.kind === 'bundle') found.push(...definitionsOf(resource));
+    else if (!stopped.has(resource.template ?? '')) found.push(resource);
+  };
+  if (!mayBeStopped({ meta: configuration.resourceDefaults })) configuration.resources.forEach(visit);
+  return found;
+}
+
+/** A block or pair that refers to another one may also set the target role. */
+function mayBeStopped({ meta }: Pick<Primitive, 'meta'>): boolean {
+  const says = (name?: string, value?: string) =>
+    name === undefined || (name === 'target-role' && value?.toLowerCase() === 'stopped');
+  return meta.some(
+    ({ idRef, pairs }) => idRef !== undefined || pairs.some((each) => says(each.name, each.value)),
+  );
+}

@@ -1,0 +1,85 @@
+import { isTrue, type TicketLapse, ticketExpiryMs, ticketLapse } from '@holdfast/model';
+import type { InstanceState } from '@holdfast/policy-engine';
+import type { ResourceReport, TicketReport } from '@holdfast/protocol';
+import type { PolicyAnswer } from '../io.ts';
+import type { InstancesByResource } from '../leader/resource-reading.ts';
+import { holdingSubject } from '../replicated/configuration-facts.ts';
+import type { ReplicatedState } from '../replicated/replicated-state.ts';
+
+type State = Pick<ReplicatedState, 'siteTickets' | 'configuration' | 'holders'>;
+
+/** True if the instance is active in a role that requires the ticket. */
+export function usesTicket({ tickets = [], node, role, pending }: InstanceState, ticket: string): boolean {
+  const isPromoted = role === 'Promoted' || pending === 'promote';
+  return node !== null && tickets.some((each) => each.id === ticket && (isPromoted || !each.promotedOnly));
+}
+
+/** The tickets of the site, including those that only a constraint names. */
+export function ticketReports(state: State, found: InstancesByResource): TicketReport[] {
+  const tickets = new Map(state.siteTickets.list.map((each) => [each.id, each]));
+  for (const each of state.configuration.configuration.constraints)
+    if (each.kind === 'ticket' && !tickets.has(each.ticket)) tickets.set(each.ticket, { id: each.ticket });
+  if (tickets.size === 0) return [];
+  const users = ticketUsers(state, found);
+  return [...tickets.values()].map((ticket) => {
+    const granted = isTrue(ticket.granted);
+    const expiresAtMs = granted ? ticketExpiryMs(ticket) : undefined;
+    const lapsed = ticketLapse(ticket);
+    return {
+      id: ticket.id,
+      granted,
+      standby: isTrue(ticket.standby),
+      ...(expiresAtMs === undefined ? {} : { expiresAtMs }),
+      ...(lapsed === undefined ? {} : { lapsed }),
+      usedBy: [...(users.get(ticket.id) ?? [])],
+    };
+  });
+}
+
+/** Primitives by ticket. A holding in the log counts: the instance may run on a lost node, or be about to start. */
+function ticketUsers({ holders }: State, found: InstancesByResource): Map<string, Set<string>> {
+  const users = new Map<string, Set<string>>();
+  const add = (ticket: string, resource: string) =>
+    users.set(ticket, (users.get(ticket) ?? new Set()).add(resource));
+  for (const [resource, instances] of found)
+    for (const instance of instances)
+      for (const { id } of instance.tickets ?? []) if (usesTicket(instance, id)) add(id, resource);
+  for (const holding of holders.keys()) {
+    const { resource, promotedRole } = holdingSubject(holding);
+    for (const { id, promotedOnly } of found.get(resource)?.[0]?.tickets ?? [])
+      if (promotedRole || !promotedOnly) add(id, resource);
+  }
+  return users;
+}
+
+/**
+ * Marks a resource that is stopped, or unpromoted, because the site deliberately lacks its ticket. A resource whose
+ * ticket lapsed remains an outage until somebody grants or revokes the ticket.
+ */
+export function withAwaitedTicket(
+  report: ResourceReport,
+  tickets: readonly TicketReport[],
+  awaited: PolicyAnswer['awaitedTickets'],
+): ResourceReport {
+  const need = awaited && Object.hasOwn(awaited, report.id) ? awaited[report.id] : undefined;
+  const ticket = need && tickets.find(({ id }) => id === need.id);
+  if (!ticket || ticket.lapsed !== undefined || (ticket.granted && !ticket.standby)) return report;
+  const { lacksPromoted: _, ...unpromoted } = report;
+  if (need.promotedOnly) return unpromoted;
+  return report.nodes.length === 0 ? { ...report, awaitsTicket: ticket.id } : report;
+}
+
+const CAUSES: Readonly<Record<TicketLapse, string>> = {
+  outage: 'was revoked because this site was out of service',
+  expiry: 'has expired',
+};
+
+/** One warning for each ticket that the cluster revoked by itself. */
+export function ticketWarnings(tickets: readonly TicketReport[]): string[] {
+  return tickets.flatMap(({ id, lapsed }) =>
+    lapsed === undefined
+      ? []
+      : `Ticket ${id} ${CAUSES[lapsed]}. If another site has it, confirm that with "holdfast ticket revoke ${id} ` +
+        `--force". If no other site has it: holdfast ticket grant ${id} --force`,
+  );
+}

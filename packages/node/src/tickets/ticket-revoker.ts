@@ -1,0 +1,143 @@
+import { isTrue, LAPSE_ATTRIBUTE, type TicketLapse, type TicketState, ticketExpiryMs } from '@holdfast/model';
+import type { Hello, MemberReport } from '@holdfast/protocol';
+import type { NodeContext } from '../node-context.ts';
+import type { ReplicatedCommand } from '../replicated/command.ts';
+import type { MemberRecord } from '../replicated/member-record.ts';
+
+/** The parts of the leader that the revoker needs. */
+export interface RevokerParts {
+  /** True if a node that has reported to this leader runs a resource in a role that requires the ticket. */
+  readonly isInUse: (ticket: string) => boolean;
+  /** Requests a new transition. */
+  readonly replan: (reason: string) => void;
+}
+
+const NEVER = Number.POSITIVE_INFINITY;
+/** The wall clock can be stepped, so an expiry is checked at least this often. Milliseconds. */
+const POLL_MS = 5000;
+/** How long a new leader waits for the report of a node that sends heartbeats, in detection times. */
+const REACHABLE_DETECTIONS = 3;
+
+const REASONS: Readonly<Record<TicketLapse, string>> = {
+  outage: 'the site was out of service',
+  expiry: 'the grant expired',
+};
+
+/**
+ * Revokes the tickets that another site may hold by now: grants that have expired, and grants from before an outage
+ * of the site.
+ *
+ * A new leader keeps the grants if one node vouches for them: a node, not a witness, that still runs in the
+ * incarnation that the log has admitted and has not been without a quorum for long. Otherwise it keeps only the tickets
+ * that such an incarnation still uses. The leader admits no node before this is settled, so an incarnation that began
+ * after an outage never vouches for a grant from before it, however often the leader changes.
+ */
+export class TicketRevoker {
+  readonly #context: NodeContext;
+  readonly #parts: RevokerParts;
+  readonly #electedMs: number;
+  /** Nodes that have reported or asked for admission in this term. */
+  readonly #answered = new Set<string>();
+  /** Incarnations that reported without a recent outage, by node. */
+  readonly #inService = new Map<string, number>();
+  #waiting: ((isSettled: boolean) => void)[] = [];
+  #isSettled = false;
+  #isRevoking = false;
+
+  constructor(context: NodeContext, parts: RevokerParts) {
+    this.#context = context;
+    this.#parts = parts;
+    this.#electedMs = context.nowMs;
+  }
+
+  /** True while the leader must neither admit nodes nor start resources, because a grant may be invalid. */
+  get blocksLeader(): boolean {
+    return !this.#isSettled || this.#isRevoking;
+  }
+
+  received(from: string, message: Hello | MemberReport): void {
+    if (this.#isSettled) return;
+    const record = this.#context.replica.state.members.get(from);
+    if (message.kind === 'report' && !message.afterOutage) this.#inService.set(from, message.incarnation);
+    // An admitted incarnation also sends `hello` to announce its watchdog; its report is still to come.
+    if (message.kind === 'report' || message.incarnation !== record?.incarnation) this.#answered.add(from);
+  }
+
+  /** Calls back once the grants of earlier terms are checked, or with false when the term ends before that. */
+  whenSettled(callback: (isSettled: boolean) => void): void {
+    if (this.#isSettled) callback(true);
+    else this.#waiting.push(callback);
+  }
+
+  end(): void {
+    this.#release(false);
+  }
+
+  advance(): void {
+    if (this.#isRevoking) return;
+    const granted = this.#granted();
+    const expired = granted.filter((each) => (ticketExpiryMs(each) ?? NEVER) <= this.#context.wallMs);
+    if (expired.length > 0) this.#revoke(expired, 'expiry');
+    else if (!this.#isSettled) this.#settle(granted);
+  }
+
+  nextDeadlineMs(): number {
+    if (this.#isRevoking) return NEVER;
+    const { nowMs, wallMs, timing } = this.#context;
+    if (!this.#isSettled) return nowMs + timing.heartbeatMs;
+    const expiryMs = Math.min(...this.#granted().map((each) => ticketExpiryMs(each) ?? NEVER));
+    return expiryMs === NEVER ? NEVER : nowMs + Math.max(1, Math.min(POLL_MS, expiryMs - wallMs));
+  }
+
+  #granted(): TicketState[] {
+    return this.#context.replica.state.siteTickets.list.filter(({ granted }) => isTrue(granted));
+  }
+
+  #settle(granted: readonly TicketState[]): void {
+    const nodes = [...this.#context.replica.state.members.values()].filter(
+      ({ status, witness }) => status === 'admitted' && !witness,
+    );
+    const isVouchedFor = nodes.some(({ name, incarnation }) => this.#inService.get(name) === incarnation);
+    if (granted.length > 0 && !isVouchedFor) {
+      if (nodes.some((each) => this.#isAwaited(each))) return;
+      const unused = granted.filter(({ id }) => !this.#parts.isInUse(id));
+      if (unused.length > 0) {
+        this.#revoke(unused, 'outage');
+        return;
+      }
+    }
+    this.#isSettled = true;
+    this.#release(true);
+  }
+
+  #isAwaited({ name }: MemberRecord): boolean {
+    const { nowMs, timing, membership } = this.#context;
+    const detections = membership.stateOf(name) === 'alive' ? REACHABLE_DETECTIONS : 1;
+    return !this.#answered.has(name) && nowMs < this.#electedMs + detections * timing.detectionMs;
+  }
+
+  #revoke(tickets: readonly TicketState[], lapse: TicketLapse): void {
+    const { replica, outbox, options, wallMs: atMs } = this.#context;
+    const by = { user: 'the cluster', host: options.name, command: REASONS[lapse] };
+    const change = { granted: 'false', [LAPSE_ATTRIBUTE]: lapse };
+    const commands = tickets.map(
+      ({ id }): ReplicatedCommand => ({ kind: 'siteTicket', id, change, by, atMs }),
+    );
+    this.#isRevoking = true;
+    replica.propose(commands, (outcomes) => {
+      this.#isRevoking = false;
+      if (outcomes === null) return;
+      for (const { id } of tickets) {
+        const message = `ticket ${id} is revoked: ${REASONS[lapse]}`;
+        outbox.log('warn', 'ticket-lapsed', message, { ticket: id, lapse });
+        this.#parts.replan(message);
+      }
+    });
+  }
+
+  #release(isSettled: boolean): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const callback of waiting) callback(isSettled);
+  }
+}

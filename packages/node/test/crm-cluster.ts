@@ -1,0 +1,97 @@
+import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
+import { changeToJson, diffConfigurations } from '@holdfast/model';
+import { computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
+import type { ApiRequest, ResourceReport, StatusReport } from '@holdfast/protocol';
+import { expect } from 'vitest';
+import { policyAnswer } from '../src/index.ts';
+import { bootCluster } from './small-cluster.ts';
+import { SmallWorld } from './small-world.ts';
+
+export const NODES = ['n1', 'n2', 'n3'];
+export const FENCING = 'primitive power stonith:fence_test params port=1';
+
+/** Three nodes in memory, and an operator who configures them in the crm syntax. */
+export class CrmCluster extends SmallWorld {
+  readonly draft = new ConfigurationDraft();
+
+  constructor(text: string) {
+    super();
+    this.policy = (input) => policyAnswer(computeTransition(input, RUNNING_CLUSTER));
+    bootCluster(this, NODES);
+    this.load(`${NODES.map((name) => `node ${name}`).join('\n')}\n${text}`);
+    this.run(2000);
+  }
+
+  /** Sends a request to the leader and waits until it is accepted. */
+  ask(request: ApiRequest): void {
+    this.run(10_000, () => this.leader() !== undefined);
+    const id = this.request(this.leader()?.name ?? '', request);
+    this.run(5000, () => this.answers.has(id));
+    expect(this.answers.get(id)).toMatchObject({ ok: true });
+  }
+
+  /** Commits one change and gives the cluster time to act on it. */
+  edit(edit: (draft: ConfigurationDraft) => void, settleMs = 1500): void {
+    const before = this.draft.configuration();
+    edit(this.draft);
+    const change = changeToJson(diffConfigurations(before, this.draft.configuration()));
+    this.ask({ kind: 'change', change, origin: 'test' });
+    this.run(settleMs);
+  }
+
+  load(text: string, settleMs?: number): void {
+    this.edit((draft) => draft.update(parseStatements(text)), settleMs);
+  }
+
+  maintenance(on: boolean): void {
+    this.load(`property maintenance-mode=${on}`);
+  }
+
+  stopDaemon(name: string): void {
+    this.feed(this.host(name), { kind: 'shutdown', timeoutMs: 60_000 });
+    this.run(10_000, () => this.host(name).node === null);
+    expect(this.host(name).exit).toMatchObject({ clean: true });
+    this.run(1500);
+  }
+
+  /** Makes enough changes for a snapshot, then restarts these daemons from it, one after the other. */
+  restartFromSnapshot(names: readonly string[], whileDown: (name: string) => void = () => undefined): void {
+    for (let count = 0; count < 40; count++) this.load(`property filler=${'x'.repeat(300)}${count}`, 10);
+    this.run(1000);
+    for (const name of names) {
+      this.kill(name, false);
+      whileDown(name);
+      this.boot(name);
+      this.run(6000);
+    }
+  }
+
+  status(): StatusReport {
+    const status = this.leader()?.node?.status();
+    if (!status) throw new Error('there is no leader');
+    return status;
+  }
+
+  resource(id: string): ResourceReport | undefined {
+    return this.status().resources.find((each) => each.id === id);
+  }
+
+  /** The operations since the last call, other than monitors: `n1 start web`. */
+  takeOperations(): string[] {
+    return this.trail.splice(0).map((line) => line.replace(/^\d+ /, ''));
+  }
+
+  holdings(): string[] {
+    const holders = [...(this.leader()?.node?.inspect().holders ?? [])];
+    return holders.flatMap(([instance, all]) => all.map(({ node }) => `${instance}@${node}`)).sort();
+  }
+
+  logged(event: string): string[] {
+    return [...this.hosts.values()].flatMap(({ logs }) => logs.filter((line) => line.includes(` ${event} `)));
+  }
+}
+
+/** A primitive whose agent identifies the service by the parameter `at`. */
+export function service(id: string, rest = ''): string {
+  return `primitive ${id} ocf:test:Dummy params at=/srv/${id} ${rest}`;
+}

@@ -1,0 +1,92 @@
+import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
+import {
+  type CopyReport,
+  copyReportToText,
+  privateAttribute,
+  replicationRecordToText,
+} from '@holdfast/model';
+import type { ResourceReport } from '@holdfast/protocol';
+import { describe, expect, test } from 'vitest';
+import { databaseOutlook } from '../src/leader/database-outlook.ts';
+import type { MemberBoard } from '../src/leader/member-board.ts';
+import type { NodeContext } from '../src/node-context.ts';
+import { ConfigurationFacts } from '../src/replicated/configuration-facts.ts';
+
+const position = { 0: { at: 7n, branches: [{ name: '1', from: 0n }] } };
+const record = {
+  revision: 3,
+  term: 1,
+  primary: 'n1',
+  since: { 0: { ...position[0], at: 5n } },
+  acknowledgement: { count: 1, among: ['n2', 'n3'] },
+  promotions: [],
+};
+
+/** The outlook for a primary on n1 and replicas on n2 and n3, whose reports differ from healthy ones by `changes`. */
+function outlook(changes: Record<string, Partial<CopyReport>>, params = '', inMaintenance = '') {
+  const draft = new ConfigurationDraft();
+  draft.update(
+    parseStatements(
+      `primitive db ocf:holdfast:mariadb ${params}\nproperty replication-of-db="${replicationRecordToText(record)}"`,
+    ),
+  );
+  const configuration = draft.configuration();
+  const members = new Map(
+    ['n1', 'n2', 'n3'].map((name) => [name, { name, status: 'admitted', incarnation: 1 }]),
+  );
+  const replica = {
+    facts: new ConfigurationFacts(configuration),
+    state: { members, configuration: { configuration } },
+  };
+  const handsOff = { coversNode: (node: string) => node === inMaintenance };
+  const current = (node: string) => {
+    const report: CopyReport = {
+      node,
+      role: node === 'n1' ? 'primary' : 'replica',
+      position,
+      atMs: 1000,
+      ...changes[node],
+    };
+    return { attributes: { [privateAttribute('replication-of-db')]: copyReportToText(report) } };
+  };
+  const { warnings, losses } = databaseOutlook(
+    { replica, handsOff, wallMs: 2000 } as unknown as NodeContext,
+    { current } as unknown as MemberBoard,
+    [{ id: 'db' } as ResourceReport],
+  );
+  return { warnings, harmful: [...losses.keys()] };
+}
+
+describe('rule 23: the status promises only a failover that the agents would make', () => {
+  test('healthy replicas make every node safe to lose', () => {
+    expect(outlook({})).toEqual({ warnings: [], harmful: [] });
+  });
+
+  test('one replica that may have lost acknowledged commits is enough to need the primary', () => {
+    expect(outlook({ n2: { incomplete: true } })).toEqual({
+      warnings: [expect.stringContaining('Database db on n2: it has not caught up')],
+      harmful: ['n1'],
+    });
+  });
+
+  test('a proof of completeness from before the last promotion does not count', () => {
+    const earlier = { 0: { ...position[0], at: 4n } };
+    expect(outlook({ n2: { session: 'idle', position: earlier, cutAt: 1 } }).harmful).toEqual(['n1']);
+    expect(outlook({ n2: { session: '30,31' } }).harmful).toEqual([]);
+    // PostgreSQL keeps its log whatever it follows, and names no session.
+    expect(outlook({ n2: { position: earlier } }).harmful).toEqual([]);
+  });
+
+  test('a replica on a node in maintenance does not count', () => {
+    expect(outlook({}, '', 'n2').harmful).toEqual(['n1']);
+  });
+
+  test('a paused replica is a warning, and stops a failover only if no other one can be promoted', () => {
+    expect(outlook({ n2: { stalled: true } })).toMatchObject({ warnings: { length: 1 }, harmful: [] });
+    expect(outlook({ n2: { stalled: true }, n3: { stalled: true } }).harmful).toEqual(['n1']);
+  });
+
+  test('with asynchronous replication a failover needs no proof', () => {
+    expect(outlook({ n2: { incomplete: true } }, 'params synchronous=off').harmful).toEqual([]);
+  });
+});

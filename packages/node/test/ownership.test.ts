@@ -1,0 +1,333 @@
+import type { ConfigurationDraft } from '@holdfast/formats';
+import { describe, expect, test } from 'vitest';
+import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
+
+const UNFENCED = 'property fencing-enabled=false';
+const ON_N3 = (id: string) => `location on-n3 ${id} 100: n3`;
+const PROMOTABLE = `clone top db meta promotable=true notify=true
+  \nlocation on-n3 top rule role=Promoted 100: #uname eq n3`;
+
+/** `db` in each form that an absent node can hold. It runs, or is promoted, on n3. */
+const FORMS = {
+  primitive: `${service('db')}\n${ON_N3('db')}`,
+  'primitive with numeric parameters': `primitive db ocf:test:Dummy params port=5432\n${ON_N3('db')}`,
+  group: `${service('db')}\ngroup top db\n${ON_N3('top')}`,
+  'anonymous clone': `${service('db')}\nclone top db meta clone-max=1\n${ON_N3('top')}`,
+  'cloned group': `${service('db')}\ngroup g db\nclone top g meta clone-max=1\n${ON_N3('top')}`,
+  'unique clone': `${service('db')}\nclone top db meta clone-max=1 globally-unique=true\n${ON_N3('top')}`,
+  'promotable clone': `${service('db')}\n${PROMOTABLE}`,
+};
+
+const activations = (cluster: CrmCluster) =>
+  cluster.takeOperations().filter((line) => / (start|promote) (?!power)/.test(line));
+
+function leftInMaintenance(text: string): CrmCluster {
+  const cluster = new CrmCluster(text);
+  cluster.maintenance(true);
+  cluster.stopDaemon('n3');
+  cluster.takeOperations();
+  return cluster;
+}
+
+describe.each([FENCING, UNFENCED])('a daemon that is restarted in node maintenance (%s)', (fencing) => {
+  test.each(Object.entries(FORMS))('disturbs neither a %s nor its dependents', (form, text) => {
+    const isPromotable = form === 'promotable clone';
+    const first = form.startsWith('primitive') ? 'db' : isPromotable ? 'top:promote' : 'top';
+    const cluster = new CrmCluster(
+      `${fencing}\n${text}\n${service('web')}\nlocation on-n2 web 100: n2\norder o Mandatory: ${first} web:start`,
+    );
+    expect(cluster.where('web')).toEqual(['n2']);
+    cluster.load('node n3 attributes maintenance=true');
+    cluster.takeOperations();
+    cluster.stopDaemon('n3');
+    // A new leader has only the log.
+    cluster.restartFromSnapshot(['n1', 'n2']);
+    expect(cluster.resource('db')?.copies).toContainEqual(
+      expect.objectContaining({ node: 'n3', role: isPromotable ? 'Promoted' : 'Started', unmanaged: true }),
+    );
+    expect(cluster.resource('db')).toMatchObject({ blocked: false, failed: false });
+    expect(cluster.resource('web')).toMatchObject({ nodes: ['n2'], managed: true });
+    for (const id of ['db', 'db:0']) cluster.slow.set(`n3 monitor ${id}`, 500);
+    if (isPromotable) {
+      cluster.slow.clear();
+      cluster.faults.set('n3 monitor db', 8);
+    }
+    cluster.boot('n3');
+    cluster.run(4000);
+    cluster.load('node n3 attributes maintenance=false');
+    expect(cluster.takeOperations().filter((line) => !/power|notify/.test(line))).toEqual([]);
+    expect(cluster.fenceRuns).toEqual([]);
+  });
+
+  test('leaves the other instances of a clone managed, and its holding ends with its return', () => {
+    const cluster = new CrmCluster(`${fencing}\n${service('db', 'op monitor interval=1s')}\nclone top db`);
+    cluster.load('node n3 attributes maintenance=true');
+    cluster.stopDaemon('n3');
+    cluster.host('n2').active.delete('db');
+    cluster.run(3000);
+    expect(cluster.where('db')).toEqual(['n1', 'n2', 'n3']);
+    cluster.boot('n3');
+    cluster.run(4000);
+    expect(cluster.holdings()).toEqual([]);
+  });
+});
+
+describe('a service that is renamed while the daemon of its node is stopped', () => {
+  const rename = (from: string, to: string) => (draft: ConfigurationDraft) => draft.rename(from, to);
+
+  describe.each(Object.entries(FORMS))('as a %s', (_form, text) => {
+    test.each([
+      ['once', [rename('db', 'pg')]],
+      ['twice', [rename('db', 'pg'), rename('pg', 'sql')]],
+      ['and renamed back', [rename('db', 'pg'), rename('pg', 'db')]],
+    ])('%s does not run twice, even after a restart from a snapshot', (_how, edits) => {
+      const cluster = leftInMaintenance(`${FENCING}\n${text}`);
+      for (const edit of edits) cluster.edit(edit);
+      cluster.restartFromSnapshot(['n1', 'n2']);
+      cluster.maintenance(false);
+      cluster.run(3000);
+      expect(activations(cluster)).toEqual([]);
+      cluster.kill('n3', true);
+      cluster.ask({ kind: 'confirmFenced', node: 'n3', operator: 'ann', reason: 'it has no power' });
+      cluster.load('node n3 attributes standby=true');
+      if (!text.includes('promotable')) expect(activations(cluster)).toHaveLength(1);
+      expect(cluster.holdings().filter((each) => each.endsWith('@n3'))).toEqual([]);
+    });
+  });
+
+  test('is reported under both names, and moves to the new one when the daemon returns', () => {
+    const cluster = leftInMaintenance(`${FENCING}\n${FORMS.primitive}`);
+    cluster.edit(rename('db', 'pg'));
+    cluster.maintenance(false);
+    expect(cluster.resource('db')).toMatchObject({ removed: true, nodes: ['n3'] });
+    expect(cluster.resource('pg')).toMatchObject({
+      blocked: true,
+      reason: 'it may still be active on n3 as db',
+    });
+    cluster.boot('n3');
+    cluster.run(5000);
+    expect(cluster.takeOperations().filter((line) => !line.includes('power'))).toEqual([
+      'n3 stop db',
+      'n3 start pg',
+    ]);
+  });
+
+  test('does not run twice when its old name is given to another service', () => {
+    const cluster = leftInMaintenance(`${FENCING}\n${FORMS.primitive}`);
+    cluster.edit(rename('db', 'pg'));
+    cluster.load('primitive db ocf:test:Dummy params at=/srv/other');
+    cluster.maintenance(false);
+    expect(activations(cluster)).toEqual([]);
+  });
+
+  test('does not run twice as a bundle', () => {
+    const cluster = leftInMaintenance(`${FENCING}\nbundle box podman image=example/db\n${ON_N3('box')}`);
+    expect(cluster.where('box-podman-0')).toEqual(['n3']);
+    cluster.edit(rename('box', 'crate'));
+    cluster.maintenance(false);
+    expect(activations(cluster)).toEqual([]);
+    cluster.boot('n3');
+    cluster.run(5000);
+    expect([cluster.where('box-podman-0'), cluster.where('crate-podman-0')]).toEqual([[], ['n3']]);
+    expect(cluster.logged('start-refused')).toEqual([]);
+  });
+
+  test('does not run twice after hundreds of other deletions', () => {
+    const cluster = leftInMaintenance(`${FENCING}\n${FORMS.primitive}`);
+    cluster.edit(rename('db', 'pg'));
+    const ids = Array.from({ length: 510 }, (_, at) => `r${at}`);
+    cluster.policyMs = 500;
+    cluster.load(ids.map((id) => service(id)).join('\n'), 0);
+    cluster.edit((draft) => draft.delete(ids));
+    cluster.maintenance(false);
+    cluster.run(5000);
+    expect(activations(cluster)).toEqual([]);
+  });
+});
+
+describe('the holding of a resource that was deleted while its node was shut down', () => {
+  /** Makes the stored snapshot one of version 0.9.0, which has no deleted definitions. */
+  function withoutDefinitions(cluster: CrmCluster, name: string): void {
+    const { records } = cluster.host(name);
+    for (const [key, value] of records)
+      records.set(key, JSON.parse(JSON.stringify(value).replace('\\"retired\\":', '\\"ignored\\":')));
+  }
+
+  test.each([
+    ['primitive', false],
+    ['primitive', true],
+    ['promotable clone', true],
+    ['unique clone', true],
+  ] as const)('ends when the node has booted (%s, snapshot of 0.9.0: %s)', (form, isOld) => {
+    const cluster = leftInMaintenance(`${FENCING}\n${FORMS[form]}`);
+    cluster.kill('n3', true);
+    cluster.edit((draft) => draft.delete(form === 'primitive' ? ['on-n3', 'db'] : ['on-n3', 'top', 'db']));
+    cluster.restartFromSnapshot(['n1', 'n2'], (name) => isOld && withoutDefinitions(cluster, name));
+    cluster.boot('n3');
+    cluster.run(4000);
+    cluster.maintenance(false);
+    expect(cluster.holdings()).toEqual([]);
+    cluster.stopDaemon('n3');
+    expect(cluster.fenceRuns).toEqual([]);
+  });
+
+  test('lasts until the instance is stopped if the node has not booted', () => {
+    const cluster = leftInMaintenance(`${FENCING}\n${FORMS.primitive}`);
+    cluster.edit((draft) => draft.delete(['on-n3', 'db']));
+    cluster.restartFromSnapshot(['n1', 'n2'], (name) => withoutDefinitions(cluster, name));
+    cluster.slow.set('n3 monitor db', 2000);
+    cluster.boot('n3');
+    expect(cluster.run(8000, () => cluster.holdings().length === 0)).toBe(false);
+    cluster.maintenance(false);
+    expect([cluster.where('db'), cluster.holdings()]).toEqual([[], []]);
+  });
+
+  test.each([true, false])('ends for an instance above a lowered clone-max (booted: %s)', (booted) => {
+    const clone = (most: number) => `clone top db meta globally-unique=true clone-max=${most}`;
+    const cluster = leftInMaintenance(
+      `${FENCING}\n${service('db')}\n${clone(2)} clone-node-max=2\n${ON_N3('top')}`,
+    );
+    expect(cluster.holdings()).toContain('db:1@n3');
+    cluster.kill('n3', booted);
+    cluster.load(clone(1));
+    cluster.boot('n3');
+    cluster.run(4000);
+    cluster.maintenance(false);
+    expect([cluster.where('db:1'), cluster.holdings()]).toEqual([[], ['db:0@n3']]);
+  });
+});
+
+test.each([
+  ['deleted and created as a primitive', undefined],
+  ['made globally unique', 'clone top db meta globally-unique=true clone-max=3'],
+])('a clone that a lost node may run does not start elsewhere when it is %s', (_how, text) => {
+  const cluster = new CrmCluster(`${UNFENCED}\n${service('db')}\nclone top db`);
+  cluster.isolate('n3');
+  cluster.run(5000);
+  cluster.takeOperations();
+  if (text === undefined) cluster.edit((draft) => draft.delete(['top', 'db']));
+  cluster.load(text ?? service('db'));
+  expect(activations(cluster)).toEqual([]);
+});
+
+test('deleting a clone whose instances report before they stop is no split brain', () => {
+  const cluster = new CrmCluster(`${FENCING}\n${service('db')}\nclone top db`);
+  cluster.maintenance(true);
+  cluster.edit((draft) => draft.delete(['top', 'db']));
+  for (const name of ['n2', 'n3']) {
+    cluster.kill(name, false);
+    cluster.boot(name);
+    cluster.run(3000);
+  }
+  cluster.maintenance(false);
+  expect([cluster.where('db'), cluster.holdings(), cluster.logged('running-twice')]).toEqual([[], [], []]);
+});
+
+test('an instance keeps its parameters through a daemon that stops before it has probed (rule 20)', () => {
+  const cluster = new CrmCluster(FENCING);
+  cluster.byParameter = true;
+  cluster.load(FORMS.primitive);
+  cluster.maintenance(true);
+  cluster.load('primitive db ocf:test:Dummy params at=/srv/new');
+  cluster.stopDaemon('n3');
+  cluster.isolate('n3');
+  cluster.boot('n3');
+  cluster.run(1000);
+  cluster.feed(cluster.host('n3'), { kind: 'shutdown', timeoutMs: 5000 });
+  expect(cluster.run(60_000, () => cluster.host('n3').node === null)).toBe(true);
+  cluster.cuts.clear();
+  cluster.boot('n3');
+  cluster.run(4000);
+  cluster.maintenance(false);
+  expect([cluster.where('Dummy /srv/db'), cluster.where('Dummy /srv/new')]).toEqual([[], ['n3']]);
+});
+
+describe('with an agent that identifies the service by its parameters', () => {
+  const active = (cluster: CrmCluster) => NODES.flatMap((name) => [...cluster.host(name).active]).sort();
+  const clusterOf = (text: string) => {
+    const cluster = new CrmCluster(FENCING);
+    cluster.byParameter = true;
+    cluster.load(text, 4000);
+    return cluster;
+  };
+
+  test('a resource that was renamed and changed in maintenance is started after its old name is stopped', () => {
+    const cluster = clusterOf(FORMS.primitive);
+    cluster.load('node n3 attributes maintenance=true');
+    cluster.stopDaemon('n3');
+    cluster.edit((draft) => draft.rename('db', 'pg'));
+    cluster.load('primitive pg ocf:test:Dummy params at=/srv/db note=hello');
+    cluster.boot('n3');
+    cluster.run(5000);
+    cluster.load('node n3 attributes maintenance=false', 5000);
+    expect(cluster.takeOperations()).toContain('n3 stop db');
+    expect(active(cluster)).toEqual(['Dummy /srv/db']);
+  });
+
+  test('the instances of a unique clone are stopped with the clone variables of their start', () => {
+    const cluster = clusterOf(`${service('db')}\nclone top db meta clone-max=2 globally-unique=true`);
+    expect(active(cluster)).toEqual(['Dummy /srv/db-0', 'Dummy /srv/db-1']);
+    cluster.edit((draft) => draft.rename('db', 'pg'), 5000);
+    expect(active(cluster)).toEqual(['Dummy /srv/db-0', 'Dummy /srv/db-1']);
+    expect(cluster.takeOperations().filter((line) => line.includes('start pg'))).toHaveLength(2);
+    cluster.load('clone top pg meta clone-max=1 globally-unique=false target-role=Stopped', 5000);
+    expect(active(cluster)).toEqual([]);
+  });
+
+  test('the instance above a lowered clone-max is stopped with its number', () => {
+    const cluster = clusterOf(`${service('db')}\nclone top db meta clone-max=2 globally-unique=true`);
+    cluster.load('clone top db meta clone-max=1 globally-unique=true', 5000);
+    expect(active(cluster)).toEqual(['Dummy /srv/db-0']);
+  });
+
+  test('a unique clone that becomes anonymous while it runs can still be stopped', () => {
+    const cluster = clusterOf(
+      `${service('db', 'op monitor interval=1s')}\nclone top db meta clone-max=2 globally-unique=true`,
+    );
+    cluster.load('clone top db meta clone-max=2 globally-unique=false', 10_000);
+    expect(active(cluster)).toHaveLength(2);
+    cluster.load('clone top db meta clone-max=2 globally-unique=false target-role=Stopped', 10_000);
+    expect(active(cluster)).toEqual([]);
+    expect(cluster.resource('db')?.nodes).toEqual([]);
+    expect(cluster.fenceRuns).toEqual([]);
+  });
+});
+
+describe('a refresh of a resource without a monitor', () => {
+  const text = `${FENCING}\n${FORMS.primitive}\n${service('web')}\nlocation on-n2 web 100: n2\norder o Mandatory: db web`;
+
+  test('disturbs neither it nor its dependents', () => {
+    const cluster = new CrmCluster(text);
+    cluster.takeOperations();
+    cluster.slow.set('n3 monitor db', 700);
+    cluster.ask({ kind: 'cleanup', refresh: true, origin: 'test' });
+    cluster.run(5000);
+    expect(cluster.takeOperations().filter((line) => !line.includes('power'))).toEqual([]);
+  });
+
+  test('notices that it was stopped by hand', () => {
+    const cluster = new CrmCluster(text);
+    cluster.host('n3').active.delete('db');
+    cluster.ask({ kind: 'cleanup', resource: 'db', refresh: true, origin: 'test' });
+    cluster.run(5000);
+    expect(cluster.where('db')).toEqual(['n3']);
+  });
+
+  test('accepts a move by hand during maintenance, when its monitor is cancelled', () => {
+    const cluster = new CrmCluster(
+      `${FENCING}\n${service('db', 'op monitor interval=1s meta resource-stickiness=100')}`,
+    );
+    const [from = ''] = cluster.where('db');
+    const to = NODES.find((name) => name !== from) ?? '';
+    cluster.maintenance(true);
+    cluster.host(from).active.delete('db');
+    cluster.host(to).active.add('db');
+    cluster.ask({ kind: 'cleanup', resource: 'db', refresh: true, origin: 'test' });
+    cluster.run(3000);
+    expect(cluster.resource('db')?.nodes).toEqual([to]);
+    cluster.takeOperations();
+    cluster.maintenance(false);
+    expect([cluster.takeOperations(), cluster.holdings()]).toEqual([[], [`db@${to}`]]);
+    expect(cluster.status().warnings.join()).not.toContain('twice');
+  });
+});

@@ -1,0 +1,147 @@
+import { describe, expect, test } from 'vitest';
+import { type StoreReply, type StoreRequest, witnessExchange } from '../src/index.ts';
+import { configure, service } from './operated-cluster.ts';
+import { bootCluster } from './small-cluster.ts';
+import { SmallWorld } from './small-world.ts';
+
+/** Two nodes with watchdogs and a witness object; `db` runs on n1. */
+class Pair extends SmallWorld {
+  readonly objects = new Map<string, string>();
+  isAtomic = true;
+  /** Nodes that do not reach the store. */
+  readonly unserved = new Set<string>();
+
+  constructor(featureLevel?: number) {
+    super();
+    if (featureLevel) this.featureLevels.set('n1', featureLevel).set('n2', featureLevel);
+    this.onOutput = (host, output) => {
+      if (output.kind !== 'witnessObject') return;
+      const { action, object } = output.question;
+      const exchange = witnessExchange(output.question, { self: host.name, at: '', nonce: `${this.steps}` });
+      let step = exchange.next([]);
+      while (!step.done) step = exchange.next(this.#serve(host.name, step.value));
+      const answer = step.value;
+      this.after(50, () => this.feed(host, { kind: 'witnessObject', action, object, answer }));
+    };
+    bootCluster(this, ['n1', 'n2']);
+    configure(
+      this,
+      service('db', 'n1'),
+      'property fencing-watchdog-timeout=2s witness-object=http://store/bucket',
+    );
+    this.run(4000);
+  }
+
+  soleVoters(): string[] {
+    const isAlone = (name: string) => this.host(name).node?.inspect().voters.join() === name;
+    return [...this.hosts.keys()].filter(isAlone);
+  }
+
+  warnings(name: string): string {
+    return this.host(name).node?.status()?.warnings.join('\n') ?? '';
+  }
+
+  #serve(from: string, requests: readonly StoreRequest[]): StoreReply[] {
+    const checked = this.isAtomic ? this.objects : new Map(this.objects);
+    return requests.map((request) => {
+      if (this.unserved.has(from)) return { status: 'failed', problem: 'no answer in 5 s' };
+      const body = checked.get(request.name);
+      if (request.method === 'get')
+        return body === undefined ? { status: 'missing' } : { status: 'done', body };
+      if (request.method === 'create' && body !== undefined) return { status: 'exists' };
+      if ('body' in request) this.objects.set(request.name, request.body);
+      else this.objects.delete(request.name);
+      return { status: 'done' };
+    });
+  }
+}
+
+/** n1 loses power, and n2 wins the tie and takes over. The link stays cut. */
+function afterTie(featureLevel?: number): Pair {
+  const pair = new Pair(featureLevel);
+  pair.cut('n1', 'n2');
+  pair.kill('n1', true);
+  pair.run(20_000);
+  expect(pair.where('db')).toEqual(['n2']);
+  return pair;
+}
+
+describe('rule 19: the store loses its objects', () => {
+  test.each([7, 6])(
+    'and the loser boots alone: it waits, though the winner cannot repair them (level %i)',
+    (level) => {
+      const pair = afterTie(level);
+      pair.unserved.add('n2');
+      pair.objects.clear();
+      pair.boot('n1');
+      pair.run(120_000);
+      expect([pair.soleVoters(), pair.where('db')]).toEqual([['n2'], ['n2']]);
+      expect(pair.warnings('n1')).toContain('holdfast cluster recover --survivor n1');
+    },
+  );
+
+  test('after a tie: the winner writes them again and warns, also after its own restart', () => {
+    const pair = afterTie();
+    pair.kill('n2', false);
+    pair.boot('n2');
+    pair.run(3000);
+    pair.objects.clear();
+    pair.run(11_000);
+    expect([...pair.objects.values()].map((body) => JSON.parse(body).member)).toEqual(['n2', 'n2']);
+    expect(pair.warnings('n2')).toContain('The witness object vanished');
+    pair.cuts.clear();
+    pair.boot('n1');
+    pair.run(20_000);
+    expect(pair.warnings('n2')).not.toContain('vanished');
+    expect(pair.host('n2').records.has('witness-won')).toBe(false);
+  });
+
+  test('before a tie: the leader replaces them, and the next tie is decided', () => {
+    const pair = new Pair();
+    pair.objects.clear();
+    pair.run(65_000);
+    pair.kill('n1', true);
+    pair.run(20_000);
+    expect(pair.where('db')).toEqual(['n2']);
+  });
+});
+
+describe('rule 19: an object without markers', () => {
+  function upgrade(pair: Pair): void {
+    pair.featureLevels.clear();
+    for (const name of ['n1', 'n2']) pair.kill(name, true);
+    for (const name of ['n1', 'n2']) pair.boot(name);
+    pair.run(10_000);
+  }
+
+  test('is replaced after the upgrade, so that a node that boots alone may go on', () => {
+    const pair = new Pair(6);
+    upgrade(pair);
+    for (const name of ['n1', 'n2']) pair.kill(name, true);
+    pair.boot('n2');
+    pair.run(60_000);
+    expect(pair.where('db')).toEqual(['n2']);
+  });
+
+  test('is given up after the upgrade if its store is not atomic', () => {
+    const pair = new Pair(6);
+    pair.isAtomic = false;
+    upgrade(pair);
+    expect(pair.leader()?.node?.status()?.votes.object).toBeUndefined();
+    expect(pair.warnings(pair.leader()?.name ?? '')).toContain(
+      'The witness object does not count: its conditional PUT is not atomic',
+    );
+  });
+});
+
+test('rule 21: in maintenance the winner of a tie gains quorum, and the loser keeps its service', () => {
+  const pair = new Pair();
+  configure(pair, 'property maintenance-mode=true');
+  pair.run(1000);
+  pair.unserved.add('n1');
+  pair.cut('n1', 'n2');
+  pair.run(20_000);
+  configure(pair, 'property maintenance-mode=false');
+  pair.run(60_000);
+  expect([pair.soleVoters(), pair.where('db'), pair.host('n1').boots]).toEqual([['n2'], ['n1'], 1]);
+});

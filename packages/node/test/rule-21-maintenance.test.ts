@@ -1,0 +1,153 @@
+import { describe, expect, test } from 'vitest';
+import { clusterWith, configure, POWER, resets, service, shutDown } from './operated-cluster.ts';
+import type { SmallWorld } from './small-world.ts';
+
+const WATCHDOG = 'property fencing-watchdog-timeout=2s';
+const CLUSTER_WIDE = {
+  'maintenance-mode': 'property maintenance-mode=true',
+  'maintenance-mode by a date rule': 'property window: rule date gt 2020-01-01 maintenance-mode=true',
+  'maintenance of every node': ['n1', 'n2', 'n3']
+    .map((name) => `node ${name} attributes maintenance=on`)
+    .join('\n'),
+  'is-managed=false as a default': 'rsc_defaults is-managed=false',
+};
+const OF_DB = {
+  ...CLUSTER_WIDE,
+  'node maintenance': 'node n2 attributes maintenance=on',
+  'resource maintenance': service('db', 'n2', 'meta maintenance=true'),
+  'is-managed=false': service('db', 'n2', 'meta is-managed=false'),
+};
+
+function cutAll(world: SmallWorld): void {
+  for (const name of world.hosts.keys()) world.isolate(name);
+}
+
+describe('rule 21: a daemon that is stopped with an armed watchdog', () => {
+  test.each(Object.entries(OF_DB))('leaves the machine and its service running under %s', (_, statement) => {
+    const world = clusterWith(3, service('db', 'n2'), service('web', 'n1'), WATCHDOG);
+    configure(world, statement);
+    world.run(1000);
+    shutDown(world, 'n2');
+    world.run(20_000);
+    expect(world.host('n2').exit?.clean).toBe(true);
+    expect([resets(world), world.where('db')]).toEqual([[], ['n2']]);
+  });
+
+  test('also when the whole cluster stops and the leader keeps an unmanaged service', () => {
+    const world = clusterWith(3, service('db', 'n1'), service('web', 'n2'), WATCHDOG);
+    configure(world, service('db', 'n1', 'meta is-managed=false'));
+    world.request('n1', { kind: 'stopAll', origin: 'test' });
+    world.run(20_000);
+    expect([resets(world), world.where('db')]).toEqual([[], ['n1']]);
+    world.boot('n2');
+    world.boot('n3');
+    world.run(5000);
+    configure(world, service('db', 'n1', 'meta is-managed=true'));
+    world.run(60_000);
+    expect(world.where('db')).toEqual(['n1']);
+  });
+});
+
+describe('rule 21: a cut link', () => {
+  test.each(Object.entries(CLUSTER_WIDE))('makes neither of two nodes fence under %s', (_, statement) => {
+    const world = clusterWith(2, POWER, service('web', 'n1'), service('db', 'n2'));
+    configure(world, statement);
+    world.run(1000);
+    cutAll(world);
+    world.run(60_000);
+    expect([world.fenceRuns, world.where('web'), world.where('db')]).toEqual([[], ['n1'], ['n2']]);
+    expect(world.host('n1').node?.status()?.warnings.join()).toContain('n2 is not fenced during maintenance');
+  });
+
+  test('finds both nodes informed a moment after the maintenance is acknowledged', () => {
+    const world = clusterWith(2, POWER, service('db', 'n2'));
+    world.policyMs = 500;
+    configure(world, CLUSTER_WIDE['maintenance-mode']);
+    cutAll(world);
+    world.run(60_000);
+    expect(world.fenceRuns).toEqual([]);
+  });
+
+  test('is decided by fencing again once the maintenance has ended', () => {
+    const world = clusterWith(2, POWER, service('db', 'n2'), 'property maintenance-mode=true');
+    configure(world, 'property maintenance-mode=false');
+    world.run(3000);
+    cutAll(world);
+    world.run(20_000);
+    expect([resets(world), world.where('db')]).toEqual([['n1'], ['n2']]);
+  });
+
+  test.each(Object.entries(OF_DB))('stops nothing with no-quorum-policy=stop under %s', (_, statement) => {
+    const world = clusterWith(3, POWER, service('db', 'n2'), 'property no-quorum-policy=stop');
+    configure(world, statement);
+    world.run(1000);
+    cutAll(world);
+    world.run(20_000);
+    expect([resets(world), world.where('db')]).toEqual([[], ['n2']]);
+  });
+
+  test('still stops the managed resources beside an unmanaged one', () => {
+    const world = clusterWith(
+      3,
+      POWER,
+      service('db', 'n2'),
+      service('web', 'n2'),
+      'property no-quorum-policy=stop',
+    );
+    configure(world, OF_DB['is-managed=false']);
+    world.run(1000);
+    cutAll(world);
+    world.run(20_000);
+    expect([world.where('db'), world.where('web')]).toEqual([['n2'], []]);
+  });
+
+  test.each([WATCHDOG, `${WATCHDOG} no-quorum-policy=fence`, 'property unsafe-recovery=true'])(
+    'costs nothing with "%s", and no second copy starts after the maintenance',
+    (option) => {
+      const world = clusterWith(3, service('db', 'n2'), option);
+      configure(world, CLUSTER_WIDE['maintenance-mode']);
+      world.run(1000);
+      world.isolate('n2');
+      world.run(20_000);
+      configure(world, 'property maintenance-mode=false');
+      world.run(30_000);
+      expect([resets(world), world.where('db')]).toEqual([[], ['n2']]);
+    },
+  );
+
+  test('resets a node with an unmanaged service by its watchdog, since the others count on that', () => {
+    const world = clusterWith(3, service('db', 'n2'), service('web', 'n1'), WATCHDOG);
+    configure(world, OF_DB['is-managed=false']);
+    world.run(1000);
+    world.isolate('n2');
+    world.run(20_000);
+    configure(world, service('db', 'n2', 'meta is-managed=true'));
+    world.run(5000);
+    expect(resets(world)).toEqual(['n2']);
+    expect(world.where('db')).toHaveLength(1);
+  });
+});
+
+describe('rule 21: the watchdog', () => {
+  test('is disarmed for the maintenance of its node, and armed again after it', () => {
+    const world = clusterWith(3, service('db', 'n2'), WATCHDOG);
+    const timeouts = () => [...world.hosts.values()].map(({ watchdogMs }) => watchdogMs);
+    configure(world, OF_DB['node maintenance']);
+    world.run(1000);
+    expect(timeouts()).toEqual([2000, 0, 2000]);
+    expect(world.leader()?.node?.status()?.warnings.join()).not.toContain('No fencing');
+    configure(world, 'node n2 attributes maintenance=off');
+    world.run(1000);
+    expect(timeouts()).toEqual([2000, 2000, 2000]);
+  });
+
+  test('is armed again when a maintenance window ends by its date rule', () => {
+    const world = clusterWith(3, service('db', 'n2'), WATCHDOG);
+    const end = new Date(1_900_000_000_000 + world.nowMs + 30_000).toISOString().slice(0, 19);
+    configure(world, `property window: rule date lt ${end}Z maintenance-mode=true`);
+    world.run(20_000);
+    expect(world.host('n2').watchdogMs).toBe(0);
+    world.run(15_000);
+    expect(world.host('n2').watchdogMs).toBe(2000);
+  });
+});

@@ -1,0 +1,163 @@
+import { describe, expect, test } from 'vitest';
+import { clusterWith, configure, POWER, resets, service, shutDown } from './operated-cluster.ts';
+import type { SmallWorld } from './small-world.ts';
+
+const exits = (world: SmallWorld) => [...world.hosts.values()].map(({ exit }) => exit?.clean);
+
+describe('of two nodes, the one that is shutting down loses the tie', () => {
+  test.each([
+    ['after the log has recorded the shutdown', 1000],
+    ['before the other node has heard of the shutdown', 0],
+  ])('if the link fails %s', (_, afterMs) => {
+    const world = clusterWith(2, POWER, service('db', 'n2'));
+    world.slow.set('n2 stop db', 8000);
+    shutDown(world, 'n2');
+    world.run(afterMs);
+    world.cut('n1', 'n2');
+    world.run(60_000);
+    expect([resets(world), world.where('db')]).toEqual([['n2'], ['n1']]);
+  });
+
+  test('if the shutdown begins just after the link has failed', () => {
+    const world = clusterWith(2, POWER, service('db', 'n2'));
+    world.cut('n1', 'n2');
+    world.run(300);
+    shutDown(world, 'n2');
+    world.run(60_000);
+    expect([resets(world), world.where('db')]).toEqual([['n2'], ['n1']]);
+  });
+
+  test('but still fences a node that is dead, and then leaves cleanly', () => {
+    const world = clusterWith(2, POWER, service('db', 'n2'));
+    world.kill('n1', true);
+    shutDown(world, 'n2');
+    world.run(60_000);
+    expect([world.host('n2').exit?.clean, world.where('db')]).toEqual([true, []]);
+  });
+});
+
+describe('cluster stop --all', () => {
+  test.each([0, 100, 1000])(
+    'resets nobody when the leader is cut off after %i ms and loses its role',
+    (afterMs) => {
+      const world = clusterWith(3, POWER, service('db', 'n3'));
+      world.slow.set('n3 stop db', 8000);
+      const stop = world.request('n1', { kind: 'stopAll', origin: 'test' });
+      world.run(1000, () => world.answers.has(stop));
+      world.run(afterMs);
+      // No side has a majority meanwhile, so nobody can be fenced for the partition itself.
+      for (const name of world.hosts.keys()) world.isolate(name);
+      world.run(5000);
+      world.cuts.clear();
+      world.run(90_000);
+      expect([world.fenceRuns, world.where('db'), exits(world)]).toEqual([[], [], [true, true, true]]);
+    },
+  );
+
+  test('leaves no node to be fenced when the others start again without it', () => {
+    const world = clusterWith(3, POWER, service('db', 'n1'));
+    world.request('n1', { kind: 'stopAll', origin: 'test' });
+    world.run(10_000);
+    world.boot('n2');
+    world.boot('n3');
+    world.run(60_000);
+    expect([world.fenceRuns, world.where('db').length]).toEqual([[], 1]);
+  });
+
+  test('keeps idle nodes up for as long as a stop elsewhere may take', () => {
+    const world = clusterWith(3, POWER, service('db', 'n3', 'op stop timeout=300s'));
+    world.slow.set('n3 stop db', 200_000);
+    world.request('n1', { kind: 'stopAll', origin: 'test' });
+    world.run(400_000);
+    expect([world.fenceRuns, world.where('db'), exits(world)]).toEqual([[], [], [true, true, true]]);
+  });
+});
+
+describe('a daemon that is stopped before it is admitted', () => {
+  test.each([2, 3])('has the services of its crashed predecessor stopped first (%i nodes)', (size) => {
+    const world = clusterWith(size, POWER, service('db', 'n2'));
+    world.kill('n2', false);
+    world.boot('n2');
+    shutDown(world, 'n2');
+    world.run(30_000);
+    expect([world.host('n2').exit?.clean, world.fenceRuns]).toEqual([true, []]);
+    expect(world.where('db')).toHaveLength(1);
+    expect(world.where('db')).not.toContain('n2');
+  });
+
+  test('does not report a clean exit while they still run', () => {
+    const world = clusterWith(3, service('db', 'n2'));
+    world.kill('n2', false);
+    world.isolate('n2');
+    world.boot('n2');
+    world.run(100);
+    shutDown(world, 'n2', 5000);
+    world.run(30_000);
+    expect([world.host('n2').exit?.clean, world.where('db')]).toEqual([false, ['n2']]);
+  });
+
+  test('exits at once after a reboot, and the other one of two nodes takes over', () => {
+    const world = clusterWith(2, POWER, service('db', 'n2'));
+    world.kill('n2', true);
+    world.cuts.add('n1>n2');
+    world.boot('n2');
+    world.run(300);
+    shutDown(world, 'n2');
+    expect(world.host('n2').exit?.clean).toBe(true);
+    world.run(30_000);
+    expect(world.where('db')).toEqual(['n1']);
+  });
+});
+
+test('after repeated partitions no node says both "no quorum" and who leads', () => {
+  const world = clusterWith(3, service('db', 'n2'));
+  for (let round = 0; round < 4; round++) {
+    for (const name of world.hosts.keys()) world.isolate(name);
+    world.run(4000);
+    world.cuts.clear();
+    for (let step = 0; step < 60; step++) {
+      world.run(200);
+      for (const { node } of world.hosts.values()) {
+        const status = node?.status();
+        if (!node?.inspect().authority || status?.leader === null) continue;
+        expect(status?.quorate).toBe(true);
+        expect(status?.warnings.join()).not.toContain('1 of 3 votes');
+      }
+    }
+  }
+});
+
+test('a daemon that starts during cluster stop --all does not leave the last node without a majority', () => {
+  const world = clusterWith(3, POWER, service('db', 'n3'), 'property fencing-watchdog-timeout=2s');
+  shutDown(world, 'n1');
+  world.run(2000);
+  world.slow.set('n3 stop db', 3000);
+  world.request('n2', { kind: 'stopAll', origin: 'test' });
+  world.run(200);
+  world.boot('n1');
+  // The node is admitted, which ends the stop, but does not get its vote back in time.
+  world.run(5000, () => world.host('n1').node?.status()?.nodes[0]?.incarnation === 2);
+  world.pause('n1');
+  world.run(900);
+  world.resume('n1');
+  world.run(30_000);
+  expect([resets(world), exits(world).slice(1)]).toEqual([[], [true, true]]);
+  expect(world.where('db')).toEqual(['n1']);
+});
+
+// With these delays, the second change is committed after the start is planned and before its grant is.
+test.each([7, 8, 9])(
+  'a node exits cleanly after a start that was granted and never sent (%i ms)',
+  (afterMs) => {
+    const withRole = (role: string) => service('db', 'n3', `meta target-role=${role}`);
+    const world = clusterWith(3, POWER, withRole('Stopped'));
+    world.policyMs = 10;
+    configure(world, withRole('Started'));
+    world.run(afterMs);
+    configure(world, withRole('Stopped'));
+    world.run(1000);
+    shutDown(world, 'n3');
+    world.run(5000);
+    expect(world.host('n3').exit?.clean).toBe(true);
+  },
+);

@@ -1,0 +1,183 @@
+import type { ApiRequest, StatusReport } from '@holdfast/protocol';
+import { expect, test } from 'vitest';
+import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
+import { SmallWorld } from './small-world.ts';
+
+const THREE = ['n1', 'n2', 'n3'];
+
+function ask(world: SmallWorld, request: ApiRequest) {
+  const id = world.request(world.leader()!.name, request);
+  world.run(3000, () => world.answers.has(id));
+  return world.answers.get(id)!;
+}
+
+const change = (world: SmallWorld, attributes: Record<string, string>) =>
+  ask(world, { kind: 'siteTicket', id: 'main', change: attributes, origin: 'test' });
+const statusOf = (world: SmallWorld) => (ask(world, { kind: 'status' }) as { value: StatusReport }).value;
+const starts = (world: SmallWorld) => world.trail.filter((line) => line.endsWith('start db')).length;
+const inSeconds = (world: SmallWorld, seconds: number) =>
+  String(1_900_000_000 + Math.ceil(world.nowMs / 1000) + seconds);
+
+/** A site in which `db` needs the granted ticket and runs on the last node; `vip` is colocated and `app` is ordered. */
+function site(names: readonly string[], lossPolicy = 'stop'): SmallWorld {
+  const world = new SmallWorld();
+  bootCluster(world, names);
+  world.configure('n1', {
+    resources: [fenceDevice(), primitive('db'), primitive('vip'), primitive('app')],
+    constraints: [
+      { kind: 'ticket', id: 'needs', ticket: 'main', resource: 'db', lossPolicy, sets: [] },
+      {
+        kind: 'location',
+        id: 'home',
+        resource: 'db',
+        node: names.at(-1)!,
+        score: '100',
+        sets: [],
+        rules: [],
+      },
+      { kind: 'colocation', id: 'with', resource: 'vip', withResource: 'db', score: 'INFINITY', sets: [] },
+      { kind: 'order', id: 'after', first: 'db', then: 'app', sets: [] },
+    ],
+  });
+  world.run(1000);
+  change(world, { granted: 'true' });
+  world.run(3000);
+  expect(world.where('db')).toEqual([names.at(-1)]);
+  return world;
+}
+
+function powerCycle(world: SmallWorld, names: readonly string[], downMs: number): void {
+  for (const name of names) world.kill(name, true);
+  world.run(downMs);
+  for (const name of names) world.boot(name);
+  world.run(8000);
+}
+
+test.each([[['n1']], [['n1', 'n2']], [THREE]])(
+  'a power cut of %j revokes the ticket before anything starts',
+  (names) => {
+    const world = site(names);
+    powerCycle(world, names, 500);
+    expect(starts(world)).toBe(1);
+    const { tickets, resources, warnings } = statusOf(world);
+    expect(tickets).toEqual([{ id: 'main', granted: false, standby: false, lapsed: 'outage', usedBy: [] }]);
+    expect(resources.some(({ awaitsTicket }) => awaitsTicket !== undefined)).toBe(false);
+    expect(warnings.join()).toContain('holdfast ticket grant main --force');
+    change(world, { granted: 'true' });
+    world.run(2000);
+    expect(world.where('db')).toHaveLength(1);
+    expect(statusOf(world).warnings.join()).not.toContain('Ticket');
+  },
+);
+
+test('a stop of the whole cluster revokes the ticket, also when the first leader is lost at once', () => {
+  const world = site(THREE);
+  ask(world, { kind: 'stopAll', origin: 'test' });
+  expect(world.run(30_000, () => THREE.every((name) => !world.host(name).node))).toBe(true);
+  for (const name of THREE) world.boot(name);
+  world.run(10_000, () => world.leader() !== undefined);
+  powerCycle(world, [world.leader()!.name], 10);
+  expect(starts(world)).toBe(1);
+  expect(statusOf(world).tickets).toMatchObject([{ granted: false }]);
+});
+
+test('a witness that stays up does not keep the grant', () => {
+  const world = site(['n1', 'n2']);
+  joinMember(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
+  world.run(3000);
+  powerCycle(world, ['n1', 'n2'], 3000);
+  expect(starts(world)).toBe(1);
+});
+
+test.each([[['n1', 'n2']], [THREE]])('a restart of %j one by one keeps the grant', (names) => {
+  const world = site(names);
+  for (const name of names) powerCycle(world, [name], 200);
+  expect(world.where('db')).toHaveLength(1);
+  expect(statusOf(world).tickets).toMatchObject([{ granted: true, usedBy: ['db'] }]);
+});
+
+test.each([
+  { down: ['n2', 'n3'], downMs: 5000, granted: true },
+  { down: ['n2', 'n3'], downMs: 130_000, granted: false },
+  { down: ['n1', 'n2'], downMs: 130_000, granted: true },
+])(
+  'one node stays up while $down are down for $downMs ms: granted is $granted',
+  ({ down, downMs, granted }) => {
+    const world = site(THREE);
+    powerCycle(world, down, downMs);
+    expect(statusOf(world).tickets).toMatchObject([{ granted }]);
+    expect(world.where('db')).toHaveLength(granted ? 1 : 0);
+  },
+);
+
+test('a restart of all daemons in maintenance revokes the ticket, and neither stops nor fences', () => {
+  const world = site(THREE, 'fence');
+  world.configure('n1', {
+    options: [{ id: 'o', rules: [], pairs: [{ id: 'm', name: 'maintenance-mode', value: 'true' }] }],
+  });
+  world.run(1000);
+  for (const name of THREE) world.kill(name, false);
+  for (const name of THREE) world.boot(name);
+  world.run(8000);
+  expect(statusOf(world).tickets).toMatchObject([{ granted: false, usedBy: ['db'] }]);
+  expect({ db: world.where('db'), fenced: world.fenceRuns }).toEqual({ db: ['n3'], fenced: [] });
+});
+
+test('a grant expires without any other event, unless it is renewed', () => {
+  const world = site(THREE);
+  change(world, { expires: inSeconds(world, 10) });
+  world.run(8000);
+  change(world, { expires: inSeconds(world, 10) });
+  world.run(9000);
+  expect(world.where('db')).toEqual(['n3']);
+  world.run(2500);
+  expect(world.where('db')).toEqual([]);
+  expect(statusOf(world).tickets).toMatchObject([{ granted: false, lapsed: 'expiry' }]);
+  expect(change(world, { granted: 'true', expires: inSeconds(world, -5) }).ok).toBe(false);
+  expect(change(world, { expires: 'tomorrow' }).ok).toBe(false);
+  change(world, { granted: 'true' });
+  world.run(7000);
+  expect(world.where('db')).toEqual(['n3']);
+});
+
+test.each([{ standby: 'true' }, { granted: 'false' }])(
+  'after %j the dependents are stopped on purpose',
+  (attributes) => {
+    const world = site(THREE);
+    change(world, attributes);
+    world.run(2000);
+    const waiting = statusOf(world).resources.filter(({ awaitsTicket }) => awaitsTicket === 'main');
+    expect(waiting.map(({ id, sinceMs }) => [id, sinceMs])).toEqual([
+      ['db', undefined],
+      ['vip', undefined],
+      ['app', undefined],
+    ]);
+  },
+);
+
+test('a ticket is in use while a lost node may still run its resource', () => {
+  const world = site(THREE);
+  world.fenceWorks = false;
+  world.isolate('n3');
+  world.run(5000);
+  change(world, { granted: 'false' });
+  world.run(5000);
+  expect(statusOf(world).tickets).toMatchObject([{ granted: false, usedBy: ['db'] }]);
+});
+
+test('a service that was left running in maintenance does not keep the ticket through a power cut', () => {
+  const world = site(['n1', 'n2']);
+  ask(world, {
+    kind: 'attribute',
+    node: 'n2',
+    name: 'maintenance',
+    value: 'true',
+    lifetime: 'forever',
+    origin: 'test',
+  });
+  world.feed(world.host('n2'), { kind: 'shutdown', timeoutMs: 10_000 });
+  world.run(3000);
+  expect([world.host('n2').node, world.where('db')]).toEqual([null, ['n2']]);
+  powerCycle(world, ['n1', 'n2'], 500);
+  expect(statusOf(world).tickets).toMatchObject([{ id: 'main', granted: false }]);
+});

@@ -1,0 +1,50 @@
+import { describe, expect, test } from 'vitest';
+import { clusterWith, configure, service } from './operated-cluster.ts';
+
+const device = (id: string) => `primitive ${id} stonith:fence_test params pcmk_host_check=none plug=${id}`;
+
+/** The runs of fence agents against n2, as `ACTION DEVICE`, that an operator's request or a cut link leads to. */
+function runsAgainstIdleNode(cause: 'operator' | 'tie', statements: readonly string[]): string[] {
+  const world = clusterWith(2, service('db', 'n1'), ...statements);
+  const runs: string[] = [];
+  world.onFence = (host, { action, nodeName, parameters }) => {
+    if (host === 'n1' && nodeName === 'n2') runs.push(`${action} ${parameters.plug}`);
+    if (runs.join() === 'off pdu-a,off pdu-b') world.kill('n2', true);
+  };
+  if (cause === 'tie') world.cut('n1', 'n2');
+  else world.request('n1', { kind: 'fence', node: 'n2', action: 'reboot', origin: 'test' });
+  world.run(3000);
+  return runs;
+}
+
+describe('a tie fences with the same devices as the leader', () => {
+  const both = ['off pdu-a', 'off pdu-b', 'on pdu-a', 'on pdu-b'];
+  const racks = 'node n1 attributes rack=1\nnode n2 attributes rack=1';
+
+  test.each([
+    ['a level chosen by attribute', `${racks}\nfencing_topology attr:rack=1 pdu-a,pdu-b`, both],
+    ['a level chosen by pattern', 'fencing_topology pattern:n.* pdu-a,pdu-b', both],
+    ['a level chosen by name', 'fencing_topology n1: pdu-a,pdu-b n2: pdu-a,pdu-b', both],
+    [
+      'a device that a constraint bans',
+      'location not-here pdu-a -inf: n1\nlocation nor-there pdu-a -inf: n2',
+      ['reboot pdu-b'],
+    ],
+    ['a device in a stopped clone', 'clone pdus pdu-a meta target-role=Stopped', ['reboot pdu-b']],
+    ['a device in a stopped group', 'group pdus pdu-a meta target-role=Stopped', ['reboot pdu-b']],
+  ])('%s', (_, statement, expected) => {
+    const statements = [`${device('pdu-a')} priority=10`, device('pdu-b'), statement];
+    expect(runsAgainstIdleNode('tie', statements)).toEqual(expected);
+    expect(runsAgainstIdleNode('operator', statements)).toEqual(expected);
+  });
+
+  test('and with none once the clone of the only device is stopped', () => {
+    const world = clusterWith(2, service('db', 'n1'), device('pdu'), 'clone fencing pdu');
+    configure(world, 'clone fencing pdu meta target-role=Stopped');
+    world.run(2000);
+    expect(world.leader()?.node?.status()?.fencing.configured).toBe(false);
+    world.cut('n1', 'n2');
+    world.run(30_000);
+    expect(world.fenceRuns).toEqual([]);
+  });
+});
