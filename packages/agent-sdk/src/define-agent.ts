@@ -35,6 +35,11 @@ export interface Agent<P extends Parameters = Parameters> {
    * in variables of the module. @default false
    */
   readonly hosted?: boolean;
+  /**
+   * Holdfast keeps a few processes of the agent started, so that a failover does not wait for Node. Each runs one
+   * action. The agent's modules must not read the OCF environment while they load. @default false
+   */
+  readonly prestarted?: boolean;
   /** Checks parameters and host. Runs before start and for validate-all. @throws AgentError */
   readonly validate?: Handler<P>;
   /** Finds the state of the resource on this host, and changes nothing. @throws AgentError when it has failed */

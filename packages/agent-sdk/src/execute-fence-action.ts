@@ -1,4 +1,5 @@
-import { readFileSync, writeSync } from 'node:fs';
+import { writeSync } from 'node:fs';
+import { text as streamText } from 'node:stream/consumers';
 import type { FenceAgent, FenceContext } from './define-fence-agent.ts';
 import { AgentError } from './exit-code.ts';
 import { fenceMetadataXml } from './metadata-xml.ts';
@@ -36,7 +37,7 @@ export async function executeFenceAction<P extends Parameters>(
 export async function runFenceAgent<P extends Parameters>(agent: FenceAgent<P>): Promise<never> {
   const byArgument = /^(-o|--action=)(.*)$/.exec(process.argv[2] ?? '');
   const asked = byArgument === null ? undefined : byArgument[2] || process.argv[3];
-  const input = asked === 'metadata' ? 'action=metadata' : readFileSync(0, 'utf8');
+  const input = asked === 'metadata' ? 'action=metadata' : await streamText(process.stdin);
   const result = await executeFenceAction(agent, input);
   if (result.output !== undefined) writeSync(1, result.output);
   if (result.reason !== undefined) writeSync(2, `Failed: ${result.reason}\n`);

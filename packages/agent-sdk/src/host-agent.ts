@@ -1,5 +1,4 @@
 import { writeSync } from 'node:fs';
-import { createInterface } from 'node:readline';
 import type { HostedAnswer, HostedQuestion } from '@holdfast/model';
 import type { Agent } from './define-agent.ts';
 import { executeAction } from './execute-action.ts';
@@ -14,6 +13,8 @@ const ANSWERS = 3;
  * again of a process of its own, so nothing is guarded here.
  */
 export async function hostAgent<P extends Parameters>(agent: Agent<P>): Promise<never> {
+  // Loaded only here, so that single actions start faster.
+  const { createInterface } = process.getBuiltinModule('node:readline');
   const questions = createInterface({ input: process.stdin });
   questions.on('line', (line) => void answer(agent, JSON.parse(line) as HostedQuestion));
   tell({ id: 0, code: EXIT_CODE.ok, errorOutput: '' });

@@ -32,10 +32,11 @@ ${actions.join('\n')}
 }
 
 /** Facts for Holdfast alone, in an instruction: neither the DTD nor other managers have a place for them. */
-function holdfastNote<P extends Parameters>({ pidFile, hosted }: Agent<P>): string {
+function holdfastNote<P extends Parameters>({ pidFile, hosted, prestarted }: Agent<P>): string {
   const facts = [
     ...(pidFile === undefined ? [] : [`pid-file="${escapeXml(pidFile)}"`]),
     ...(hosted ? ['hosted="1"'] : []),
+    ...(prestarted ? ['prestarted="1"'] : []),
   ];
   return facts.length === 0 ? '' : `\n<?holdfast ${facts.join(' ')}?>`;
 }

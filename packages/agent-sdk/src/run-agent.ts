@@ -1,5 +1,6 @@
-import { writeSync } from 'node:fs';
-import { HOST_ACTION } from '@holdfast/model';
+import { execFile } from 'node:child_process';
+import { readFileSync, writeSync } from 'node:fs';
+import { HOST_ACTION, PRESTART_ACTION, type PrestartedAction } from '@holdfast/model';
 import type { Agent } from './define-agent.ts';
 import { type ActionResult, executeAction } from './execute-action.ts';
 import { EXIT_CODE } from './exit-code.ts';
@@ -12,6 +13,7 @@ import type { Parameters } from './parameter.ts';
  */
 export async function runAgent<P extends Parameters>(agent: Agent<P>): Promise<never> {
   if (agent.hosted && process.argv[2] === HOST_ACTION) return hostAgent(agent);
+  if (agent.prestarted && process.argv[2] === PRESTART_ACTION) await receiveAction();
   const result = await executeAction(agent, {
     action: process.argv[2],
     environment: process.env,
@@ -22,6 +24,20 @@ export async function runAgent<P extends Parameters>(agent: Agent<P>): Promise<n
   if (reason !== '') writeSync(2, reason);
   // Handles that the action left open may live on in this process; they must not keep the process.
   process.exit(result.code);
+}
+
+/** Waits for the action, and gives this process the argument and the environment that a new one would have had. */
+async function receiveAction(): Promise<void> {
+  // The first child process costs several milliseconds more than later ones, for code that Node loads on demand.
+  await new Promise((resolve) =>
+    execFile('/bin/sh', ['-c', 'echo'], { timeout: 5000 }, resolve).stdin?.end(),
+  );
+  writeAll('\n');
+  const text = readFileSync(0, 'utf8');
+  if (text === '') process.exit(0);
+  const { action, environment } = JSON.parse(text) as PrestartedAction;
+  process.argv[2] = action;
+  Object.assign(process.env, environment);
 }
 
 /** The line of standard error that tells why an action failed; empty where it did not. */

@@ -2,7 +2,9 @@ import {
   type CopyReport,
   copyReportFromText,
   copyReportToText,
+  REINIT_ANSWER,
   type ReplicationRecord,
+  reinitRequestName,
   replicationRecordFromText,
   replicationRecordName,
   replicationRecordToText,
@@ -83,6 +85,24 @@ export class ReplicationBoard {
     );
   }
 
+  /**
+   * Answers this node's request from `holdfast db reinit`, and returns true if its data are to be set aside now. That
+   * requires that the primary for which the request was made still runs on another node: it has every commit.
+   */
+  async takeReinitRequest(): Promise<boolean> {
+    const name = reinitRequestName(this.#resource);
+    const node = this.#context.nodeName;
+    const term = (await this.#attributes(name)).find((each) => each.node === node)?.value;
+    if (term === undefined || !/^\d+$/.test(term)) return false;
+    const [record, reports] = await Promise.all([this.readRecord(), this.reports()]);
+    const isAccepted =
+      String(record?.term) === term &&
+      reports.some((each) => each.node !== node && each.node === record?.primary && each.role === 'primary');
+    const answer = isAccepted ? REINIT_ANSWER.accepted : REINIT_ANSWER.declined;
+    await askCluster(this.#context, ['attrd_updater', '--name', name, '--update', answer, '--private']);
+    return isAccepted;
+  }
+
   /** Members that are there, as the one sees them that is asked. */
   async members(): Promise<string[]> {
     const { stdout } = await askCluster(this.#context, ['crm_node', '--partition']);
@@ -91,19 +111,26 @@ export class ReplicationBoard {
 
   /** The last report of each copy whose machine is a member. */
   async reports(): Promise<CopyReport[]> {
+    const [attributes, members] = await Promise.all([this.#attributes(this.#name), this.members()]);
+    return attributes.flatMap(
+      ({ node, value }) => (members.includes(node) && copyReportFromText(node, value)) || [],
+    );
+  }
+
+  /** The values of a transient attribute on all nodes. */
+  async #attributes(name: string): Promise<{ node: string; value: string }[]> {
     // Pacemaker tells an agent that has this variable of its own machine only, whatever it asks for.
     const env = { OCF_RESKEY_CRM_meta_on_node: undefined };
     const { stdout } = await askCluster(
       this.#context,
-      ['attrd_updater', '--name', this.#name, '--query', '--all'],
+      ['attrd_updater', '--name', name, '--query', '--all'],
       [NOT_FOUND, NO_SUCH_ATTRIBUTE],
       env,
     );
-    const members = await this.members();
-    return stdout.split('\n').flatMap((line) => {
-      const [, node = '', value = ''] = /host="([^"]*)" value="([^"]*)"/.exec(line) ?? [];
-      return (members.includes(node) && copyReportFromText(node, value)) || [];
-    });
+    return [...stdout.matchAll(/host="([^"]*)" value="([^"]*)"/g)].map(([, node = '', value = '']) => ({
+      node,
+      value,
+    }));
   }
 
   /**

@@ -2,6 +2,7 @@
 export {
   type Acknowledgement,
   type AcknowledgementStep,
+  acceptedLoss,
   type ChosenCopy,
   type CopyChoice,
   type CopyReport,

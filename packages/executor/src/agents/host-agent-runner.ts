@@ -40,6 +40,7 @@ interface Entry extends QueuedRun {
 const METADATA_MAX_BYTES = 1024 * 1024;
 /** Length up to which a failed operation's standard error is logged. */
 const LOGGED_ERROR_LENGTH = 4096;
+const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'promote', 'demote', 'notify'];
 /** Operations that agents must bear to be called again at any time. */
 const REPEATABLE = new Set(['monitor', 'stop']);
 /** Operations that touch nothing, so they need not wait for others of the same resource. */
@@ -143,8 +144,9 @@ export class HostAgentRunner implements AgentRunner {
     const maxOutputBytes =
       run.operation === 'meta-data' ? METADATA_MAX_BYTES : (this.#options.maxOutputBytes ?? 65_536);
     const limits = { graceMs: this.#options.graceMs ?? 2000, killWaitMs: this.#options.killWaitMs ?? 5000 };
+    const reuse = { hosted: this.#isHosted(run), prestarted: this.#isPrestarted(run) };
     entry.spawnId = this.#options.spawner.run(
-      { file, args, env, timeoutMs: run.timeoutMs, ...limits, maxOutputBytes, hosted: this.#isHosted(run) },
+      { file, args, env, timeoutMs: run.timeoutMs, ...limits, maxOutputBytes, ...reuse },
       (report) => {
         if (report.cutShort && entry.mayRepeat) {
           // It has said nothing of the service, and a failure costs that a restart, or for a stop the machine.
@@ -165,6 +167,11 @@ export class HostAgentRunner implements AgentRunner {
     if (run.operation !== 'monitor' || run.intervalMs === 0 || run.attributes.trace_ra !== undefined)
       return false;
     return this.#options.metadata.of(run)?.holdfast?.hosted === true;
+  }
+
+  #isPrestarted(run: AgentRun): boolean {
+    if (!PRESTARTED_OPERATIONS.includes(run.operation) || run.attributes.trace_ra !== undefined) return false;
+    return this.#options.metadata.of(run)?.holdfast?.prestarted === true;
   }
 
   /**

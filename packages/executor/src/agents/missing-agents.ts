@@ -22,8 +22,7 @@ const UNIT_FOLDERS = [
 
 /**
  * Agents out of some (`ocf:PROVIDER:TYPE`, `systemd:UNIT`, `service:NAME`, `lsb:NAME`, `stonith:TYPE`) that are not
- * installed on this host. Of other classes nothing is known, so they are not among them; neither are the built-in
- * connections to remote nodes, which no file stands for.
+ * installed on this host. Of other classes nothing is known, so they are not among them.
  */
 export function missingAgents(agents: readonly string[], folders: InstalledAgentFolders): string[] {
   const locator = new AgentLocator(folders);
@@ -32,7 +31,7 @@ export function missingAgents(agents: readonly string[], folders: InstalledAgent
     const name = rest.join(':');
     switch (agentClass) {
       case 'ocf':
-        return agent !== 'ocf:pacemaker:remote' && locator.ocf(rest[0] ?? '', rest[1] ?? '') === undefined;
+        return locator.ocf(rest[0] ?? '', rest[1] ?? '') === undefined;
       case 'lsb':
         return locator.lsb(name) === undefined;
       case 'systemd':

@@ -120,7 +120,7 @@ export class HostedAgents {
   }
 
   #hostOf({ file, mark }: SpawnRequest): AgentHost | undefined {
-    const version = versionOf(file);
+    const version = fileVersion(file);
     const host = this.#hosts.get(file);
     const now = performance.now();
     if (host?.version === version && now - host.startedAtMs < LIFE_MS) {
@@ -147,7 +147,8 @@ function reportOf(request: SpawnRequest, answer: HostedAnswer, execTimeMs: numbe
   return { ...EMPTY, id, code: answer.code, execTimeMs, stderr: output.text(), ...told };
 }
 
-function versionOf(file: string): string {
+/** Changes when a file is replaced or rewritten. */
+export function fileVersion(file: string): string {
   try {
     const { ino, mtimeMs, size } = statSync(file);
     return `${ino} ${mtimeMs} ${size}`;

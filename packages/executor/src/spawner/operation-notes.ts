@@ -2,6 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { listProcesses } from './marked-processes.ts';
 import { sayTrouble } from './say-trouble.ts';
+import { prestartMark } from './spawn-protocol.ts';
 
 /**
  * Notes on disk of the operations in flight: one file per mark, with the process id. A spawner that is killed with its
@@ -49,7 +50,9 @@ export class OperationNotes {
       const note = () => readFileSync(join(this.#folder, mark), 'utf8');
       const pid = told(`the note of operation ${mark} is lost`, note) ?? '';
       const entry = pid === '' ? all.find((each) => each.mark === mark) : processes.get(Number(pid));
-      const runs = entry !== undefined && (entry.mark === mark || entry.uninterruptible);
+      const runs =
+        entry !== undefined &&
+        (entry.mark === mark || entry.mark === prestartMark(mark) || entry.uninterruptible);
       if (!runs) this.ended(mark);
       return runs;
     });

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { BoundedOutput } from './bounded-output.ts';
+import { actionInput } from './prestarted-agents.ts';
 import type { OperationScope, ProcessControl } from './process-control.ts';
 import { OPERATION_MARK, type SpawnReport, type SpawnRequest } from './spawn-protocol.ts';
 
@@ -42,6 +43,8 @@ export class OperationProcess {
     request: SpawnRequest;
     baseEnvironment: Readonly<Record<string, string>>;
     control: ProcessControl;
+    /** A process of the agent that waits for its action. @default a new process */
+    prestarted?: ChildProcess | undefined;
     /** Told at once of the process that was made. */
     onStarted?: (pid: number) => void;
     onDone: (report: SpawnReport) => void;
@@ -52,8 +55,13 @@ export class OperationProcess {
     this.#onDone = options.onDone;
     this.#stdout = new BoundedOutput({ limitBytes, scanReasons: false });
     this.#stderr = new BoundedOutput({ limitBytes, scanReasons: true });
-    this.#start(options.baseEnvironment);
-    if (this.#scope !== undefined) options.onStarted?.(this.#scope.groupId);
+    const { input, mark } = options.request;
+    this.#child = options.prestarted ?? this.#spawn(options.baseEnvironment);
+    if (this.#child?.pid === undefined) return;
+    this.#scope = { groupId: this.#child.pid, mark, known: new Map() };
+    // Before a prestarted process gets its action: it does not carry the mark by which it would otherwise be found.
+    options.onStarted?.(this.#child.pid);
+    this.#supervise(this.#child, options.prestarted ? actionInput(options.request) : input);
   }
 
   /** Ends the program early. */
@@ -68,25 +76,26 @@ export class OperationProcess {
     if (this.#scope !== undefined) this.#control.signalGroup(this.#scope.groupId, signal);
   }
 
-  #start(baseEnvironment: Readonly<Record<string, string>>): void {
+  #spawn(baseEnvironment: Readonly<Record<string, string>>): ChildProcess | undefined {
     const { file, args, env, mark, input, cwd } = this.#request;
     try {
-      this.#child = spawn(file, args, {
+      const child = spawn(file, args, {
         detached: true,
         stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
         env: { ...baseEnvironment, ...env, [OPERATION_MARK]: mark },
         cwd: cwd ?? '/',
       });
+      child.on('error', (error: NodeJS.ErrnoException) => {
+        if (child.pid === undefined) this.#fail(error);
+      });
+      return child;
     } catch (error) {
       setImmediate(() => this.#fail(error as NodeJS.ErrnoException));
-      return;
+      return undefined;
     }
-    const child = this.#child;
-    child.on('error', (error: NodeJS.ErrnoException) => {
-      if (child.pid === undefined) this.#fail(error);
-    });
-    if (child.pid === undefined) return;
-    this.#scope = { groupId: child.pid, mark, known: new Map() };
+  }
+
+  #supervise(child: ChildProcess, input: string | undefined): void {
     this.#listen(child);
     if (input !== undefined) {
       // An agent need not read its input; the broken pipe is then not an error.

@@ -18,6 +18,8 @@ export interface SpawnRequest {
   readonly cwd?: string;
   /** A process of this agent that stays may answer instead. */
   readonly hosted?: boolean;
+  /** A process of this agent that was started in advance may run it. */
+  readonly prestarted?: boolean;
   readonly timeoutMs: number;
   /** From TERM to KILL. */
   readonly graceMs: number;
@@ -92,7 +94,19 @@ export function hostMark(mark: string): string {
   return mark.replace(/-\d+$/, '-host');
 }
 
+/**
+ * Mark of the prestarted processes, by that of any operation of the same daemon. The kernel shows the environment that
+ * a process was started with, so only the children of such a process carry the mark of its operation.
+ */
+export function prestartMark(mark: string): string {
+  return mark.replace(/-\d+$/, '-prestarted');
+}
+
 /** Marks of all that may go on of an operation when its spawner is lost. */
-export function marksOf({ mark, hosted }: SpawnRequest): readonly string[] {
-  return hosted ? [mark, hostedMark(mark), hostMark(mark)] : [mark];
+export function marksOf({ mark, hosted, prestarted }: SpawnRequest): readonly string[] {
+  return [
+    mark,
+    ...(hosted ? [hostedMark(mark), hostMark(mark)] : []),
+    ...(prestarted ? [prestartMark(mark)] : []),
+  ];
 }

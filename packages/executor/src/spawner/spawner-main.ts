@@ -4,6 +4,7 @@
  * the daemon is gone: it ends the operations in flight, leaves started services alone, and exits.
  */
 import { dirname } from 'node:path';
+import { BACKGROUND_EXIT } from '@holdfast/model';
 import { HostedAgents, type RunningOperation } from './hosted-agents.ts';
 import { closeInheritedDescriptors } from './inherited-descriptors.ts';
 import { kernelEnds } from './kernel-ends.ts';
@@ -12,11 +13,18 @@ import { giveUpMemoryProtection } from './memory-protection.ts';
 import { OperationNotes } from './operation-notes.ts';
 import { OperationProcess } from './operation-process.ts';
 import { PolledEnds } from './polled-ends.ts';
+import { PrestartedAgents } from './prestarted-agents.ts';
 import { hostProcesses, killMarked } from './process-control.ts';
 import { type ProcessEnds, ProcessWatcher } from './process-watcher.ts';
 import { giveUpPriority } from './processor-priority.ts';
 import { sayTrouble } from './say-trouble.ts';
-import type { FromSpawner, SpawnReport, SpawnRequest, ToSpawner } from './spawn-protocol.ts';
+import {
+  type FromSpawner,
+  prestartMark,
+  type SpawnReport,
+  type SpawnRequest,
+  type ToSpawner,
+} from './spawn-protocol.ts';
 
 const MAX_FRAME_LENGTH = 4 * 1024 * 1024;
 const REAP_POLL_MS = 50;
@@ -32,6 +40,7 @@ const watcher = new ProcessWatcher({
   isAtHand: (pidFile) => dirname(pidFile) === baseEnvironment.HA_RSCTMP,
 });
 let hosted: HostedAgents | undefined;
+let prestarted: PrestartedAgents | undefined;
 let notes: OperationNotes | undefined;
 let pending = '';
 
@@ -51,6 +60,7 @@ function handle(frame: ToSpawner): void {
     case 'base':
       baseEnvironment = frame.env;
       hosted = new HostedAgents({ baseEnvironment, fork });
+      prestarted = new PrestartedAgents(baseEnvironment);
       if (frame.notesFolder !== undefined) notes = new OperationNotes(frame.notesFolder);
       endLeftRunning(REAP_ROUNDS);
       return;
@@ -67,7 +77,8 @@ function handle(frame: ToSpawner): void {
       watcher.forget(frame.resource);
       return;
     case 'run': {
-      const run = frame.hosted && hosted ? hosted.run.bind(hosted) : fork;
+      const own = frame.prestarted && frame.args[0] === 'notify' ? notify : fork;
+      const run = frame.hosted && hosted ? hosted.run.bind(hosted) : own;
       running.set(
         frame.id,
         run(frame, (report) => {
@@ -86,11 +97,22 @@ function fork(request: SpawnRequest, onDone: (report: SpawnReport) => void): Run
     request,
     baseEnvironment,
     control: hostProcesses,
+    prestarted: request.prestarted ? prestarted?.take(request) : undefined,
     onStarted: (pid) => notes?.begun(mark, pid),
     onDone: (report) => {
       notes?.ended(mark);
       onDone(report);
     },
+  });
+}
+
+/** The agent's launcher discards most notifications, and asks for the others to be handled in the background. */
+function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
+  const env = { ...request.env, [BACKGROUND_EXIT.variable]: String(BACKGROUND_EXIT.code) };
+  return fork({ ...request, env, prestarted: false }, (report) => {
+    const isDeferred = report.code === BACKGROUND_EXIT.code;
+    if (isDeferred) prestarted?.runInBackground(request);
+    onDone(isDeferred ? { ...report, code: 0 } : report);
   });
 }
 
@@ -102,7 +124,7 @@ function endLeftRunning(rounds: number): void {
     send({ type: 'ready' });
     return;
   }
-  killMarked(marks);
+  killMarked([...marks, ...marks.map(prestartMark)]);
   setTimeout(() => endLeftRunning(rounds - 1), REAP_POLL_MS);
 }
 

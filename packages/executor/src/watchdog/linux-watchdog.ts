@@ -25,12 +25,17 @@ const MAGIC_CLOSE = 'V';
 export class LinuxWatchdog implements Watchdog {
   readonly #options: LinuxWatchdogOptions;
   #descriptor: number | undefined;
+  /** The timeout of a device that cannot be stopped (`nowayout`). Milliseconds. */
+  #unstoppableMs: number | undefined;
+  /** Feeds such a device while it counts as disarmed. */
+  #feeder: NodeJS.Timeout | undefined;
 
   constructor(options: LinuxWatchdogOptions) {
     this.#options = options;
   }
 
   async arm(timeoutMs: number): Promise<number | undefined> {
+    if (this.#feeder !== undefined) this.#close();
     assert(this.#descriptor === undefined, 'the watchdog is armed once');
     const device = this.#options.device ?? '/dev/watchdog';
     await this.#setTimeout(device, timeoutMs);
@@ -42,6 +47,7 @@ export class LinuxWatchdog implements Watchdog {
       return undefined;
     }
     const { name, timeoutMs: inForceMs, problem, forEver } = watchdogDriver(device, this.#options);
+    this.#unstoppableMs = forEver ? (inForceMs ?? timeoutMs) : undefined;
     if (inForceMs === undefined || problem !== undefined) {
       // Watchdogs that may not end this host, or at an unknown time, prove nothing to others.
       const reason = problem ?? 'does not say which timeout is in force';
@@ -68,11 +74,29 @@ export class LinuxWatchdog implements Watchdog {
   }
 
   async disarm(): Promise<void> {
+    if (this.#descriptor === undefined || this.#feeder !== undefined) return;
+    if (this.#unstoppableMs === undefined) {
+      this.#close();
+      this.#log('info', 'watchdog-disarmed', 'the watchdog was disarmed');
+      return;
+    }
+    // Closing this device would reset the host.
+    this.pet();
+    this.#feeder = setInterval(() => this.pet(), this.#unstoppableMs / 8).unref();
+    this.#log(
+      'info',
+      'watchdog-disarmed',
+      'the watchdog cannot be stopped (nowayout): it is fed while the daemon runs',
+    );
+  }
+
+  #close(): void {
+    clearInterval(this.#feeder);
+    this.#feeder = undefined;
     if (this.#descriptor === undefined) return;
     writeSync(this.#descriptor, MAGIC_CLOSE);
     closeSync(this.#descriptor);
     this.#descriptor = undefined;
-    this.#log('info', 'watchdog-disarmed', 'the watchdog was disarmed');
   }
 
   async #setTimeout(device: string, timeoutMs: number): Promise<void> {

@@ -27,7 +27,6 @@ test('agents of every class are looked for where the host has them', () => {
   };
   const installed = [
     'ocf:acme:web',
-    'ocf:pacemaker:remote',
     'lsb:old',
     'service:old',
     'service:nginx',

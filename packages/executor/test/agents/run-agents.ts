@@ -33,9 +33,13 @@ export class TestExecutor {
 
   /** Id of the process that runs agents. */
   get spawner(): number {
-    const children = readFileSync(`/proc/${process.pid}/task/${process.pid}/children`, 'utf8').trim();
-    const isSpawner = (pid: string) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('spawner-main');
-    return Number(children.split(' ').find(isSpawner));
+    const isSpawner = (pid: number) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('spawner-main');
+    return Number(this.children(process.pid).find(isSpawner));
+  }
+
+  /** Ids of the children of a process, including those that it has not yet reaped. */
+  children(pid: number): number[] {
+    return (readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? []).map(Number);
   }
 
   /** Ids of living processes with this command line. */

@@ -79,6 +79,18 @@ test('a driver that knows magic close, or no way out, counts', async () => {
   expect(log.map(({ event }) => event)).toContain('watchdog-for-ever');
 });
 
+test('a device that cannot be stopped is fed while it is disarmed, and can be armed again', async () => {
+  kernelShows({ nowayout: '1' });
+  const device = join(folder, 'watchdog');
+  const unstoppable = watchdog();
+  await unstoppable.arm(1000);
+  await unstoppable.disarm();
+  const fed = readFileSync(device, 'utf8').length;
+  await expect.poll(() => readFileSync(device, 'utf8').length, { timeout: 10_000 }).toBeGreaterThan(fed + 1);
+  expect(readFileSync(device, 'utf8')).not.toContain('V');
+  expect(await unstoppable.arm(1000)).toBe(2000);
+});
+
 test('ipmi_watchdog tells its timeout by its module, beside another device or without', async () => {
   const moduleFolder = join(folder, 'module');
   const parameters = join(moduleFolder, 'ipmi_watchdog/parameters');
