@@ -1,4 +1,4 @@
-import type { ResourceReport, StatusReport } from '@holdfast/protocol';
+import { isStoppedOnPurpose, type ResourceReport, type StatusReport } from '@holdfast/protocol';
 
 import { lossSentence } from './loss-sentence.ts';
 
@@ -20,7 +20,7 @@ export interface ServiceCount {
   readonly well: number;
   /** Services in maintenance: nobody looks whether they still run. */
   readonly unwatched: number;
-  /** Services that somebody wants stopped. */
+  /** Services that are stopped on purpose, or wait for a ticket. */
   readonly disabled: number;
   /** Copies that run: a clone has one on each node. */
   readonly copies: number;
@@ -29,7 +29,7 @@ export interface ServiceCount {
 /** Counts the services of a status by their primitives. */
 export function countServices(status: StatusReport): ServiceCount {
   const services = servicesOf(status);
-  const wanted = services.filter(({ disabled }) => !disabled);
+  const wanted = services.filter((each) => !isStoppedOnPurpose(each));
   return {
     wanted: wanted.length,
     well: wanted.filter(isWell).length,
@@ -81,7 +81,7 @@ function standOf(status: StatusReport): string {
   if (wanted === 0) return 'No services are to run.';
   if (missing > 0) {
     const stopped = servicesOf(status).filter(
-      ({ nodes, disabled }) => nodes.length === 0 && !disabled,
+      (each) => each.nodes.length === 0 && !isStoppedOnPurpose(each),
     ).length;
     const [one, many] =
       stopped === missing ? ['does not run', 'do not run'] : ['has a problem', 'have problems'];

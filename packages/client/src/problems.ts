@@ -35,7 +35,18 @@ export function problemsOf(status: StatusReport): Problem[] {
     ...(status.quorate ? resourceProblems(status) : []),
     ...warningProblems(status),
   ];
-  return together(found).sort((a, b) => RANK.indexOf(a.level) - RANK.indexOf(b.level));
+  return together(status.quorate ? found : found.map(withoutQuorum)).sort(
+    (a, b) => RANK.indexOf(a.level) - RANK.indexOf(b.level),
+  );
+}
+
+/** The commands that only read, or that are named to restore quorum. A node without quorum refuses all others. */
+const WORKS_WITHOUT_QUORUM = /holdfast (cluster recover|node confirm \S+ --powered-off|status|history)/;
+
+function withoutQuorum(problem: Problem): Problem {
+  const { help } = problem;
+  if (help === undefined || WORKS_WITHOUT_QUORUM.test(help)) return problem;
+  return { ...problem, help: `once there is quorum: ${help}` };
 }
 
 /** Level of the worst problem; `well` if there is nothing above a note. */

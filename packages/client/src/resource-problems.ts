@@ -1,4 +1,9 @@
-import type { FailureReport, ResourceReport, StatusReport } from '@holdfast/protocol';
+import {
+  type FailureReport,
+  isStoppedOnPurpose,
+  type ResourceReport,
+  type StatusReport,
+} from '@holdfast/protocol';
 import { describeFailed } from './failure-words.ts';
 import { listed } from './listed.ts';
 import type { Problem, ProblemLevel } from './problems.ts';
@@ -13,6 +18,7 @@ export function resourceProblems(status: StatusReport): Problem[] {
   return [
     ...troubles(status),
     ...missingInstances(status),
+    ...unattendedResources(status),
     ...unmanagedResources(status),
     ...unreachedDevices(status),
   ];
@@ -76,10 +82,10 @@ function troubles({ nodes, resources, failures, fencing, warnings }: StatusRepor
       ...text,
       ...(sinceMs === undefined ? {} : { sinceMs }),
       ...(cause === '' ? {} : { cause }),
-      ...(waits ? {} : { help: `holdfast resource ${last ? 'cleanup' : remedyOf(resource)} ${id}` }),
+      ...(waits ? {} : { help: `holdfast resource ${remedyOf(resource, last)} ${id}` }),
     });
   }
-  return [...found, ...pastFailures(failures, told)];
+  return [...found, ...pastFailures(failures, resources, told)];
 }
 
 /**
@@ -93,7 +99,10 @@ function levelOfTrouble({ agent, failed, blocked }: ResourceReport, hasFailures:
 
 /** The reason alone: what helps is told apart. */
 function remedyAside(reason: string): string {
-  return eachReasonOnce(reason.replace(/; when that is put right: .*$/, ''));
+  const [, why = '', retry = ''] =
+    /^(.*?)( \((?:not )?tried again by itself [^)]*\))?(?:; when that is put right: .*)?$/s.exec(reason) ??
+    [];
+  return `${eachReasonOnce(why)}${retry}`;
 }
 
 /** Beginning of the leader's reason why a promotable resource has no promoted copy. */
@@ -101,8 +110,14 @@ export function noCopy(resource: string): string {
   return `No copy of ${resource} is promoted: `;
 }
 
-function remedyOf(resource: ResourceReport): string {
+function remedyOf(resource: ResourceReport, failure: FailureReport | undefined): string {
+  if (failure && isClearedByCleanup(failure, resource)) return 'cleanup';
   return isLeftDown(resource) ? 'manage' : 'why';
+}
+
+/** The record of a failed live migration stays until the cluster has stopped both halves, so it must manage them. */
+function isClearedByCleanup({ operation }: FailureReport, resource: ResourceReport | undefined): boolean {
+  return !operation.startsWith('migrate_') || resource?.managed !== false;
 }
 
 /** True for one that runs nowhere, and that the cluster is not to start. */
@@ -110,13 +125,33 @@ function isLeftDown({ managed, maintenance, nodes }: ResourceReport): boolean {
   return !managed && !maintenance && nodes.length === 0;
 }
 
+/** Resources that were left running on a node whose daemon is stopped. Nothing confirms that they still run. */
+function unattendedResources({ resources, nodes }: StatusReport): Problem[] {
+  return nodes
+    .filter(({ state }) => state === 'offline')
+    .flatMap(({ name }) =>
+      resources
+        .filter((each) => each.nodes.includes(name))
+        .map(({ id }) => ({
+          level: 'warning' as const,
+          subjects: [id],
+          text: `was left running on ${name} and is not monitored`,
+          manyText: `were left running on ${name} and are not monitored`,
+          cause: `the daemon of ${name} was stopped in maintenance`,
+          help: `start the daemon on ${name}; if the machine is off: holdfast node confirm ${name} --help`,
+        })),
+    );
+}
+
 /** Resources that somebody has taken from the cluster: they may fail and nobody does anything. */
 function unmanagedResources({ resources, nodes, warnings }: StatusReport): Problem[] {
   if (warnings.some((each) => each.startsWith('The whole cluster is in maintenance'))) return [];
-  const paused = new Set(nodes.filter(({ maintenance }) => maintenance).map(({ name }) => name));
+  const paused = new Set(
+    nodes.filter(({ maintenance, state }) => maintenance || state === 'offline').map(({ name }) => name),
+  );
   return resources
     .filter((each) => !each.managed && !each.blocked && !each.removed && !each.disabled && !isLeftDown(each))
-    .filter((each) => each.nodes.length === 0 || each.nodes.some((node) => !paused.has(node)))
+    .filter((each) => each.nodes.length === 0 || unmanagedOn(each).some((node) => !paused.has(node)))
     .map(({ id, maintenance }) => ({
       level: 'note',
       subjects: [id],
@@ -128,6 +163,12 @@ function unmanagedResources({ resources, nodes, warnings }: StatusReport): Probl
     }));
 }
 
+/** One instance on a node in maintenance makes the whole clone appear unmanaged. */
+function unmanagedOn({ copies, nodes }: ResourceReport): readonly string[] {
+  const unmanaged = copies?.filter((copy) => copy.unmanaged).map(({ node }) => node) ?? [];
+  return unmanaged.length > 0 ? unmanaged : nodes;
+}
+
 /** Trouble of a resource; undefined: it is as it should be. */
 function troubleOf(resource: ResourceReport): Pick<Problem, 'text' | 'manyText'> | undefined {
   const { role, nodes, disabled, failed, blocked, removed, lacksPromoted, copies = [] } = resource;
@@ -137,7 +178,7 @@ function troubleOf(resource: ResourceReport): Pick<Problem, 'text' | 'manyText'>
   if (blocked) return { text: `is blocked${places}`, manyText: `are blocked${places}` };
   if (failed) return { text: `has failed${places}`, manyText: `have failed${places}` };
   if (lacksPromoted && !disabled) return { text: 'has no promoted copy', manyText: 'have no promoted copy' };
-  if (disabled || (nodes.length > 0 && role !== 'Starting')) return undefined;
+  if (isStoppedOnPurpose(resource) || (nodes.length > 0 && role !== 'Starting')) return undefined;
   const starting = copies.filter((copy) => copy.role === 'Starting').map(({ node }) => node);
   if (role === 'Starting') {
     const where = listed(starting.length > 0 ? starting : nodes);
@@ -147,17 +188,19 @@ function troubleOf(resource: ResourceReport): Pick<Problem, 'text' | 'manyText'>
 }
 
 /** Failures of resources that run again, or somewhere else: they count against a node until somebody has looked. */
-function pastFailures(failures: readonly FailureReport[], told: ReadonlySet<string>): Problem[] {
-  return failures
-    .filter(({ resource }) => !told.has(resource.replace(/:\d+$/, '')))
-    .map((failure) => ({
-      level: 'warning',
-      subjects: [failure.resource],
-      text: `failed on ${failure.node}`,
-      atMs: failure.atMs,
-      cause: describeFailed(failure),
-      help: `holdfast resource cleanup ${failure.resource.replace(/:\d+$/, '')}`,
-    }));
+function pastFailures(
+  failures: readonly FailureReport[],
+  resources: readonly ResourceReport[],
+  told: ReadonlySet<string>,
+): Problem[] {
+  const byId = new Map(resources.map((each) => [each.id, each]));
+  return failures.flatMap((failure): Problem[] => {
+    const id = failure.resource.replace(/:\d+$/, '');
+    if (told.has(id)) return [];
+    const help = `holdfast resource ${isClearedByCleanup(failure, byId.get(id)) ? 'cleanup' : 'why'} ${id}`;
+    const about = { subjects: [failure.resource], atMs: failure.atMs, cause: describeFailed(failure) };
+    return [{ level: 'warning', ...about, text: `failed on ${failure.node}`, help }];
+  });
 }
 
 /** The reason for which a resource runs nowhere, `n1: WHY; n2: WHY`, with the nodes together that have the same one. */

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import type { ObjectQuestion } from '@holdfast/node';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ObjectStore } from '../src/witness/object-store.ts';
 import { readStoreAddress } from '../src/witness/store-address.ts';
@@ -9,6 +10,7 @@ import { CompanyCertificate } from './company-certificate.ts';
 type Mood =
   | 'honest'
   | 'ignores the condition'
+  | 'checks first and writes later'
   | 'refuses'
   | 'talks nonsense'
   | 'hangs up'
@@ -52,6 +54,7 @@ async function openStore(mood: Mood): Promise<{ store: string; objects: Map<stri
     )
       answer(412);
     else {
+      if (mood === 'checks first and writes later') await new Promise((resolve) => setTimeout(resolve, 100));
       objects.set(path, Buffer.concat(chunks).toString());
       answer(200);
     }
@@ -73,8 +76,72 @@ afterEach(() => {
 });
 
 const settings = { keyId: 'key', secret: 'secret' };
-const ask = (member: string, action: 'create' | 'look' | 'try', store: string) =>
+const ask = (member: string, action: ObjectQuestion['action'], store: string) =>
   new ObjectStore(member).ask({ action, object: { store, name: 'cluster/3-7' }, settings });
+const askMarked = (member: string, action: ObjectQuestion['action'], store: string) =>
+  new ObjectStore(member).ask({
+    action,
+    object: { store, name: 'cluster/3-7', voters: ['n1', 'n2'] },
+    settings,
+  });
+
+describe('a witness object with markers', () => {
+  const CLAIM = '/bucket/folder/cluster/3-7';
+
+  it.each(['honest', 'shows no list'] as const)('is won by the first claimant (%s)', async (mood) => {
+    const { store, objects } = await openStore(mood);
+    expect(await askMarked('n1', 'prepare', store)).toEqual({});
+    expect(await askMarked('n2', 'look', store)).toEqual({});
+    for (const member of ['n1', 'n2', 'n1'])
+      expect(await askMarked(member, 'create', store)).toEqual({ owner: 'n1' });
+    expect([...objects.keys()].sort()).toEqual([CLAIM, `${CLAIM}.n1`, `${CLAIM}.n2`]);
+  });
+
+  it.each([[['']], [['', '.n1']], [['', '.n1', '.n2']]])(
+    'is not won again once %j is deleted',
+    async (suffixes) => {
+      const { store, objects } = await openStore('honest');
+      await askMarked('n1', 'prepare', store);
+      await askMarked('n1', 'create', store);
+      for (const suffix of suffixes) objects.delete(`${CLAIM}${suffix}`);
+      for (let attempt = 0; attempt < 2; attempt++)
+        expect((await askMarked('n2', 'create', store)).owner).not.toBe('n2');
+    },
+  );
+
+  it('is written again by its winner after the store went back to a backup', async () => {
+    const { store, objects } = await openStore('honest');
+    await askMarked('n1', 'prepare', store);
+    const backup = [...objects];
+    await askMarked('n1', 'create', store);
+    expect(await askMarked('n1', 'keep', store)).toEqual({ owner: 'n1' });
+    objects.clear();
+    for (const [name, body] of backup) objects.set(name, body);
+    expect(await askMarked('n1', 'keep', store)).toEqual({ owner: 'n1', vanished: true });
+    expect(await askMarked('n2', 'create', store)).toEqual({ owner: 'n1' });
+  });
+
+  it('is reported as vanished when it is deleted before any tie', async () => {
+    const { store, objects } = await openStore('honest');
+    await askMarked('n1', 'prepare', store);
+    objects.clear();
+    expect(await askMarked('n1', 'look', store)).toEqual({ vanished: true });
+  });
+
+  it('has at most one winner in a store that is not atomic, which the trial refuses', async () => {
+    const { store, objects } = await openStore('checks first and writes later');
+    expect(await askMarked('n1', 'try', store)).toEqual({
+      problem: expect.stringContaining('not atomic'),
+      unsafe: true,
+    });
+    expect(objects.size).toBe(0);
+    await askMarked('n1', 'prepare', store);
+    const won = await Promise.all(
+      ['n1', 'n2'].map(async (name) => (await askMarked(name, 'create', store)).owner === name),
+    );
+    expect(won).not.toEqual([true, true]);
+  });
+});
 
 describe('the store of witness objects', () => {
   it('gives an object to who creates it first, in all of its lives', async () => {
@@ -96,7 +163,7 @@ describe('the store of witness objects', () => {
   it('is not counted on when it creates what exists', async () => {
     const { store } = await openStore('ignores the condition');
     const problem = 'it creates what exists: it does not keep to If-None-Match';
-    expect(await ask('n1', 'try', store)).toEqual({ problem });
+    expect(await ask('n1', 'try', store)).toEqual({ problem, unsafe: true });
     expect(await ask('n1', 'create', store)).toEqual({ problem });
   });
 

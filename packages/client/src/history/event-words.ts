@@ -69,9 +69,10 @@ const PHASES: Readonly<Record<string, string>> = {
 };
 
 /** `alice on n1: holdfast configure ...`, or what was done to a machine. */
-function auditText({ who, host, action, reason, version }: EventFields['audit']): string {
+function auditText({ who, host, action, reason, version, difference = [] }: EventFields['audit']): string {
   const isChange = version !== undefined;
-  const what = isChange && reason !== '' ? reason : `${action}${reason === '' ? '' : `: ${reason}`}`;
+  const subject = action === 'ticket' ? `ticket ${difference.join(', ')}` : action;
+  const what = isChange && reason !== '' ? reason : `${subject}${reason === '' ? '' : `: ${reason}`}`;
   return `${who}${host === undefined ? '' : ` on ${host}`}: ${what}${isChange ? ` (version ${version})` : ''}`;
 }
 

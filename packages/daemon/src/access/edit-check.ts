@@ -18,10 +18,10 @@ function refusedIn(
 ): string | undefined {
   if (!sameAttributes(old, next) && !before.mayWrite(old)) return `change ${nameOf(old)}`;
   if (!sameOrder(old, next) && !before.mayWrite(old)) return `reorder ${nameOf(old)}`;
-  const remaining = new Map(old.childNodes.map((child) => [keyOf(child), child]));
-  for (const child of next.childNodes) {
-    const same = remaining.get(keyOf(child));
-    remaining.delete(keyOf(child));
+  const remaining = childrenByKey(old);
+  for (const [key, child] of childrenByKey(next)) {
+    const same = remaining.get(key);
+    remaining.delete(key);
     const problem = same ? refusedIn(same, child, before, after) : refusedNew(child, after);
     if (problem !== undefined) return problem;
   }
@@ -29,9 +29,13 @@ function refusedIn(
   return gone && `delete ${nameOf(gone)}`;
 }
 
-/** An element that says only its id may stand around one that may be written; among access rules it says enough. */
+/**
+ * An element with nothing but an id needs no right if it only encloses elements that the user may create. An empty
+ * one is content, as `obj_ref` and `resource_ref` are, and so is every element of the access rules.
+ */
 function refusedNew(node: AccessNode, after: AccessMarks): string | undefined {
-  const isFrame = [...node.values.keys()].every((name) => name === 'id') && !isInside(node, 'acls');
+  const hasOnlyId = [...node.values.keys()].every((name) => name === 'id');
+  const isFrame = hasOnlyId && node.childNodes.length > 0 && !isInside(node, 'acls');
   if (!isFrame && !after.mayWrite(node)) return `create ${nameOf(node)}`;
   for (const child of node.childNodes) {
     const problem = refusedNew(child, after);
@@ -55,14 +59,23 @@ function sameAttributes(old: AccessNode, next: AccessNode): boolean {
 
 /** The reference lets anybody reorder, but the order in a group is that of its starts. */
 function sameOrder(old: AccessNode, next: AccessNode): boolean {
-  const before = new Set(old.childNodes.map(keyOf));
-  const kept = next.childNodes.map(keyOf).filter((key) => before.has(key));
+  const before = new Set(childrenByKey(old).keys());
+  const kept = [...childrenByKey(next).keys()].filter((key) => before.has(key));
   const still = new Set(kept);
   return [...before].filter((key) => still.has(key)).join('\n') === kept.join('\n');
 }
 
-function keyOf(node: AccessNode): string {
-  return `${node.nodeName} ${node.id ?? ''}`;
+/** Children by name and id. Siblings that share both, such as references without an id, are numbered. */
+function childrenByKey({ childNodes }: AccessNode): Map<string, AccessNode> {
+  const counts = new Map<string, number>();
+  return new Map(
+    childNodes.map((child) => {
+      const key = `${child.nodeName} ${child.id ?? child.values.get('id-ref') ?? ''}`;
+      const count = (counts.get(key) ?? 0) + 1;
+      counts.set(key, count);
+      return [`${key} ${count}`, child];
+    }),
+  );
 }
 
 function nameOf(node: AccessNode): string {

@@ -33,7 +33,11 @@ export function permittedOperations(
   const next = applyChange(revisionedConfiguration(configuration, 0), { operations: checked });
   if (next instanceof HoldfastError) throw next;
   const problem = refusedEdit(before, new AccessMarks(cibTree(next.configuration), permissions));
-  return problem === undefined ? { kind: 'answer', value: operations } : { kind: 'refused', problem };
+  if (problem !== undefined) return { kind: 'refused', problem };
+  // Comments and revisions are not in the document that the rules are checked against.
+  if (!permissions.some(({ kind }) => kind === 'write'))
+    return { kind: 'refused', problem: 'change the configuration' };
+  return { kind: 'answer', value: operations };
 }
 
 function completed(operation: ChangeOperation, marks: AccessMarks): ChangeOperation {

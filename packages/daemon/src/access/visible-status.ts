@@ -27,6 +27,7 @@ export function visibleStatus(status: StatusReport, marks: AccessMarks): StatusR
       .map((each) => ({ ...each, nodes: each.nodes.filter((node) => seesHistory(each.id, node)) })),
     failures: status.failures.filter(({ resource, node }) => seesHistory(resource, node)),
     fencing: seesAll ? status.fencing : { ...status.fencing, pending: [], history: [] },
+    ...(status.tickets && !seesAll ? { tickets: [] } : {}),
     warnings: seesAll ? status.warnings : [],
   };
 }

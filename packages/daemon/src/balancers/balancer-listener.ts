@@ -2,7 +2,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import type { Logger } from '@holdfast/ports';
 import { LateAddress } from '../listening/late-address.ts';
-import { answerBalancer, type ServiceAnswer, type ServiceView } from './service-answer.ts';
+import { paceRequests } from '../listening/pace-requests.ts';
+import { ALIVE, answerBalancer, type ServiceAnswer, type ServiceView } from './service-answer.ts';
 import { readQuestion, type ServiceQuestion } from './service-question.ts';
 
 export interface BalancerListenerOptions {
@@ -48,6 +49,7 @@ export class BalancerListener {
 
   constructor(options: BalancerListenerOptions) {
     this.#options = options;
+    paceRequests(this.#http);
     // Node looks at these times only once a server listens, and this one gets its connections from another.
     this.#http.emit('listening');
     this.#http.keepAliveTimeout = STILL_MS;
@@ -90,7 +92,6 @@ export class BalancerListener {
       socket.pause();
       socket.unshift(bytes);
       this.#http.emit('connection', socket);
-      socket.resume();
     };
     socket.once('data', hear);
     socket.once('close', () => clearTimeout(silent));
@@ -100,19 +101,20 @@ export class BalancerListener {
     const asked = question.split('\n', 1)[0]!.trim();
     const { state, text } = await this.#ask(asked === '' ? {} : readQuestion(asked));
     const reason = state === 'up' ? '' : ` #${text}`;
-    socket.end(`${AGENT_WORDS[state]}${reason}\n`);
+    // A client that goes on sending would otherwise be read for as long as it likes.
+    socket.end(`${AGENT_WORDS[state]}${reason}\n`, () => socket.destroy());
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     request.resume();
-    const answer = ['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '')
+    const answer: ServiceAnswer = ['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '')
       ? await this.#ask(readQuestion(request.url ?? '/'))
       : ({ state: 'unclear', text: 'there is only GET, HEAD and OPTIONS' } as const);
     response.writeHead(HTTP_CODES[answer.state], {
       'content-type': 'application/json',
       'cache-control': 'no-store',
     });
-    response.end(`${JSON.stringify(answer)}\n`);
+    response.end(`${JSON.stringify(answer.document ?? answer)}\n`);
   }
 
   async #ask(question: ServiceQuestion | undefined): Promise<ServiceAnswer> {
@@ -120,7 +122,8 @@ export class BalancerListener {
       return { state: 'unclear', text: 'ask like /RESOURCE/primary or /RESOURCE/replica?lag=16MB' };
     try {
       const view = await this.#shared();
-      return view ? answerBalancer(view, question) : { state: 'down', text: 'this daemon is no member now' };
+      if (view) return answerBalancer(view, question);
+      return question.probe === 'liveness' ? ALIVE : { state: 'down', text: 'this daemon is no member now' };
     } catch (error) {
       return { state: 'down', text: `this member cannot say: ${String(error)}` };
     }

@@ -1,4 +1,6 @@
+import type { CopyReport as DatabaseReport } from '@holdfast/model';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
+import { isStreaming, type PatroniDocument, patroniDocument } from './patroni-document.ts';
 import type { AskedRole, ServiceQuestion } from './service-question.ts';
 
 /** How far a copy of a replicated database has got, as its agent says. */
@@ -7,6 +9,8 @@ export interface Replication {
   readonly lagBytes: number | null;
   /** True if a commit waits for this copy. */
   readonly synchronous: boolean;
+  /** The agent's report, from which the other fields are derived. */
+  readonly report?: DatabaseReport;
 }
 
 /** Facts of one moment that answers are made of. */
@@ -28,7 +32,12 @@ export interface ServiceAnswer {
   readonly resource?: string;
   readonly role?: CopyReport['role'];
   readonly lagBytes?: number | null;
+  /** The body of the HTTP response, in place of this answer. */
+  readonly document?: PatroniDocument;
 }
+
+/** The answer to `/liveness`, which asks only whether the daemon responds. */
+export const ALIVE: ServiceAnswer = { state: 'up', text: 'the daemon responds' };
 
 /** Roles of a copy that clients may use. On its way to another role a copy serves nobody. */
 const SERVING: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted']);
@@ -36,12 +45,18 @@ const SERVING: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted
 /** Answers for the member that gave the status, from what that member knows. */
 export function answerBalancer(view: ServiceView, question: ServiceQuestion): ServiceAnswer {
   const { status } = view;
+  const { probe, ...rest } = question;
+  // A resource with the name of a probe keeps its path.
+  if (probe && question.resource === undefined && typeof resourcesCalled(status, probe) !== 'string')
+    return answerBalancer(view, { ...rest, resource: probe });
+  if (probe === 'liveness') return ALIVE;
   const node = status.nodes.find(({ name }) => name === status.answeredBy);
   if (!node) return { state: 'down', text: 'this member does not know itself yet' };
-  if (question.resource === undefined && question.role === undefined) return answerMachine(node);
+  if (question.resource === undefined && question.role === undefined && !probe) return answerMachine(node);
   const asked =
     question.resource === undefined ? soleReplicated(status) : resourcesCalled(status, question.resource);
   if (typeof asked === 'string') return { state: 'unclear', text: asked };
+  if (probe === 'patroni') return answerPatroni(view, asked);
   const copies = asked.map((resource) => ({ resource, copy: copyOn(resource, status.answeredBy) }));
   const answers = copies.map(({ resource, copy }) => answerCopy({ view, node, question, resource, copy }));
   // Of a group or a bundle the worst counts: clients need all of it.
@@ -51,6 +66,15 @@ export function answerBalancer(view: ServiceView, question: ServiceQuestion): Se
 }
 
 const RANK: readonly ServiceAnswer['state'][] = ['up', 'drain', 'down', 'unclear'];
+
+/** Patroni answers this path with 200 whatever the state of the database is. */
+function answerPatroni(view: ServiceView, resources: readonly ResourceReport[]): ServiceAnswer {
+  const resource = resources.find(({ id }) => view.replicationOf(id)) ?? resources[0]!;
+  const node = view.status.answeredBy;
+  const report = view.replicationOf(resource.id)?.report;
+  const document = patroniDocument({ resource, node, copy: copyOn(resource, node), report });
+  return { state: 'up', text: `${resource.id} is ${document.state}`, document };
+}
 
 function answerMachine(node: NodeReport): ServiceAnswer {
   const { state, maintenance } = node;
@@ -97,7 +121,7 @@ function answerCopy({ view, node, question, resource, copy }: CopyQuestion): Ser
 /** Reason why a copy is not what was asked for, in words that follow its name. */
 function refusedRole(
   role: CopyReport['role'],
-  { role: asked, mostLagBytes }: ServiceQuestion,
+  { role: asked, probe, mostLagBytes }: ServiceQuestion,
   replication: Replication | undefined,
 ): string | undefined {
   const promoted = role === 'Promoted';
@@ -112,6 +136,9 @@ function refusedRole(
     asynchronous: role === 'Unpromoted' && replication?.synchronous === false,
   };
   if (asked !== undefined && !fits[asked]) return `is ${role.toLowerCase()}`;
+  const report = replication?.report;
+  if (probe === 'readiness' && !promoted && report && !isStreaming(report))
+    return 'does not stream from a primary';
   if (mostLagBytes === undefined || promoted) return undefined;
   if (replication === undefined || replication.lagBytes === null) return 'does not say how far it is behind';
   return replication.lagBytes > mostLagBytes ? `is ${replication.lagBytes} bytes behind` : undefined;

@@ -8,12 +8,16 @@ export type AskedRole =
   | 'primary-or-synchronous'
   | 'asynchronous';
 
+/** Patroni's paths that ask for no role. */
+const PROBES = ['liveness', 'readiness', 'patroni'] as const;
+
 /** Question of a balancer about this machine. */
 export interface ServiceQuestion {
   /** Name of a resource, a clone or a group. Absent: the one that has the role in question, or the machine itself. */
   readonly resource?: string;
   /** Absent: whether it runs here at all. */
   readonly role?: AskedRole;
+  readonly probe?: (typeof PROBES)[number];
   /** A replica that is further behind is none. Bytes. */
   readonly mostLagBytes?: number;
 }
@@ -62,6 +66,8 @@ export function readQuestion(text: string): ServiceQuestion | undefined {
   if (mostLagBytes === null) return undefined;
   const limit = mostLagBytes === undefined ? {} : { mostLagBytes };
   if (first === undefined) return { role: 'primary', ...limit };
+  const probe = PROBES.find((each) => each === (second ?? first));
+  if (probe) return { probe, ...(second === undefined ? {} : { resource: first }), ...limit };
   if (second === undefined)
     return roleOf(first) ? { role: roleOf(first)!, ...limit } : { resource: first, ...limit };
   const role = roleOf(second);

@@ -24,5 +24,5 @@ function replicationIn(
   if (!report) return undefined;
   // One that is cut off from its primary says how far it was behind when it last heard of it.
   const isKnown = report.trouble === undefined && report.unit !== 'transactions' && report.lag !== undefined;
-  return { lagBytes: isKnown ? Number(report.lag) : null, synchronous: report.sync === 'waits' };
+  return { lagBytes: isKnown ? Number(report.lag) : null, synchronous: report.sync === 'waits', report };
 }

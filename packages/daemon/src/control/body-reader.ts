@@ -1,14 +1,22 @@
 import type { IncomingMessage } from 'node:http';
 import { HoldfastError } from '@holdfast/model';
 import type { PlaceHolder } from './client-places.ts';
+import { JsonSize } from './json-size.ts';
 
 /**
  * Largest request body; its length is refused before anything is read. What comes in one request is parsed in one
- * piece: 4 MiB take some 25 ms of the main loop. Larger changes come in parts, which our own client makes of 128 KiB.
+ * piece, so the number of its values is limited as well. Our own client sends larger changes in parts of 128 KiB.
  */
 export const BODY_LIMIT_BYTES = 4 * 1024 * 1024;
 /** All bodies of one user being read at one time; bounds memory whatever the number of clients. */
 const USER_LIMIT_BYTES = 4 * BODY_LIMIT_BYTES;
+
+/** Most values in a body, as `JsonSize` counts them. */
+const MAX_VALUES = 250_000;
+/** Most values in a body from a user whom access rules restrict; a part of 128 KiB has about half as many. */
+const MAX_RESTRICTED_VALUES = 30_000;
+/** Deepest nesting of a body; far more than `LIMITS.nesting` rules need. */
+const MAX_DEPTH = 200;
 
 /** One body that has not come whole. */
 interface Upload {
@@ -24,12 +32,26 @@ export class BodyReader {
   /** By user; in each the one that has not grown for longest is the first. */
   readonly #uploads = new Map<PlaceHolder, Set<Upload>>();
 
-  /** @throws HoldfastError REQUEST_TOO_LARGE, TOO_MANY_REQUESTS, REQUEST_INVALID (not JSON, or cut off) */
-  async readJson(request: IncomingMessage, user: PlaceHolder): Promise<unknown> {
+  /**
+   * @param mayBeLarge called before a body with many values is parsed; throws if the user may not send one
+   * @throws HoldfastError REQUEST_TOO_LARGE, TOO_MANY_REQUESTS, REQUEST_INVALID (not JSON, or cut off)
+   */
+  async readJson(
+    request: IncomingMessage,
+    user: PlaceHolder,
+    mayBeLarge: () => Promise<void> | undefined,
+  ): Promise<unknown> {
     const announced = Number(request.headers['content-length'] ?? 0);
     if (announced > BODY_LIMIT_BYTES) throw tooLarge();
-    const body = await this.#read(request, user);
+    const size = new JsonSize();
+    const body = await this.#read(request, user, size);
     if (body.length === 0) return {};
+    if (size.depth > MAX_DEPTH)
+      throw new HoldfastError('REQUEST_INVALID', {
+        problem: `the body is nested deeper than ${MAX_DEPTH} levels`,
+      });
+    if (size.values > MAX_RESTRICTED_VALUES) await mayBeLarge();
+    if (size.values > MAX_VALUES) throw tooLarge(Math.floor((body.length * MAX_VALUES) / size.values));
     try {
       return JSON.parse(body.toString('utf8'));
     } catch (error) {
@@ -40,7 +62,7 @@ export class BodyReader {
   }
 
   /** By events: a stream read by iteration costs several promises for each request. */
-  #read(request: IncomingMessage, user: PlaceHolder): Promise<Buffer> {
+  #read(request: IncomingMessage, user: PlaceHolder, size: JsonSize): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       const chunks: Buffer[] = [];
       const uploads = this.#uploadsOf(user);
@@ -61,6 +83,7 @@ export class BodyReader {
       const onData = (chunk: Buffer): void => {
         upload.heldBytes += chunk.length;
         chunks.push(chunk);
+        size.add(chunk);
         uploads.delete(upload);
         uploads.add(upload);
         if (upload.heldBytes > BODY_LIMIT_BYTES) fail(tooLarge());
@@ -97,6 +120,6 @@ function keepWithin(uploads: ReadonlySet<Upload>): void {
   }
 }
 
-function tooLarge(): HoldfastError {
-  return new HoldfastError('REQUEST_TOO_LARGE', { limit: BODY_LIMIT_BYTES });
+function tooLarge(limit = BODY_LIMIT_BYTES): HoldfastError {
+  return new HoldfastError('REQUEST_TOO_LARGE', { limit });
 }

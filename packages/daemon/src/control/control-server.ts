@@ -7,6 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import { ConfigurationReading, HoldfastError } from '@holdfast/model';
 import type { Logger } from '@holdfast/ports';
 import { type ApiResponse, CONTROL_PATHS, type PageVisitor } from '@holdfast/protocol';
+import { paceRequests, socketOf } from '../listening/pace-requests.ts';
 import { errorResponse, httpStatus } from './api-error.ts';
 import { BodyReader } from './body-reader.ts';
 import { ClientPlaces } from './client-places.ts';
@@ -30,6 +31,8 @@ export interface ControlServerOptions {
   readonly watch: WatchStreams;
   /** @throws HoldfastError when this one may not watch */
   readonly mayWatch?: (peer: PeerIdentity | null) => Promise<void>;
+  /** @throws HoldfastError when this user may not send a body that is expensive to parse */
+  readonly maySendLarge?: (peer: PeerIdentity | null) => Promise<void>;
   /** Person whose token it is. @throws HoldfastError SIGN_IN_REFUSED */
   readonly visitorOf?: (token: string) => PageVisitor;
   readonly logger: Logger;
@@ -75,6 +78,7 @@ export class ControlServer {
       },
       (request, response) => void this.#serve(request, response),
     );
+    paceRequests(this.#server);
     this.#server.setTimeout(this.#answerTimeoutMs + STILL_MS);
     // A client that has said all it has to say still gets its answer.
     Object.assign(this.#server, { httpAllowHalfOpen: true });
@@ -128,12 +132,12 @@ export class ControlServer {
     const ended = new AbortController();
     // Only a client that did not wait: each abort makes an error with a stack.
     response.once('close', () => response.writableFinished || ended.abort());
-    response.once('close', () => this.#places.waits(request.socket));
+    response.once('close', () => this.#places.waits(socketOf(request)));
     try {
       const peer = this.#askerOf(request);
       if (route === CONTROL_PATHS.watch) {
         await this.#options.mayWatch?.(peer);
-        this.#places.works(request.socket);
+        this.#places.works(socketOf(request));
         this.#options.watch.open(response);
         return;
       }
@@ -142,9 +146,9 @@ export class ControlServer {
         throw new HoldfastError('REQUEST_INVALID', { problem: `there is no ${route.slice(0, 200)}` });
       const body =
         request.method === 'POST'
-          ? await this.#bodies.readJson(request, peer?.uid ?? null)
+          ? await this.#bodies.readJson(request, peer?.uid ?? null, () => this.#options.maySendLarge?.(peer))
           : Object.fromEntries(new URLSearchParams(query));
-      this.#places.works(request.socket);
+      this.#places.works(socketOf(request));
       const answer = await this.#withTimeout(handler(body, { signal: ended.signal, peer }), route);
       if (answer.ok && (answer.value instanceof ConfigurationReading || answer.value instanceof JsonText)) {
         await replyInPieces(response, answer.value.pieces(), ended.signal);
@@ -157,9 +161,9 @@ export class ControlServer {
   }
 
   /** The user whom the kernel names, or the person whose token came along. @throws HoldfastError SIGN_IN_REFUSED */
-  #askerOf({ socket, headers }: IncomingMessage): PeerIdentity | null {
-    const peer = this.#peers.get(socket) ?? null;
-    const token = headers.authorization?.replace(/^Bearer /, '');
+  #askerOf(request: IncomingMessage): PeerIdentity | null {
+    const peer = this.#peers.get(socketOf(request)) ?? null;
+    const token = request.headers.authorization?.replace(/^Bearer /, '');
     if (token === undefined || !this.#options.visitorOf) return peer;
     return { pid: 0, uid: -1, ...peer, visitor: this.#options.visitorOf(token) };
   }

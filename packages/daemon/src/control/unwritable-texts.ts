@@ -15,20 +15,31 @@ export function refuseUnwritableTexts(request: ApiRequest): void {
   }
 }
 
-function refuseIn(value: unknown, path: readonly string[]): void {
+/** `path` is a stack that is restored on return: a copy for each value would dominate the time of a large change. */
+function refuseIn(value: unknown, path: string[]): void {
   if (typeof value === 'string') {
     const at = unwritableInXml(value);
     if (at === undefined) return;
     const character = visibleText(value.charAt(at));
-    const place = path.filter((part) => !WRAPPING.has(part) && !/^\d+$/.test(part)).join(' ');
+    const place = path
+      .filter((part) => !WRAPPING.has(part) && !/^\d+$/.test(part))
+      .map((part) => visibleText(part))
+      .join(' ');
     const problem = `${place} has the character ${character} at position ${at + 1}, which XML cannot hold`;
     throw new HoldfastError('CONFIG_INVALID', { problem });
   }
   if (typeof value !== 'object' || value === null) return;
   const { id, name } = value as { id?: unknown; name?: unknown };
   const label = [name, id].find((each) => typeof each === 'string') as string | undefined;
-  const here = label === undefined ? path : [...path, visibleText(label)];
-  for (const [key, each] of Object.entries(value)) refuseIn(each, [...here, visibleText(key)]);
+  if (label !== undefined) path.push(label);
+  if (Array.isArray(value)) for (const each of value) refuseIn(each, path);
+  else
+    for (const [key, each] of Object.entries(value)) {
+      path.push(key);
+      refuseIn(each, path);
+      path.pop();
+    }
+  if (label !== undefined) path.pop();
 }
 
 /** Parts of a change that say nothing to people. */

@@ -1,4 +1,11 @@
-import { type AttributeBlock, type Configuration, DRILLS_SET, HoldfastError } from '@holdfast/model';
+import {
+  type AttributeBlock,
+  type Configuration,
+  DRILL_CALENDAR_PREFIX,
+  DRILLS_SET,
+  HoldfastError,
+  RUNNING_DRILL,
+} from '@holdfast/model';
 import { DRILL_KINDS, type DrillAuthor, type DrillRecord, type DrillWish } from '@holdfast/protocol';
 import { nextTime, type Repeated } from './drill-calendar.ts';
 
@@ -14,9 +21,6 @@ export interface DrillRecords {
   readonly calendar: ReadonlyMap<string, CalendarRecord>;
 }
 
-const RUNNING = 'drill-running';
-const CALENDAR = 'drill-calendar-';
-
 /** Reads them. Text that somebody has written there by hand is passed over. */
 export function drillRecords({ options }: Configuration): DrillRecords {
   const pairs = options.find(({ id }) => id === DRILLS_SET)?.pairs ?? [];
@@ -25,16 +29,16 @@ export function drillRecords({ options }: Configuration): DrillRecords {
   for (const { name = '', value = '' } of pairs) {
     const record = parsed(value);
     if (record === undefined) continue;
-    if (name === RUNNING && Array.isArray(record.homes)) running = record as unknown as DrillRecord;
-    else if (name.startsWith(CALENDAR) && isPlanned(record))
-      calendar.set(name.slice(CALENDAR.length), record);
+    if (name === RUNNING_DRILL && Array.isArray(record.homes)) running = record as unknown as DrillRecord;
+    else if (name.startsWith(DRILL_CALENDAR_PREFIX) && isPlanned(record))
+      calendar.set(name.slice(DRILL_CALENDAR_PREFIX.length), record);
   }
   return { ...(running ? { running } : {}), calendar };
 }
 
 /** The configuration with another drill under way; null: with none. */
 export function withRunning(configuration: Configuration, record: DrillRecord | null): Configuration {
-  return withPair(configuration, RUNNING, record);
+  return withPair(configuration, RUNNING_DRILL, record);
 }
 
 /** The configuration with an entry in the calendar; null: without it. */
@@ -43,7 +47,7 @@ export function withCalendar(
   name: string,
   record: CalendarRecord | null,
 ): Configuration {
-  return withPair(configuration, CALENDAR + name, record);
+  return withPair(configuration, DRILL_CALENDAR_PREFIX + name, record);
 }
 
 /** Reads what another member or a client wants. @throws HoldfastError REQUEST_INVALID */

@@ -2,6 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { banNode, type ConfigurationDraft, clearMoves, movesOf, preferNode } from '@holdfast/formats';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import type { DrillHome, DrillRecord, DrillReport, StatusReport } from '@holdfast/protocol';
+import { isStoppedOnPurpose } from '@holdfast/protocol';
 import { type DrillHands, edited } from './drill-hands.ts';
 import { drillRecords, withRunning } from './drill-records.ts';
 import { illness, insideOf } from './prepare-drill.ts';
@@ -228,7 +229,7 @@ function placing({ node, promoted }: DrillHome): { node: string; role?: string; 
 
 /** True unless all of it was deleted or stopped on purpose. */
 function isWanted({ resource }: DrillHome, status: StatusReport): boolean {
-  return insideOf(resource, status).some(({ disabled, removed }) => !disabled && !removed);
+  return insideOf(resource, status).some((each) => !isStoppedOnPurpose(each) && !each.removed);
 }
 
 /** Nodes of a resource, or of its promoted copy. */
@@ -236,7 +237,7 @@ function placesOf({ resource, promoted }: DrillHome, status: StatusReport): stri
   const inside = insideOf(resource, status);
   const copies = inside.flatMap((each) => each.copies ?? []);
   if (promoted) return copies.filter(({ role }) => role === 'Promoted').map(({ node }) => node);
-  const all = inside.filter(({ disabled }) => !disabled).map(({ nodes }) => nodes);
+  const all = inside.filter((each) => !isStoppedOnPurpose(each)).map(({ nodes }) => nodes);
   return (all[0] ?? []).filter((node) => all.every((nodes) => nodes.includes(node)));
 }
 

@@ -17,6 +17,7 @@ import type {
   ResourceReport,
   StatusReport,
 } from '@holdfast/protocol';
+import { isStoppedOnPurpose } from '@holdfast/protocol';
 import type { PlanDone } from '../policy/policy-messages.ts';
 import { askPlan } from './ask-plan.ts';
 import { type DrillHands, edited } from './drill-hands.ts';
@@ -105,8 +106,8 @@ export function illness(status: StatusReport): string | undefined {
   if (unclean) return `${unclean.name} is lost`;
   if (fencing.pending.length > 0) return `${fencing.pending[0]?.target} is being fenced`;
   const ill = resources.find(
-    ({ managed, disabled, failed, blocked, nodes: places, lacksPromoted, missing = [] }) =>
-      !disabled &&
+    ({ managed, failed, blocked, nodes: places, lacksPromoted, missing = [], ...rest }) =>
+      !isStoppedOnPurpose(rest) &&
       (!managed || failed || blocked || lacksPromoted || places.length === 0 || missing.length > 0),
   );
   if (!ill) return undefined;

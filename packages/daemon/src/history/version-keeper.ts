@@ -1,9 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import {
+  type Configuration,
   changeToJson,
   diffConfigurations,
   type RevisionedConfiguration,
   revisionedConfigurationPieces,
+  withoutRecords,
 } from '@holdfast/model';
 import type { CommittedChange } from '@holdfast/node';
 import type { Journal } from '@holdfast/store';
@@ -118,12 +120,23 @@ export class VersionKeeper {
   }
 
   /** Tells the history the author and the difference. */
-  #tell({ index, after, records }: CommittedChange): void {
+  #tell({ index, before, after, records }: CommittedChange): void {
     const version = after.counter;
     const record = records[0] ?? { action: 'configure', who: 'the cluster', reason: '', atMs: Date.now() };
     const { who, action, atMs } = record;
-    const fields = { index, version, ...record };
+    const isVersion = !changesOnlyRecords(before.configuration, after.configuration);
+    const fields = isVersion ? { index, version, ...record } : { index, ...record, action: 'runtime record' };
     const told = { level: 'info', event: 'audit', message: `${who}: ${action}`, fields } as const;
     this.#journal.append(eventLine({ ...told, id: `v${version}`, from: this.#self, atMs }));
   }
+}
+
+/** True for a change of nothing but runtime records, which is not listed as a version. */
+function changesOnlyRecords(before: Configuration, after: Configuration): boolean {
+  const lists = Object.keys(after) as (keyof Configuration)[];
+  if (lists.some((list) => list !== 'options' && list !== 'nodes' && before[list] !== after[list]))
+    return false;
+  const differs = (one: Configuration, other: Configuration) =>
+    diffConfigurations(one, other).operations.length > 0;
+  return differs(before, after) && !differs(withoutRecords(before), withoutRecords(after));
 }

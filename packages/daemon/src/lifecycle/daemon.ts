@@ -63,6 +63,7 @@ export class Daemon {
   readonly #dropped: DroppedPeers | undefined;
   readonly #startedAtMs = Date.now();
   readonly #membership: OwnMembership;
+  #started: Promise<void> = Promise.resolve();
   #stopping = false;
 
   constructor(options: DaemonOptions) {
@@ -110,6 +111,7 @@ export class Daemon {
         request: (request) => this.#request(request),
       }),
       watch: this.#watch,
+      maySendLarge: (peer) => this.#access.demandEverything(peer, 'send a request of this size'),
       mayWatch: (peer) => this.#access.demandSight(peer),
       visitorOf: (token) => visitorWith(token, this.#membership.running, Date.now()),
       logger: options.logger,
@@ -153,7 +155,12 @@ export class Daemon {
   }
 
   /** @throws HoldfastError STORE_LOCKED, STORE_CORRUPT, STORE_WRITE_FAILED, SETTING_UNUSABLE */
-  async start(): Promise<void> {
+  start(): Promise<void> {
+    this.#started = this.#start();
+    return this.#started;
+  }
+
+  async #start(): Promise<void> {
     prepareDirectories(this.#paths, this.#options.configuration.socket, this.#options.socketGroup ?? null);
     const stored = await this.#membership.openStore();
     writePidFile(this.#paths, process.pid);
@@ -178,7 +185,13 @@ export class Daemon {
     this.#log('info', 'daemon-stopping', `leaving, within ${stopTimeoutMs} ms`);
     const { member } = this.#membership;
     if (member) member.shutdown(stopTimeoutMs);
-    else void this.#close(0);
+    else void this.#closeUnlessMember();
+  }
+
+  /** A member that is being started uses the store, and is shut down in order as soon as it exists. */
+  async #closeUnlessMember(): Promise<void> {
+    await Promise.allSettled([this.#started, this.#membership.memberStarted]);
+    if (!this.#membership.member) await this.#close(0);
   }
 
   async #close(exitCode: number): Promise<void> {

@@ -26,7 +26,7 @@ export interface AddressWait {
 export async function awaitAddress(links: readonly LinkSettings[], wait: AddressWait): Promise<void> {
   const { patienceMs = PATIENCE_MS } = wait;
   const untilMs = performance.now() + patienceMs;
-  for (let isFirst = true; !wait.isStopping(); isFirst = false) {
+  for (let isFirst = true; isFirst || !wait.isStopping(); isFirst = false) {
     const problem = await problemWith(links);
     if (problem === undefined) return;
     if (performance.now() >= untilMs) throw unusableLinks(links, problem);

@@ -42,6 +42,8 @@ type MembershipFacts = Pick<FirstRecord, 'origin' | 'clusterUuid' | 'clusterName
  * keeps the store, and starts each life of the member on it.
  */
 export class OwnMembership {
+  /** Settles once the member that is being started, if any, exists. */
+  memberStarted: Promise<void> = Promise.resolve();
   readonly #options: OwnMembershipOptions;
   #store: Store | undefined;
   #member: Member | undefined;
@@ -107,8 +109,9 @@ export class OwnMembership {
 
   /** Starts the member that the store has, once its address is there. False: the daemon was told to stop meanwhile. */
   async begin(first: FirstRecord, stored: StoredState): Promise<boolean> {
-    await this.#awaitAddress(first.clusterName);
-    if (this.#options.isStopping()) return false;
+    // With its address the member starts even for a shutdown: services of a crashed daemon may have to be stopped.
+    const waited = await this.#awaitAddress(first.clusterName);
+    if (waited && this.#options.isStopping()) return false;
     await this.#startMember(first, stored);
     this.#starting = undefined;
     return true;
@@ -196,7 +199,8 @@ export class OwnMembership {
     }
   }
 
-  async #awaitAddress(cluster: string): Promise<void> {
+  /** Returns whether the address was missing at first. */
+  async #awaitAddress(cluster: string): Promise<boolean> {
     const { configuration, tell, isStopping, log } = this.#options;
     let waited = false;
     await awaitAddress(configuration.links, {
@@ -209,11 +213,16 @@ export class OwnMembership {
       },
     });
     if (waited && !isStopping()) tell?.(`member of ${cluster}`);
+    return waited;
   }
 
-  async #startMember(first: FirstRecord, stored: StoredState): Promise<void> {
+  #startMember(first: FirstRecord, stored: StoredState): Promise<void> {
+    this.memberStarted = this.#makeMember(first, stored);
+    return this.memberStarted;
+  }
+
+  async #makeMember(first: FirstRecord, stored: StoredState): Promise<void> {
     const { configuration, adapters, paths, around, isStopping, onEnd, onFatal } = this.#options;
-    const before = this.#member;
     this.#member = await Member.start({
       configuration,
       adapters,
@@ -230,8 +239,8 @@ export class OwnMembership {
       onFatal,
       onLeftBehind: (cluster) => void this.#endBarred(cluster),
     });
-    // Asked to leave meanwhile, the daemon could tell only the member before, which had ended.
-    if (before && isStopping()) this.#member.shutdown(configuration.stopTimeoutMs);
+    // A shutdown that was requested meanwhile could not reach this member.
+    if (isStopping()) this.#member.shutdown(configuration.stopTimeoutMs);
   }
 
   /** The first life of a machine that takes the place of another one finds out by the log how many that had. */

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from '@holdfast/ports';
 import { LateAddress } from '../listening/late-address.ts';
+import { paceRequests } from '../listening/pace-requests.ts';
 import { METRICS_CONTENT_TYPE } from './metric-family.ts';
 
 export interface MetricsListenerOptions {
@@ -39,6 +40,7 @@ export class MetricsListener {
       },
       (request, response) => void this.#answer(request, response),
     );
+    paceRequests(this.#server);
     this.#server.maxConnections = MOST_CONNECTIONS;
     this.#server.keepAliveTimeout = STILL_MS;
     this.#server.setTimeout(STILL_MS);

@@ -1,4 +1,4 @@
-import { isHarmful } from '@holdfast/protocol';
+import { isHarmful, isStoppedOnPurpose } from '@holdfast/protocol';
 import { type ClusterView, isLinkUp, knowsResources } from './cluster-view.ts';
 import { isService } from './downtime-meter.ts';
 import type { MetricFamily, Sample } from './metric-family.ts';
@@ -46,8 +46,9 @@ export function ownFamilies(view: ClusterView): MetricFamily[] {
 function* resourcesUp(view: ClusterView): Generator<Sample> {
   if (!knowsResources(view)) return;
   for (const resource of view.status.resources) {
-    const { id, disabled, role, sinceMs } = resource;
-    if (!isService(resource) || role === 'Unknown' || (disabled && sinceMs === undefined)) continue;
+    const { id, role, sinceMs } = resource;
+    if (!isService(resource) || role === 'Unknown' || (isStoppedOnPurpose(resource) && sinceMs === undefined))
+      continue;
     yield { labels: { resource: id }, value: Number(sinceMs === undefined) };
   }
 }

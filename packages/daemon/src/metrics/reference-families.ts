@@ -1,5 +1,4 @@
-import { INFINITY_SCORE, integerOr, isSecretName, parseScore } from '@holdfast/model';
-import { metaValues } from '@holdfast/node';
+import { INFINITY_SCORE, integerOr, isSecretName, metaValues, parseScore } from '@holdfast/model';
 import type { CopyReport, ResourceReport } from '@holdfast/protocol';
 import { nodeNumber } from '../agent-commands/programs/cluster.ts';
 import { nodeFlags, shownAttributes } from '../agent-commands/programs/node-view.ts';

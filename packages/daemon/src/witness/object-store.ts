@@ -1,5 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import type { ObjectAnswer, ObjectQuestion } from '@holdfast/node';
+import {
+  type ObjectAnswer,
+  type ObjectQuestion,
+  type StoreReply,
+  type StoreRequest,
+  witnessExchange,
+} from '@holdfast/node';
 import { AwsClient } from 'aws4fetch';
 import { readStoreAddress } from './store-address.ts';
 
@@ -8,26 +14,16 @@ const TIMEOUT_MS = 5000;
 /** Of an answer that says why it refuses, for people. */
 const MAX_ANSWER_CHARS = 200;
 
-interface StoreRequest {
+interface HttpRequest {
   readonly method: string;
   readonly headers?: Record<string, string>;
   readonly body?: string;
 }
 
 /** Sends one request to the store. */
-type Send = (path: string, request: StoreRequest) => Promise<Response>;
+type Send = (path: string, request: HttpRequest) => Promise<Response>;
 
-/** Content of an object: who has created it. */
-interface Claim {
-  readonly member: string;
-  readonly at: string;
-}
-
-/**
- * Creates witness objects in an object store that speaks the protocol of Amazon S3 (rule 19). Everything rests on
- * `If-None-Match: *`, with which the store has to refuse what exists: some ignore it. So each object is created twice,
- * and the second time must fail.
- */
+/** Sends the requests of the witness protocol (rule 19) to an object store that speaks the protocol of Amazon S3. */
 export class ObjectStore {
   readonly #member: string;
 
@@ -36,69 +32,75 @@ export class ObjectStore {
   }
 
   /** Never rejects: trouble is an answer, too. */
-  async ask({ action, object, settings }: ObjectQuestion): Promise<ObjectAnswer> {
+  async ask(question: ObjectQuestion): Promise<ObjectAnswer> {
     try {
-      const send = sender(object.store, settings);
-      if (action === 'look') return await this.#look(send, object.name);
-      if (action === 'create') return await this.#create(send, object.name);
-      return await this.#try(send, object.name);
+      const client = { self: this.#member, at: new Date().toISOString(), nonce: randomUUID() };
+      const session = new Session(sender(question.object.store, question.settings));
+      const exchange = witnessExchange(question, client);
+      let step = exchange.next([]);
+      while (!step.done) step = exchange.next(await session.all(step.value));
+      return step.value;
     } catch (error) {
       return { problem: reasonOf(error) };
     }
   }
+}
 
-  async #look(send: Send, name: string): Promise<ObjectAnswer> {
-    const response = await send(name, { method: 'GET' });
-    if (response.status !== 403) return ownerIn(response, name);
-    const refused = { problem: await refusalOf(response) };
-    // To a key that may not list Amazon's store says so of what does not exist, too: then it takes and shows others.
-    const tried = await this.#try(send, name);
-    return tried.problem === undefined ? {} : refused;
+/** The requests of one question. */
+class Session {
+  readonly #send: Send;
+  /** An object has been read, so the key has the right to read. */
+  #mayRead = false;
+
+  constructor(send: Send) {
+    this.#send = send;
   }
 
-  /** Does all that a tie asks of the store, with an object of its own, which does not stay. */
-  async #try(send: Send, besides: string): Promise<ObjectAnswer> {
-    const name = `${besides}-${randomUUID()}`;
-    const created = await this.#create(send, name);
-    const answer = created.problem === undefined ? await ownerOf(send, name) : created;
-    await (await send(name, { method: 'DELETE' })).body?.cancel();
-    if (answer.problem !== undefined) return answer;
-    return answer.owner === this.#member ? {} : { problem: 'it does not keep what it has created' };
+  /**
+   * To a key that may not list the bucket, Amazon S3 answers a GET of a missing object with 403. That means "missing"
+   * only if the key can read an object that exists.
+   */
+  async all(requests: readonly StoreRequest[]): Promise<StoreReply[]> {
+    const results = await Promise.all(requests.map((request) => this.#one(request)));
+    const denied = results.find(({ isDeniedRead }) => isDeniedRead);
+    if (denied && !this.#mayRead) await this.#testRead(`${denied.name}-${randomUUID()}`);
+    return results.map(({ reply, isDeniedRead }) =>
+      isDeniedRead && this.#mayRead ? { status: 'missing' } : reply,
+    );
   }
 
-  async #create(send: Send, name: string): Promise<ObjectAnswer> {
-    const claim: Claim = { member: this.#member, at: new Date().toISOString() };
-    const put = () =>
-      send(name, {
-        method: 'PUT',
-        headers: { 'if-none-match': '*', 'content-type': 'application/json' },
-        body: JSON.stringify(claim),
-      });
-    const first = await put();
-    if (first.status === 412) return ownerOf(send, name);
-    if (!first.ok) return { problem: await refusalOf(first) };
-    const second = await put();
-    if (second.status === 412) return { owner: this.#member };
-    if (second.ok) return { problem: 'it creates what exists: it does not keep to If-None-Match' };
-    return { problem: await refusalOf(second) };
+  async #testRead(name: string): Promise<void> {
+    await this.#one({ method: 'create', name, body: '{}' });
+    await this.#one({ method: 'get', name });
+    await this.#one({ method: 'delete', name });
+  }
+
+  async #one(request: StoreRequest): Promise<{ name: string; reply: StoreReply; isDeniedRead: boolean }> {
+    const { name, method } = request;
+    try {
+      const response = await this.#send(name, httpRequest(request));
+      const reply = await replyOf(response, method);
+      if (method === 'get' && reply.status === 'done') this.#mayRead = true;
+      return { name, reply, isDeniedRead: method === 'get' && response.status === 403 };
+    } catch (error) {
+      return { name, reply: { status: 'failed', problem: reasonOf(error) }, isDeniedRead: false };
+    }
   }
 }
 
-async function ownerOf(send: Send, name: string): Promise<ObjectAnswer> {
-  return ownerIn(await send(name, { method: 'GET' }), name);
+function httpRequest(request: StoreRequest): HttpRequest {
+  if (!('body' in request)) return { method: request.method.toUpperCase() };
+  const condition = request.method === 'create' ? { 'if-none-match': '*' } : {};
+  return { method: 'PUT', headers: { ...condition, 'content-type': 'application/json' }, body: request.body };
 }
 
-async function ownerIn(response: Response, name: string): Promise<ObjectAnswer> {
-  if (response.status === 404) {
-    const problem = await refusalOf(response);
-    // A bucket that is gone takes nothing either.
-    return problem.includes('NoSuchBucket') ? { problem } : {};
-  }
-  if (!response.ok) return { problem: await refusalOf(response) };
-  const { member } = (await response.json()) as Partial<Claim>;
-  return typeof member === 'string'
-    ? { owner: member }
-    : { problem: `${name} is not an object of this cluster` };
+async function replyOf(response: Response, method: StoreRequest['method']): Promise<StoreReply> {
+  if (response.ok) return { status: 'done', body: await response.text() };
+  const problem = await refusalOf(response);
+  if (method === 'create' && response.status === 412) return { status: 'exists' };
+  // A bucket that is gone takes nothing either.
+  const isMissing = method === 'get' && response.status === 404 && !problem.includes('NoSuchBucket');
+  return isMissing ? { status: 'missing' } : { status: 'failed', problem };
 }
 
 function sender(store: string, { keyId, secret }: ObjectQuestion['settings']): Send {
@@ -127,8 +129,8 @@ function sender(store: string, { keyId, secret }: ObjectQuestion['settings']): S
 /** Codes of a connection that the other side has ended. */
 const ENDED = new Set(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
 
-/** Several connections may have been kept, and ended together. */
-const ATTEMPTS = 3;
+/** The concurrent requests of a trial leave many idle connections, which the store may close together. */
+const ATTEMPTS = 24;
 
 /**
  * Repeats a request whose connection ends meanwhile: stores close those that are kept, also while the next request is

@@ -81,6 +81,38 @@ test('a replica that is too far behind, or does not say how far, is none', () =>
   expect(ask('/primary?lag=1MB').state).toBe('up');
 });
 
+test('liveness asks for the daemon, readiness for a primary or a streaming replica', () => {
+  const replica = (more: object, lagBytes: number | null = null) => ({
+    on: 'n2',
+    behind: { lagBytes, synchronous: false, report: { node: '', role: 'replica', atMs: 1, ...more } },
+  });
+  const paths = ['/liveness', '/readiness', '/db/readiness?lag=1kB'];
+  expect(states(paths)).toEqual(['up', 'up', 'up']);
+  expect(states(paths, replica({ upstream: 'n1' }, 0))).toEqual(['up', 'up', 'up']);
+  expect(states(paths, replica({ upstream: 'n1' }, 2000))).toEqual(['up', 'up', 'down']);
+  expect(states(paths, replica({}))).toEqual(['up', 'down', 'down']);
+  expect(states(paths, replica({ role: 'building', upstream: 'n1' }))).toEqual(['up', 'down', 'down']);
+  expect(ask('/liveness', { resources: [] }).state).toBe('up');
+});
+
+test("/patroni describes the database in Patroni's terms, unless a resource has that name", () => {
+  const position = { 77: { at: 4096n, branches: [{ name: '3', from: 0n }] } };
+  const report = { node: '', role: 'primary', atMs: 1, position, pendingRestart: ['port=1'] } as const;
+  expect(ask('/patroni', { behind: { lagBytes: null, synchronous: false, report } }).document).toEqual({
+    state: 'running',
+    role: 'primary',
+    xlog: { location: 4096 },
+    timeline: 3,
+    database_system_identifier: '77',
+    pending_restart: true,
+    patroni: { scope: 'db', name: 'n1' },
+  });
+  const elsewhere = ask('/db/patroni', { on: 'n3', nodes: [node('n3')] });
+  expect(elsewhere).toMatchObject({ state: 'up', document: { state: 'stopped' } });
+  const resources = [db, resource('patroni', [], [copy('patroni', 'n2', 'Started')])];
+  expect(ask('/patroni', { resources })).toMatchObject({ state: 'down', text: 'patroni does not run here' });
+});
+
 test('of a group all must run', () => {
   expect(ask('/web').state).toBe('up');
   expect(ask('/site')).toMatchObject({ state: 'down', text: 'disk is starting' });

@@ -127,6 +127,7 @@ function stateOf(
   if (failed) return ['failed', 'critical'];
   if (role === 'Starting' || role === 'Stopping') return [role.toLowerCase(), 'warning'];
   if (disabled) return [nodes.length > 0 ? 'to stop' : 'stopped on purpose', 'note'];
+  if (resource.awaitsTicket !== undefined) return [`waits for ticket ${resource.awaitsTicket}`, 'note'];
   if (nodes.length === 0) return ['does not run', 'critical'];
   if (lacksPromoted) return ['not promoted', 'critical'];
   if (missing.length > 0) {

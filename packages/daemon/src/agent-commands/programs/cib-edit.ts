@@ -1,5 +1,11 @@
 import { formatXml, parseCib, readXml, type XmlElement } from '@holdfast/formats';
-import { type Configuration, changeToJson, diffConfigurations } from '@holdfast/model';
+import {
+  type Configuration,
+  changeToJson,
+  diffConfigurations,
+  isRuntimeRecord,
+  withRecordsOf,
+} from '@holdfast/model';
 import { AccessDocument } from '../../access/access-node.ts';
 import { selectNodes } from '../../access/select-nodes.ts';
 import { applyPatch } from './apply-patch.ts';
@@ -35,13 +41,21 @@ export async function editCib(cluster: Cluster, { command, given, text }: Edit):
   // A whole document brings along what was so when it was read.
   if (element?.name !== 'cib' && command !== 'patch')
     refuseState(root, command.startsWith('delete') ? (xpath ?? element?.name) : given.get('scope'));
-  const configuration = read(root, () => configurationDocument(cluster));
+  const edited = read(root, () => configurationDocument(cluster));
+  const isExplicit = command.startsWith('delete') || (element !== undefined && isRecordOnly(element));
+  const configuration = isExplicit ? edited : withRecordsOf(before.configuration, edited);
   const { revisions } = before;
   const change = diffConfigurations(before.configuration, configuration, (key) => revisions.get(key) ?? 0);
   if (change.operations.length === 0) return say('');
   await ask(cluster, { kind: 'change', change: changeToJson(change), origin: 'agent' });
   await hearOfIt(cluster);
   return say('');
+}
+
+/** True for a single pair, or a set of nothing but runtime records: the caller means exactly what it names. */
+function isRecordOnly({ name, children }: XmlElement): boolean {
+  const isRecord = (each: XmlElement) => each.name === 'nvpair' && isRuntimeRecord(each.attributes.name);
+  return name === 'nvpair' || (children.length > 0 && children.every(isRecord));
 }
 
 /** Parts of the document that tell what is so, and not what is wanted. */

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { XmlOutput } from '@holdfast/formats';
-import { formatScore, isTrue, type OperationRecord, ocfCodeText } from '@holdfast/model';
-import { ConfigurationFacts, resourceValues } from '@holdfast/node';
+import { formatScore, isTrue, type OperationRecord, ocfCodeText, resourceValues } from '@holdfast/model';
+import { ConfigurationFacts } from '@holdfast/node';
 import { type ClusterState, formatUtc, unpackCluster } from '@holdfast/policy-engine';
 import type {
   CopyReport,

@@ -1,4 +1,5 @@
-import { formatXml, readXml } from '@holdfast/formats';
+import { formatCib, formatXml, parseCib, readXml } from '@holdfast/formats';
+import { withoutRecords } from '@holdfast/model';
 import { cibDocument, findElement } from './cib-document.ts';
 import { editCib } from './cib-edit.ts';
 import { emptyCib } from './cibadmin.ts';
@@ -55,7 +56,7 @@ export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<Co
     const copy = readCopy(copies, active);
     return command === 'display'
       ? say(copy)
-      : difference(configurationIn(await wholeText(cluster)), configurationIn(copy));
+      : difference(comparable(await wholeText(cluster)), comparable(copy));
   }
   const name = given.get(command) ?? '';
   if ((command === 'commit' || command === 'delete') && !given.has('force')) {
@@ -126,6 +127,12 @@ function configurationIn(text: string): string {
   const element = findElement(readXml(text), ({ name }) => name === 'configuration');
   if (element) return formatXml(element);
   throw new CommandFailure(EXIT.data, 'The copy has no configuration');
+}
+
+/** The configuration of a document without its runtime records. */
+function comparable(text: string): string {
+  const document = parseCib(text);
+  return configurationIn(formatCib({ ...document, configuration: withoutRecords(document.configuration) }));
 }
 
 /** Lines that only one of them has, with the exit code 1 where there are any. */

@@ -1,6 +1,6 @@
 import type { XmlOutput } from '@holdfast/formats';
 import type { Resource } from '@holdfast/model';
-import { resourceValues } from '@holdfast/node';
+import { resourceValues } from '@holdfast/model';
 import type { Cluster } from './cluster.ts';
 import { activeCopies } from './resource-moves.ts';
 

@@ -7,8 +7,13 @@ import {
   resourceValue,
   setResourceValue,
 } from '@holdfast/formats';
-import { type AttributeBlock, type Configuration, primitivesOf, type Resource } from '@holdfast/model';
-import { resourceValues } from '@holdfast/node';
+import {
+  type AttributeBlock,
+  type Configuration,
+  primitivesOf,
+  type Resource,
+  resourceValues,
+} from '@holdfast/model';
 import { type CommandAnswer, CommandFailure, EXIT, say } from './command-call.ts';
 import { type GivenOptions, lastOf } from './read-options.ts';
 

@@ -1,0 +1,47 @@
+import type { NodeReport, StatusReport } from '@holdfast/protocol';
+import { expect, test } from 'vitest';
+import { problemsOf } from '../src/index.ts';
+
+function node(name: string, state: NodeReport['state'], standby: boolean): NodeReport {
+  return {
+    name,
+    peerId: name,
+    voter: true,
+    witness: false,
+    incarnation: 1,
+    state,
+    standby,
+    maintenance: false,
+    links: [],
+  };
+}
+
+function helpOf(quorate: boolean): (string | undefined)[] {
+  const status: StatusReport = {
+    cluster: { name: 'shop', uuid: '' },
+    answeredBy: 'n1',
+    leader: quorate ? 'n1' : null,
+    term: 2,
+    quorate,
+    votes: { total: 2, present: quorate ? 2 : 1, needed: 2 },
+    appliedIndex: 1,
+    ageMs: 0,
+    nodes: [node('n1', 'online', true), node('n2', quorate ? 'online' : 'unclean', false)],
+    resources: [],
+    fencing: { configured: true, unsafe: false, pending: [], history: [] },
+    failures: [],
+    transition: null,
+    warnings: ['The whole cluster is in maintenance. To end that: holdfast maintenance off'],
+  };
+  return problemsOf(status).map(({ help }) => help);
+}
+
+test('a node without quorum says which of the commands that it names have to wait for it', () => {
+  expect(helpOf(true)).toEqual(['holdfast maintenance off', 'holdfast node online n1']);
+  expect(helpOf(false)).toEqual([
+    'holdfast cluster recover --help',
+    'once there is quorum: holdfast node confirm n2 --help',
+    'once there is quorum: holdfast maintenance off',
+    'once there is quorum: holdfast node online n1',
+  ]);
+});
