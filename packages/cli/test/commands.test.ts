@@ -227,12 +227,12 @@ test('a wait that is in vain says why, with the exit code of a timeout', async (
   expect([code, err.includes('a is Stopped: no node may run it')]).toEqual([124, true]);
 });
 
-test('a move leaves no constraint behind where stickiness holds the resource', async () => {
+test('a move keeps its constraint where the cluster cannot tell that the resource would stay', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   await run(Configure, ...words('rsc_defaults resource-stickiness=100'));
   const { out } = await run(ResourceMove, 'a', 'n2');
-  expect(out).toContain('a runs on n2');
-  expect(configured()).not.toContain('cli-prefer');
+  expect(out).toMatch(/a runs on n2.*cannot tell.*the constraint stays/s);
+  expect(configured()).toContain('cli-prefer');
 });
 
 test('a move that does not come about takes its constraint back', async () => {

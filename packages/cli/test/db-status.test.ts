@@ -2,6 +2,7 @@ import { parseCib } from '@holdfast/formats';
 import { copyReportToText, replicationRecordToText } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DbStatus } from '../src/commands/db/status.ts';
+import { withForecast } from '../src/database/read-databases.ts';
 import { ControlServer } from './control-server.ts';
 import { runAt } from './run-command.ts';
 
@@ -122,4 +123,18 @@ test('a standby that has said nothing for long is not counted on to take over', 
   const silent = await told(atMs - 600_000);
   expect(silent).toContain('said so 10 min ago');
   expect(silent).toContain('safe to lose: n2\n');
+});
+
+test('a node is not safe to lose if the cluster would then have no quorum, or promote no replica', () => {
+  const database = { id: 'pg', copies: [], safeToLose: ['n1', 'n2', 'n3'] };
+  const loss = { quorum: true, proof: true, stops: [] };
+  const forecast = [
+    { ...loss, member: 'n1', stops: [{ resource: 'pg', unpromoted: true, reason: 'no score' }] },
+    { ...loss, member: 'n2', quorum: false },
+    { ...loss, member: 'n3', stops: [{ resource: 'web', reason: 'banned' }] },
+  ] as const;
+  const nodes = [{ state: 'online' }, { state: 'online' }];
+  expect(withForecast(database, { forecast, nodes }).safeToLose).toEqual(['n3']);
+  expect(withForecast(database, { nodes }).safeToLose).toEqual(database.safeToLose);
+  expect(withForecast(database, { nodes: [...nodes, { state: 'fenced' }] }).safeToLose).toEqual([]);
 });

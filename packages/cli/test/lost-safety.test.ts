@@ -35,7 +35,7 @@ test('before a change people hear what more the loss of a machine would stop, an
     ...{ member, quorum: true, proof: true },
     stops: member === 'n1' ? [{ resource: 'db' }] : [],
   }));
-  const client = { status: async () => ({ forecast }) } as unknown as ControlClient;
+  const client = { status: async () => ({ resources: [], forecast }) } as unknown as ControlClient;
   // On a busy machine the command would rather go on than tell.
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
   const told = await lostSafety(client, async () => ({ now: after, after }));

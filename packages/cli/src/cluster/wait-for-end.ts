@@ -3,11 +3,15 @@ import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
 const LOOK_AGAIN_MS = 300;
+/** A daemon that exits after this long without a leader has given up; it was not released. Milliseconds. */
+const CUT_OFF_MS = 10_000;
 
 /** End of the whole cluster, as far as this machine's daemon could tell until it ended itself. */
 export interface ClusterEnd {
   /** This machine's daemon has ended. */
   readonly ended: boolean;
+  /** Present if it exited while out of contact with the cluster, so that the other nodes may still run services. */
+  readonly cutOff?: true;
   /** Resources that were still active, and members that were still there, when it was asked last. */
   readonly active: readonly string[];
   readonly members: readonly string[];
@@ -24,12 +28,17 @@ export async function waitForEnd(
   const untilMs = performance.now() + options.withinMs;
   let last: Omit<ClusterEnd, 'ended'> = { active: [], members: [] };
   let told = '';
+  let ledAtMs = performance.now();
   while (performance.now() < untilMs) {
     try {
-      last = whatIsLeft(await client.status());
+      const status = await client.status();
+      last = whatIsLeft(status);
+      if (status.leader !== null) ledAtMs = performance.now();
     } catch (error) {
-      if (error instanceof HoldfastError && error.code === 'NOT_CONNECTED') return { ended: true, ...last };
       if (!(error instanceof HoldfastError)) throw error;
+      const isCutOff = performance.now() - ledAtMs > CUT_OFF_MS;
+      if (error.code === 'NOT_CONNECTED')
+        return { ended: true, ...(isCutOff ? { cutOff: true } : {}), ...last };
     }
     const text = last.active.join(', ');
     if (text !== told && text !== '') options.say(`still active: ${text}`);

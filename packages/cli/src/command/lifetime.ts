@@ -1,5 +1,6 @@
 import { HoldfastError, parseDurationMs } from '@holdfast/model';
 import { Flags } from '@oclif/core';
+import { ruleDate } from '../configuration/timed-edit.ts';
 
 /** The flag of commands whose constraint may end by itself. */
 export const LIFETIME_FLAGS = {
@@ -14,5 +15,5 @@ export function endOf(lifetime: string | undefined): { until?: string } {
   const ms = parseDurationMs(lifetime);
   if (ms === undefined || ms <= 0)
     throw new HoldfastError('USAGE', { problem: `"${lifetime}" is no time (2h, 30min, PT5M)` });
-  return { until: new Date(Date.now() + ms).toISOString().replace(/\.\d+Z$/, 'Z') };
+  return { until: ruleDate(Date.now() + ms) };
 }

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
 import { HoldfastError } from '@holdfast/model';
+import { readSecretInput } from '../configuration/read-input.ts';
 
 /**
  * A join token from where nobody else sees it: a file, or standard input, at a terminal after a question. Of a whole
@@ -9,27 +9,19 @@ import { HoldfastError } from '@holdfast/model';
  * @throws HoldfastError USAGE when there is none
  */
 export async function readToken(source: string | undefined): Promise<string> {
-  const text = source === undefined || source === '-' ? await readInput() : readFile(source);
+  const path = source ?? '-';
+  const text =
+    path === '-' && process.stdin.isTTY ? await askForToken() : await readSecretInput(path, 'token');
   const token = text.trim().split(/\s+/).at(-1) ?? '';
   if (token === '') throw new HoldfastError('USAGE', { problem: 'there is no token to join with' });
   return token;
 }
 
-async function readInput(): Promise<string> {
-  if (!process.stdin.isTTY) return readFile(0);
+async function askForToken(): Promise<string> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
     return await terminal.question('token: ');
   } finally {
     terminal.close();
-  }
-}
-
-function readFile(source: string | 0): string {
-  try {
-    return readFileSync(source, 'utf8');
-  } catch (error) {
-    const problem = `the token cannot be read: ${(error as Error).message}`;
-    throw new HoldfastError('USAGE', { problem });
   }
 }

@@ -1,7 +1,6 @@
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { Flags } from '@oclif/core';
-import { explainState } from '../status/resource-state.ts';
-import { waitForStatus } from '../status/wait-for-status.ts';
+import { waitForLasting } from '../status/wait-for-lasting.ts';
 import { EditCommand } from './edit-command.ts';
 import type { ConnectionFlags } from './holdfast-command.ts';
 
@@ -21,7 +20,7 @@ export abstract class ResourceCommand extends EditCommand {
     return this.fileOf(flags) === undefined ? flags.wait : 0;
   }
 
-  /** Waits for a condition about a resource. @throws HoldfastError TIMEOUT with why it is not met */
+  /** Waits until a condition about a resource is met and will last. @throws HoldfastError TIMEOUT */
   protected async waitFor(
     client: ControlClient,
     waitS: number,
@@ -29,10 +28,6 @@ export abstract class ResourceCommand extends EditCommand {
     operation: string,
     condition: (status: StatusReport) => boolean,
   ): Promise<StatusReport> {
-    return waitForStatus(client, condition, {
-      timeoutMs: waitS * 1000,
-      operation,
-      problem: (status) => explainState(status, resource),
-    });
+    return waitForLasting(client, { resource, operation, timeoutMs: waitS * 1000, condition });
   }
 }

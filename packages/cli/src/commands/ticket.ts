@@ -1,7 +1,10 @@
+import { listed } from '@holdfast/client';
 import { timeText } from '@holdfast/daemon/agent-commands';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { HoldfastCommand } from '../command/holdfast-command.ts';
+import { commandLine } from '../command/command-line.ts';
+import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
+import { ticketUsers, waitForTicketRelease } from '../status/wait-for-ticket.ts';
 import { answerHere } from '../tool/answer-here.ts';
 
 /** Options of crm_ticket for each action. */
@@ -20,7 +23,7 @@ export class Ticket extends HoldfastCommand {
   static override summary =
     'Grant, revoke or show a ticket of this site: resources bound by rsc_ticket need it.';
   static override description =
-    'Nothing here knows whether another site has the ticket: a grant and a revocation take --force.';
+    'Nothing here knows whether another site has the ticket: a grant and a revocation take --force. "revoke" and "standby" wait until the resources that need the ticket are stopped or demoted.';
   static override examples = ['<%= config.bin %> ticket grant siteA --force'];
   static override args = {
     action: Args.string({
@@ -34,6 +37,11 @@ export class Ticket extends HoldfastCommand {
     force: Flags.boolean({
       description: 'do it although resources may start, or stop, by it',
       default: false,
+    }),
+    wait: Flags.integer({
+      description: 'seconds that revoke and standby wait for the resources; 0 does not wait',
+      default: 60,
+      min: 0,
     }),
   };
 
@@ -53,12 +61,20 @@ export class Ticket extends HoldfastCommand {
     const action = args.action as keyof typeof ACTIONS;
     const force = flags.force ? ['--force'] : [];
     const words = [...force, '--ticket', ticket, ...ACTIONS[action]];
-    const { code, stdout, stderr } = await answerHere('crm_ticket', words, flags);
+    const waits = (action === 'revoke' || action === 'standby') && flags.wait > 0 && !this.fileOf(flags);
+    const users = waits ? ticketUsers(await this.client(flags).status(), ticket) : [];
+    const { code, stdout, stderr } = await answerHere(
+      'crm_ticket',
+      words,
+      flags,
+      commandLine(process.argv.slice(2)),
+    );
     const value = stdout.trim();
     if (action !== 'show' && action !== 'time') {
       if (stdout !== '') this.say(value);
       if (stderr !== '') this.logToStderr(stderr.trimEnd());
       if (code !== 0) process.exitCode = 1;
+      else if (waits) await this.#awaitRelease(flags, { ticket, action, users });
       return { ticket };
     }
     if (code !== 0)
@@ -66,5 +82,18 @@ export class Ticket extends HoldfastCommand {
     if (action === 'time') this.say(`ticket ${ticket} last time granted on ${timeText(value)}`);
     else this.say(`ticket ${ticket} is ${value === 'true' ? 'granted' : 'revoked'}`);
     return { ticket, value };
+  }
+
+  async #awaitRelease(
+    flags: ConnectionFlags & { readonly wait: number },
+    { ticket, action, users }: { ticket: string; action: string; users: readonly string[] },
+  ): Promise<void> {
+    this.say(`ticket ${ticket} is ${action === 'revoke' ? 'revoked' : 'in standby'}`);
+    const { resources } = await waitForTicketRelease(this.client(flags), ticket, flags.wait * 1000);
+    const demoted = users.filter((id) => resources.some((each) => each.id === id && each.nodes.length > 0));
+    const stopped = users.filter((id) => !demoted.includes(id));
+    if (stopped.length > 0) this.say(`stopped: ${listed(stopped)}`);
+    if (demoted.length > 0) this.say(`demoted: ${listed(demoted)}`);
+    if (users.length === 0) this.say('no resource that needs it is active');
   }
 }

@@ -11,6 +11,7 @@ import {
   type RevisionedConfiguration,
   revisionedConfigurationFromJson,
   validateConfiguration,
+  withRecordsRenamed,
 } from '@holdfast/model';
 import type { Plan } from '@holdfast/simulate';
 import { agentFindings } from './agent-findings.ts';
@@ -111,7 +112,7 @@ export async function commitDraft(
   draft: ConfigurationDraft,
   { dryRun = false, force = false, consent, tell }: CommitOptions = {},
 ): Promise<EditResult> {
-  const after = draft.configuration();
+  const after = withRecordsRenamed(state.configuration, draft.configuration());
   const change = diffConfigurations(state.configuration, after, (key) => state.revisions.get(key) ?? 0);
   const result = {
     operations: change.operations.map((each) =>

@@ -1,12 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient } from '@holdfast/client';
 import { endStop, resourceValue, setResourceValue, stopUntil } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { editConfiguration } from './edit-configuration.ts';
-
-/** The cluster is asked again after these: a leader that is lost is replaced within seconds. */
-const PASSING = new Set(['NO_LEADER', 'TIMEOUT', 'NOT_CONNECTED']);
-const AGAIN_MS = 1000;
+import { leaderNowMs, retryUntil, ruleDate } from './timed-edit.ts';
 
 /**
  * A stop that ends: by `release`, or at its time by the cluster itself, whatever has become of this process, of its
@@ -40,7 +36,7 @@ export class HeldStop {
 
   async #stop(longestMs: number): Promise<void> {
     this.#endsAtMs = Date.now() + longestMs;
-    const until = new Date((await this.#leaderNowMs()) + longestMs).toISOString().replace(/\.\d+Z$/, 'Z');
+    const until = ruleDate((await leaderNowMs(this.#client)) + longestMs);
     try {
       await editConfiguration(this.#client, (draft) => stopUntil(draft, this.#target, until));
     } catch (error) {
@@ -59,28 +55,16 @@ export class HeldStop {
   async release(): Promise<void> {
     // What is under way would come after this.
     await this.#beginning?.catch(() => undefined);
-    for (;;)
-      try {
-        await editConfiguration(this.#client, (draft) => {
-          endStop(draft, this.#target);
-          const now = resourceValue(draft, this.#target, 'meta', 'target-role') ?? null;
-          const role = this.#before === undefined ? now : this.#before;
-          // A restart starts what was stopped before, too.
-          const wanted = role === 'Stopped' ? 'Started' : role;
-          if (this.#before !== undefined || wanted !== role)
-            setResourceValue(draft, this.#target, 'meta', 'target-role', wanted);
-        });
-        return;
-      } catch (error) {
-        const isPassing = error instanceof HoldfastError && PASSING.has(error.code);
-        if (!isPassing || Date.now() > this.#endsAtMs) throw error;
-        await sleep(AGAIN_MS);
-      }
-  }
-
-  /** The leader's clock says when the stop ends, and may be wrong. */
-  async #leaderNowMs(): Promise<number> {
-    const [{ leader }, { machines }] = await Promise.all([this.#client.status(), this.#client.machines([])]);
-    return Date.now() + (machines.find(({ node }) => node === leader)?.clockAheadMs ?? 0);
+    await retryUntil(this.#endsAtMs, () =>
+      editConfiguration(this.#client, (draft) => {
+        endStop(draft, this.#target);
+        const now = resourceValue(draft, this.#target, 'meta', 'target-role') ?? null;
+        const role = this.#before === undefined ? now : this.#before;
+        // A restart starts what was stopped before, too.
+        const wanted = role === 'Stopped' ? 'Started' : role;
+        if (this.#before !== undefined || wanted !== role)
+          setResourceValue(draft, this.#target, 'meta', 'target-role', wanted);
+      }),
+    );
   }
 }

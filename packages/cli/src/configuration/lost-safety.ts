@@ -1,9 +1,11 @@
 import { type ControlClient, lossOf } from '@holdfast/client';
 import type { Configuration, ConfigurationChange, Resource } from '@holdfast/model';
+import { standbyRisks } from '../database/standby-risks.ts';
 import type { Preview } from './change-plan.ts';
 
 /** Time for it: a very large cluster hears of the rest from its own forecast, right after the change. Milliseconds. */
 const BUDGET_MS = 3000;
+const DATABASE_AGENTS = /^ocf:holdfast:(postgres|mariadb|mongodb)$/;
 
 /**
  * Members whose loss would stop more after a change than now: one sentence for each, about what is new. Nothing is
@@ -14,14 +16,16 @@ export async function lostSafety(
   preview: () => Promise<Preview | undefined>,
 ): Promise<string[]> {
   const beganMs = performance.now();
-  const { forecast = [] } = await client.status();
+  const { forecast = [], resources } = await client.status();
   const bearable = forecast.filter(({ quorum }) => quorum);
-  const after = bearable.length === 0 ? undefined : (await preview())?.after;
-  if (after === undefined) return [];
+  // A node in standby keeps its vote but not its replica, so that risk exists even where no node can be lost.
+  const hasDatabase = resources.some(({ agent }) => DATABASE_AGENTS.test(agent));
+  const { now, after } = (bearable.length > 0 || hasDatabase ? await preview() : undefined) ?? {};
+  if (now === undefined || after === undefined) return [];
   const online = new Set(after.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name));
   const { lossesIn } = await import('@holdfast/simulate');
   const losses = lossesIn(after);
-  const found: string[] = [];
+  const found = standbyRisks(now, after, Date.now());
   for (const loss of bearable) {
     if (!online.has(loss.member) || performance.now() - beganMs > BUDGET_MS) continue;
     const known = new Set(loss.stops.map(({ resource }) => resource));

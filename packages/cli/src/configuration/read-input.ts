@@ -22,8 +22,21 @@ export function readTextFile(file: string): string {
   return decodeText(readFileSync(file), file);
 }
 
-/** As a stream: a pipe that has nothing yet is waited for. */
-async function readStandardInput(): Promise<Buffer> {
+/** Reads a token or a key from a file, or for `-` from standard input. @throws HoldfastError USAGE */
+export async function readSecretInput(file: string, what: 'token' | 'key'): Promise<string> {
+  try {
+    return (await (file === '-' ? readStandardInput() : readFile(file))).toString('utf8');
+  } catch (error) {
+    throw new HoldfastError('USAGE', { problem: `the ${what} cannot be read: ${(error as Error).message}` });
+  }
+}
+
+/**
+ * The only reader of standard input. It reads a stream, because a synchronous read of a non-blocking pipe fails with
+ * EAGAIN while the pipe is empty.
+ * @throws HoldfastError FILE_UNREADABLE, CONFIG_TOO_LARGE
+ */
+export async function readStandardInput(): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   try {

@@ -1,22 +1,30 @@
-import type { CopyReport, PromotionNote } from '@holdfast/model';
+import {
+  type CopyReport,
+  isSilent,
+  type PromotionNote,
+  type ReplicaSetState,
+  replicaProblem,
+} from '@holdfast/model';
 import { formatAge } from '../status/format-status.ts';
 import type { Paint } from '../status/paint.ts';
-import { type DatabaseView, isSilent } from './read-databases.ts';
+import type { DatabaseView } from './read-databases.ts';
 
 const UNITS = ['KB', 'MB', 'GB', 'TB'] as const;
 
 /** A database as lines for people: its copies, which machines it can lose, and what its promotions have cost. */
 export function formatDatabase(database: DatabaseView, nowMs: number, paint: Paint): string[] {
-  const { id, copies, record } = database;
+  const { id, copies, record, replicaSet, unmonitored } = database;
   const rows = copies.map((copy) => rowOf(copy, nowMs));
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   const safe = database.safeToLose;
   const { count = 0, among = [] } = record?.acknowledgement ?? {};
   return [
-    `${paint.bold(id)}:${record ? ` ${demandText(count, among)}` : ''}`,
+    `${paint.bold(id)}:${record ? ` ${demandText(count, among)}` : ''}${replicaSet ? ` ${votesText(replicaSet)}` : ''}`,
     ...rows.map((row) =>
       `  ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd(),
     ),
+    ...(replicaSet?.problems ?? []).map((problem) => `  ${paint.bad(problem)}`),
+    ...(unmonitored ? [`  in maintenance on ${unmonitored.join(', ')}: these lines may be out of date`] : []),
     `  safe to lose: ${safe.length > 1 ? 'any one of ' : ''}${safe.join(', ') || paint.bad('none')}`,
     ...(record?.promotions ?? []).map((note) => `  ${promotionText(note, copies, nowMs)}`),
   ];
@@ -27,18 +35,32 @@ function demandText(count: number, among: readonly string[]): string {
   return `commits wait for ${count === among.length ? '' : `${count} of `}${among.join(', ')}`;
 }
 
+function votesText({ name, voters, majority, available }: ReplicaSetState): string {
+  if (voters === 0) return `replica set ${name}, members unknown`;
+  return `replica set ${name}, ${available} of ${voters} voting members healthy, ${majority} needed`;
+}
+
 function rowOf(copy: CopyReport, nowMs: number): string[] {
-  const { node, role, shown, upstream, lag, lagMs, unit, sync, atMs, trouble } = copy;
-  const behind =
-    lag === undefined ? '' : `${amountText(lag, unit)}, ${((lagMs ?? 0) / 1000).toFixed(1)} s behind`;
+  const { node, role, shown, upstream, lag, lagMs, unit, sync, atMs } = copy;
+  const delay = `${((lagMs ?? 0) / 1000).toFixed(1)} s behind`;
+  const delayAlone = copy.replicaSet && lagMs !== undefined ? delay : '';
+  const behind = lag === undefined ? delayAlone : `${amountText(lag, unit)}, ${delay}`;
   const notes = [
     upstream && role !== 'building' ? `follows ${upstream}` : '',
     role === 'building' && upstream ? `gets its data from ${upstream}` : '',
     sync === 'waits' ? 'synchronous' : '',
-    trouble ?? '',
+    copy.pendingRestart ? `restart pending (${copy.pendingRestart.join(', ')})` : '',
+    // The age of the report has a note of its own.
+    replicaProblem(copy, atMs) ?? '',
     isSilent(copy, nowMs) ? `said so ${formatAge(nowMs - atMs)} ago` : '',
   ];
-  return [node, role, shown ?? '-', behind, notes.filter((each) => each !== '').join('; ')];
+  return [
+    node,
+    copy.replicaSet?.state ?? role,
+    shown ?? '-',
+    behind,
+    notes.filter((each) => each !== '').join('; '),
+  ];
 }
 
 function promotionText(

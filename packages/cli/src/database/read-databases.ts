@@ -1,3 +1,4 @@
+import type { LossForecast, StatusReport } from '@holdfast/client';
 import {
   type AttributeBlock,
   type ClusterInformation,
@@ -5,11 +6,14 @@ import {
   copyReportFromText,
   primitivesOf,
   privateAttribute,
+  type ReplicaSetState,
   type ReplicationRecord,
+  replicaSetState,
   replicationRecordFromText,
   replicationRecordName,
   safeToLose,
 } from '@holdfast/model';
+import { reportsOf } from '../status/resource-state.ts';
 import { databaseOfPgsql } from './pgsql-copies.ts';
 
 /** A replicated database as its agents describe it. */
@@ -20,14 +24,10 @@ export interface DatabaseView {
   readonly safeToLose: readonly string[];
   /** Absent for agents that keep none. */
   readonly record?: ReplicationRecord;
-}
-
-/** A copy that has said nothing for so long, or for several monitors, may be anything by now. Milliseconds. */
-const SILENT_MS = 120_000;
-
-/** True for a copy whose last word is old; agents that keep no record say no time. */
-export function isSilent({ atMs }: CopyReport, nowMs: number): boolean {
-  return atMs > 0 && nowMs - atMs > SILENT_MS;
+  /** Present if the database elects its own primary. Such a database has no `record`. */
+  readonly replicaSet?: ReplicaSetState;
+  /** The nodes on which it is in maintenance, so that their reports may be out of date. Absent if there are none. */
+  readonly unmonitored?: readonly string[];
 }
 
 /** All replicated databases of a cluster of which an agent says something. */
@@ -41,12 +41,57 @@ export function readDatabases(information: ClusterInformation, nowMs: number): D
       const report = valueIn(node.transientAttributes, privateAttribute(name));
       return (report !== undefined && copyReportFromText(node.name, report)) || [];
     });
+    const online = copies.filter(({ node }) => isOnline(information, node));
+    const replicaSet = replicaSetState(online, nowMs);
+    if (replicaSet) return { id, copies: online, safeToLose: replicaSet.safeToLose, replicaSet };
     if (copies.length > 0 || record) {
-      const safe = safeToLose(record, copies, (each) => isSilent(each, nowMs));
+      const safe = safeToLose(record, copies, nowMs);
       return { id, copies, safeToLose: safe, ...(record ? { record } : {}) };
     }
     return databaseOfPgsql(information, id) ?? [];
   });
+}
+
+/** True if a node is an online member of the cluster. */
+export function isOnline({ status }: ClusterInformation, node: string): boolean {
+  return status.nodes.some(({ name, crmd }) => name === node && crmd === 'online');
+}
+
+/**
+ * Takes out of `safeToLose` the nodes whose loss the replicas would survive but the cluster would not: it would have no
+ * quorum, or would promote no replica.
+ */
+export function withForecast(
+  database: DatabaseView,
+  {
+    forecast = [],
+    nodes,
+  }: { readonly forecast?: readonly LossForecast[]; readonly nodes: readonly { state: string }[] },
+): DatabaseView {
+  const isSafe = (node: string): boolean => {
+    const loss = forecast.find(({ member }) => member === node);
+    // A new leader has no forecast yet, and with a node missing the quorum may have no vote to spare.
+    if (loss === undefined) return nodes.every(({ state }) => state === 'online');
+    // A replica set elects its primary without the cluster.
+    const stops = !database.replicaSet && loss.stops.some(({ resource }) => resource === database.id);
+    return loss.quorum && !stops;
+  };
+  return { ...database, safeToLose: database.safeToLose.filter(isSafe) };
+}
+
+/** Marks the instances that are in maintenance, and does not count on them in `safeToLose`. */
+export function withMaintenance(database: DatabaseView, status: StatusReport, nowMs: number): DatabaseView {
+  const { id, record, copies } = database;
+  const isAll = reportsOf(status, id).some(({ maintenance }) => maintenance);
+  const unmonitored = copies
+    .map(({ node }) => node)
+    .filter((node) => isAll || status.nodes.some(({ name, maintenance }) => name === node && maintenance));
+  if (unmonitored.length === 0) return database;
+  return {
+    ...database,
+    unmonitored,
+    ...(record && { safeToLose: safeToLose(record, copies, nowMs, unmonitored) }),
+  };
 }
 
 /** Value of a name in blocks that always apply. */

@@ -1,16 +1,19 @@
 import { printObject, showObjects } from '@holdfast/formats';
-import { type Configuration, type SecretTest, withoutSecrets } from '@holdfast/model';
+import { type Configuration, type SecretTest, withoutRecords, withoutSecrets } from '@holdfast/model';
 
 /**
  * Differences between two configurations, object by object, as statements: `-` as it was, `+` as it is then. Values of
- * secrets are not told, only that one is another.
+ * secrets are not told, only that one is another. Runtime records are left out.
  */
 export function configurationDifference(
   before: Configuration,
   after: Configuration,
   isSecret: SecretTest,
 ): string[] {
-  const [old, next] = [objectsOf(before, isSecret), objectsOf(after, isSecret)];
+  const [old, next] = [
+    objectsOf(withoutRecords(before), isSecret),
+    objectsOf(withoutRecords(after), isSecret),
+  ];
   const lines: string[] = [];
   for (const key of new Set([...old.keys(), ...next.keys()])) {
     const [was, is] = [old.get(key), next.get(key)];

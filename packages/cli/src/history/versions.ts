@@ -32,11 +32,30 @@ function versionOf({ event, atMs, fields }: HistoryEvent): Version[] {
   return [{ version, atMs, who: String(who), reason, difference }];
 }
 
+/**
+ * Returns true if a node was already a member when a version was committed. False for all nodes if the history no
+ * longer reaches back to that version. @throws HoldfastError
+ */
+export async function fetchMembership(
+  client: ControlClient,
+  name: string,
+): Promise<(node: string) => boolean> {
+  const atMs = (await fetchVersions(client, 0)).find((each) => each.version === versionNumber(name))?.atMs;
+  if (atMs === undefined) return () => false;
+  const { events } = await client.history({ sinceMs: atMs, untilMs: Date.now(), words: [' joined'] });
+  const actions = new Set(events.map(({ fields }) => fields.action));
+  return (node) => !actions.has(`member ${node} joined`);
+}
+
+function versionNumber(name: string): number {
+  return Number(/^v?(\d+)$/.exec(name)?.[1] ?? Number.NaN);
+}
+
 /** `17`, `v17`, or `now`. @throws HoldfastError USAGE, NOT_KEPT */
 export async function fetchVersion(client: ControlClient, name: string): Promise<Configuration> {
   const state = await fetchConfiguration(client);
   if (name === 'now') return state.configuration;
-  const version = Number(/^v?(\d+)$/.exec(name)?.[1] ?? Number.NaN);
+  const version = versionNumber(name);
   if (!Number.isSafeInteger(version))
     throw new HoldfastError('USAGE', {
       problem: `"${name}" is no version: a number of "configure versions", or now`,

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import {
   type ConfigurationDraft,
+  keepingRecords,
   type ParsedStatement,
   readStatements,
   statementId,
@@ -24,10 +25,8 @@ export function pushDifference(file: string, original: string): PcsEdit {
       const ids = gone
         .flatMap(({ statement }) => statementId(statement) ?? [])
         .filter((id) => draft.find(id));
-      draft.replaceSelection(
-        ids,
-        after.filter((each) => !known.has(textOf(each))),
-      );
+      const changed = after.filter((each) => !known.has(textOf(each)));
+      keepingRecords(draft, () => draft.replaceSelection(ids, changed));
     },
   };
 }

@@ -1,5 +1,5 @@
 import { type ConfigurationDraft, findInBlocks } from '@holdfast/formats';
-import { HoldfastError, type Primitive } from '@holdfast/model';
+import { HoldfastError, type Primitive, REMOTE_ALTERNATIVE } from '@holdfast/model';
 import { addToGroup, cloneResource } from './pcs-collective.ts';
 import { changeMeta, isFenceDevice, resourceOf } from './pcs-objects.ts';
 import { newOperations, updateOperation, writtenOperations } from './pcs-operations.ts';
@@ -74,7 +74,7 @@ function refuseAction(pairs: readonly Pair[]): void {
 /** There are no remote nodes. @throws HoldfastError USAGE */
 function refuseRemote({ provider, type }: Primitive, meta: readonly Pair[]): void {
   if ((provider === 'pacemaker' && type === 'remote') || meta.some(([name]) => name === 'remote-node'))
-    throw misused('machines that only run resources are members, too: "holdfast cluster token" lets them in');
+    throw misused(`remote nodes and guest nodes are not supported; ${REMOTE_ALTERNATIVE}`);
 }
 
 /** Refuses a resource that could not work. @throws HoldfastError USAGE */

@@ -1,6 +1,7 @@
 import {
   bondWeakly,
   ConfigurationDraft,
+  keepingRecords,
   modifyGroup,
   printConfiguration,
   readStatements,
@@ -215,7 +216,7 @@ export class ConfigureLevel {
           throw new HoldfastError('USAGE', {
             problem: 'erase takes everything but the nodes, erase nodes those',
           });
-        draft.erase(first === 'nodes' ? 'nodes' : 'others');
+        keepingRecords(draft, () => draft.erase(first === 'nodes' ? 'nodes' : 'others'));
         break;
       case 'filter':
         // The shell makes nothing of no program: everything would be deleted.
@@ -305,7 +306,7 @@ export class ConfigureLevel {
     if (file === undefined || !['update', 'replace', 'push'].includes(method ?? ''))
       throw new HoldfastError('USAGE', { problem: 'load [xml] update|replace|push FILE' });
     const statements = readStatements(await this.#host.read(file), { source: file });
-    if (method === 'update') draft.update(statements);
+    if (method === 'update') keepingRecords(draft, () => draft.update(statements));
     else {
       const isPush = method === 'push';
       if (statements.length === 0 && file !== '/dev/null')
@@ -313,7 +314,9 @@ export class ConfigureLevel {
           problem: `${file} holds no statements; "erase" deletes everything`,
         });
       const replaced = draft.objects().filter(({ kind }) => kind !== 'node' || isPush);
-      draft.replaceSelection(replaced.map(nameOf), statements, { keepsOptions: isPush });
+      keepingRecords(draft, () =>
+        draft.replaceSelection(replaced.map(nameOf), statements, { keepsOptions: isPush }),
+      );
     }
     return draft;
   }

@@ -74,9 +74,11 @@ function formatRest(status: StatusReport, { paint, width }: BriefFormat): string
   const { well, disabled, copies } = countServices(status);
   const names = online.length === 0 ? '' : `: ${listed(online, 12)}`;
   const members = `${online.length} of ${nodes.length} members online${names}${leader === null ? '' : `; ${leader} leads`}`;
+  const waiting = status.resources.filter((each) => each.awaitsTicket !== undefined && !each.disabled).length;
   const facts = [
     quorate && well > 0 && copies > well ? `${copies} copies run` : '',
-    disabled > 0 ? `${disabled} disabled` : '',
+    disabled > waiting ? `${disabled - waiting} disabled` : '',
+    waiting > 0 ? `${waiting} waiting for a ticket` : '',
     transition?.state === 'running'
       ? `under way: ${transition.done} of ${transition.done + transition.pending} steps done`
       : '',

@@ -1,4 +1,4 @@
-import type { FailureReport, FenceReport, NodeReport, StatusReport } from '@holdfast/client';
+import type { FailureReport, FenceReport, NodeReport, StatusReport, TicketReport } from '@holdfast/client';
 import { INFINITY_SCORE, ocfCodeText, visibleData } from '@holdfast/model';
 import { formatResources } from './format-resources.ts';
 import type { Paint } from './paint.ts';
@@ -34,6 +34,7 @@ export function formatStatus(report: StatusReport, format: StatusFormat): string
       status.failures.map((each) => formatFailure(each, format)),
       format,
     ),
+    ...section('Tickets:', (status.tickets ?? []).map(formatTicket), format),
     ...section('Fencing:', formatFencing(status, format), format),
     ...section(
       'Warnings:',
@@ -41,6 +42,11 @@ export function formatStatus(report: StatusReport, format: StatusFormat): string
       format,
     ),
   ];
+}
+
+function formatTicket({ id, granted, standby, expiresAtMs }: TicketReport): string {
+  const expiry = expiresAtMs === undefined ? '' : ` until ${new Date(expiresAtMs).toISOString()}`;
+  return `  * ${id}: ${granted ? `granted${expiry}` : 'revoked'}${standby ? ', in standby' : ''}`;
 }
 
 function section(title: string, lines: readonly string[], { paint }: StatusFormat): string[] {
@@ -130,15 +136,17 @@ function nodeState({ state }: NodeReport, paint: Paint): string {
 }
 
 function formatFailure(failure: FailureReport, { paint, nowMs }: StatusFormat): string {
-  const { resource, node, operation, rcCode, exitReason, failCount, atMs } = failure;
+  const { resource, node, operation, rcCode, exitReason, failCount, atMs, retryInMs } = failure;
   const text = exitReason ?? ocfCodeText(rcCode);
   const why = text ? ` (${text})` : '';
   const times =
-    failCount >= INFINITY_SCORE
-      ? ', not tried again there'
-      : failCount > 1
-        ? `, failed ${failCount} times`
-        : '';
+    retryInMs !== undefined
+      ? `, tried again there in ${Math.ceil(retryInMs / 1000)} s`
+      : failCount >= INFINITY_SCORE
+        ? ', not tried again there'
+        : failCount > 1
+          ? `, failed ${failCount} times`
+          : '';
   return `  * ${paint.bad(resource)} ${operation} on ${node} returned ${rcCode}${why} ${formatAge(nowMs - atMs)} ago${times}`;
 }
 

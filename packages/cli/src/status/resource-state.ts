@@ -1,6 +1,8 @@
 import type { CopyReport, ResourceReport, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
+const IN_TRANSIT: readonly CopyReport['role'][] = ['Starting', 'Stopping', 'Migrating'];
+
 /** The reports of a resource: itself, its instances, or everything in it. */
 export function reportsOf(status: StatusReport, id: string): ResourceReport[] {
   return status.resources.filter(
@@ -26,20 +28,35 @@ export function isRunning(status: StatusReport, id: string): boolean {
 
 /** True when nothing of the resource runs or is about to. */
 export function isStopped(status: StatusReport, id: string): boolean {
-  return reportsOf(status, id).every((each) => each.role === 'Stopped' && each.nodes.length === 0);
+  return reportsOf(status, id).every(
+    (each) => each.role === 'Stopped' && each.nodes.length === 0 && !isUnproven(each),
+  );
 }
 
-function isUp({ role, nodes, copies = [] }: ResourceReport): boolean {
-  if (copies.some((copy) => copy.role === 'Starting')) return false;
+/** True if the resource is reported nowhere, but may still run on a node that is lost or has left in maintenance. */
+export function isUnproven({ nodes, blocked, failed }: ResourceReport): boolean {
+  return nodes.length === 0 && blocked && !failed;
+}
+
+/** True if an instance of the resource is promoted. */
+export function isPromoted(status: StatusReport, id: string): boolean {
+  return reportsOf(status, id).some((each) => copiesOf(each).some(({ role }) => role === 'Promoted'));
+}
+
+function isUp(report: ResourceReport): boolean {
+  const { role, nodes } = report;
+  if (copiesOf(report).some((copy) => copy.failed || IN_TRANSIT.includes(copy.role))) return false;
   return nodes.length > 0 && ['Started', 'Promoted', 'Unpromoted'].includes(role);
 }
 
 /** Why a resource is not where it should be, in words. */
 export function explainState(status: StatusReport | undefined, id: string): string {
-  const report = status && reportsOf(status, id).find((each) => each.reason !== null || !isUp(each));
+  const report =
+    status && reportsOf(status, id).find((each) => each.reason !== null || !isUp(each) || each.lacksPromoted);
   if (!report) return status ? `${id} runs on ${nodesOf(status, id).join(' ')}` : 'the cluster said nothing';
   const why = report.reason ? `: ${report.reason}` : '';
-  return `${report.id} is ${report.role}${report.nodes.length > 0 ? ` on ${report.nodes.join(' ')}` : ''}${why}`;
+  const state = report.failed ? `FAILED (${report.role})` : report.role;
+  return `${report.id} is ${state}${report.nodes.length > 0 ? ` on ${report.nodes.join(' ')}` : ''}${why}`;
 }
 
 /**

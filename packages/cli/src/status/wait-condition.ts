@@ -1,7 +1,7 @@
 import { countServices, isUnheard, levelOf, listed, problemsOf, type StatusReport } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import { copiesOf, explainState, isRunning, isStopped, reportsOf } from './resource-state.ts';
+import { explainState, isPromoted, isRunning, isStopped, reportsOf } from './resource-state.ts';
 import { withoutEnd } from './simple-line.ts';
 
 /** Something a script waits for. */
@@ -54,8 +54,7 @@ const WORDS: Readonly<Record<string, string>> = {
 
 const RESOURCE_STATES: Readonly<Record<string, (status: StatusReport, id: string) => boolean>> = {
   running: isRunning,
-  promoted: (status, id) =>
-    reportsOf(status, id).some((each) => copiesOf(each).some(({ role }) => role === 'Promoted')),
+  promoted: isPromoted,
 };
 
 /**

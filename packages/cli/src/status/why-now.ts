@@ -33,6 +33,7 @@ export function whyNow({ id, status, now }: WhyQuestion): string[] {
     ...(here.length > 0 ? reasonsFor(parts, here) : []),
     ...reasonsAgainst(parts, here, explanation),
     ...missingInstances(status, id),
+    ...retries(status, id),
     ...(isRunning(status, id) ? unwatched(status, id) : remedies(status, id, parts)),
   ];
 }
@@ -46,6 +47,14 @@ function stateLines(status: StatusReport, id: string, parts: readonly ResourceEx
   const own = [...new Set(reasons)].filter((reason) => !nodes.has(/^([^:,]+)[:,]/.exec(reason)?.[1] ?? ''));
   if (own.length > 0) return [explainState(status, id)];
   return [here.length > 0 ? `${id} runs on ${listed(here, 12)} only in part` : `${id} does not run`];
+}
+
+/** The leader's note on the next automatic retry, which is part of its reason. */
+function retries(status: StatusReport, id: string): string[] {
+  return reportsOf(status, id).flatMap(({ id: resource, reason }) => {
+    const note = /\(((?:not )?tried again by itself [^)]*)\)/.exec(reason ?? '')?.[1];
+    return note === undefined ? [] : [`  ${resource} is ${note}`];
+  });
 }
 
 /** Reasons that speak for the places it has. */

@@ -14,6 +14,7 @@ import { connectHere } from '../command/connect-here.ts';
 import { shadowFile, writeShadow } from '../crm/shadow-copies.ts';
 import { answerAboutAgents, answerAboutFenceAgents } from './agent-questions.ts';
 import { ClientCluster } from './client-cluster.ts';
+import { ProgramInput } from './program-input.ts';
 
 const COPIES: ConfigurationCopies = {
   path: shadowFile,
@@ -28,23 +29,24 @@ const ABOUT_AGENTS: Readonly<Record<string, typeof answerAboutAgents>> = {
   stonith_admin: answerAboutFenceAgents,
 };
 
-/** Answers a command of Pacemaker's in this process, from a daemon or a file. */
+/** Answers a command of Pacemaker's in this process, from a daemon or a file. `origin` is for the audit record. */
 export async function answerHere(
   program: string,
   args: readonly string[],
   to: Destination = {},
+  origin?: string,
 ): Promise<CommandAnswer> {
-  const readInput = (path: string) => readFileSync(path === '-' ? 0 : path, 'utf8');
+  const input = new ProgramInput();
   try {
     const environment = { ...process.env };
-    const call = { program, args, environment, readInput, copies: COPIES };
+    const call = { program, args, environment, readInput: input.read, copies: COPIES };
     const told = await ABOUT_AGENTS[program]?.(call);
     if (told) return await answerInForm(call, async () => told);
     // Copies are made of the cluster, and given to it, whichever of them is chosen.
     if (program === 'crm_shadow') delete process.env.CIB_shadow;
-    const cluster = isStandalone(program, args) ? undefined : await connected(to);
+    const cluster = isStandalone(program, args) ? undefined : await connected(to, origin);
     if (cluster === 'without leader') return await answerByDaemon(program, args, to);
-    const answer = await runProgram(call, cluster);
+    const answer = await input.supply(() => runProgram(call, cluster));
     return answer.byDaemon ? await answerByDaemon(program, args, to) : answer;
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
@@ -58,9 +60,15 @@ const MOST_BYTES = 64 * 1024 * 1024;
 const BY_DAEMON = 'HOLDFAST_BY_DAEMON';
 
 /** Without a leader only the daemon itself knows the configuration. */
-async function connected(to: Destination): Promise<ClientCluster | 'without leader'> {
+async function connected(
+  to: Destination,
+  origin: string | undefined,
+): Promise<ClientCluster | 'without leader'> {
   try {
-    return await ClientCluster.connect(connectHere(to), cibFileOf(to) !== undefined);
+    return await ClientCluster.connect(
+      connectHere(to, origin === undefined ? {} : { origin }),
+      cibFileOf(to) !== undefined,
+    );
   } catch (error) {
     const isLost = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
     if (!isLost || process.getuid?.() !== 0 || process.env[BY_DAEMON]) throw error;

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { HoldfastError } from '@holdfast/model';
+import { readSecretInput } from '../configuration/read-input.ts';
 import { Dialogue } from '../example/dialogue.ts';
 
 /** Access key of an object store. */
@@ -16,7 +16,7 @@ export interface StoreKey {
  */
 export async function readKey(source: string): Promise<StoreKey> {
   if (source === '-' && process.stdin.isTTY) return askForKey();
-  const key = keyIn(textOf(source));
+  const key = keyIn(await readSecretInput(source, 'key'));
   if (key === undefined) {
     const problem =
       'the key is two words, its id and its secret, or has lines aws_access_key_id=... and aws_secret_access_key=...';
@@ -44,13 +44,5 @@ async function askForKey(): Promise<StoreKey> {
     return { keyId, secret };
   } finally {
     dialogue.close();
-  }
-}
-
-function textOf(source: string): string {
-  try {
-    return readFileSync(source === '-' ? 0 : source, 'utf8');
-  } catch (error) {
-    throw new HoldfastError('USAGE', { problem: `the key cannot be read: ${(error as Error).message}` });
   }
 }

@@ -36,6 +36,10 @@ export class ClusterStop extends PlannedCommand {
       if (!flags.wait) return answer;
       const end = await waitForEnd(client, { withinMs: LONGEST_MS, say: (line) => this.say(line) });
       const goOn = kept.map(({ id }) => id).join(', ');
+      if (end.cutOff)
+        this.error('this node lost contact with the cluster before it had stopped: check the other nodes', {
+          exit: 1,
+        });
       if (end.ended)
         this.say(
           goOn ? `the cluster has stopped; not managed, and running on: ${goOn}` : 'the cluster has stopped',

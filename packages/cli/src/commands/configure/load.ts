@@ -1,4 +1,4 @@
-import { type ConfigurationDraft, readStatements, statementId } from '@holdfast/formats';
+import { type ConfigurationDraft, keepingRecords, readStatements, statementId } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../../command/consent.ts';
@@ -16,7 +16,7 @@ export class ConfigureLoad extends EditCommand {
   static override summary = 'Load statements or a CIB from a file, as one transaction.';
   static override description =
     'update (the default) adds new objects and replaces those that exist; replace makes the configuration exactly what ' +
-    'the file says. The text may be UTF-8 or UTF-16, statements or XML; lines that only steer a shell are passed over.';
+    'the file says. The text may be UTF-8 or UTF-16, statements or XML; lines that only steer a shell are passed over. Runtime records, such as the primary of a replicated database, stay as they are.';
   static override examples = [
     '<%= config.bin %> configure load web.crm',
     '<%= config.bin %> configure load replace cib.xml',
@@ -45,11 +45,12 @@ export class ConfigureLoad extends EditCommand {
     if (isWhole && statements.length === 0 && file !== NOTHING) await this.#confirmEmpty(flags, file);
     return this.change(
       flags,
-      (draft) => {
-        const ids = idsOf(draft, flags['keep-nodes']);
-        if (isWhole) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
-        else draft.update(statements);
-      },
+      (draft) =>
+        keepingRecords(draft, () => {
+          const ids = idsOf(draft, flags['keep-nodes']);
+          if (isWhole) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
+          else draft.update(statements);
+        }),
       `${file} is loaded`,
     );
   }

@@ -1,18 +1,18 @@
-import { type Configuration, changeToJson, diffConfigurations } from '@holdfast/model';
+import { type Configuration, changeToJson, diffConfigurations, withRecordsOf } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 import { planChange } from '../../configuration/change-plan.ts';
 import { type EditResult, fetchConfiguration } from '../../configuration/edit-configuration.ts';
 import { secretParameters } from '../../configuration/secret-parameters.ts';
 import { configurationDifference } from '../../history/configuration-difference.ts';
-import { fetchVersion } from '../../history/versions.ts';
+import { fetchMembership, fetchVersion } from '../../history/versions.ts';
 
 /** `holdfast configure restore N`: the configuration as it was, in one transaction. */
 export class ConfigureRestore extends EditCommand {
   static override summary = 'Make the configuration what it was in a version, as one transaction.';
   static override description =
     'What would differ and what would stop, start or move is told first; with --dry-run that is all. The result is a ' +
-    'version of its own, so that this can be undone, too. Nodes that came or went since stay as they are.';
+    'version of its own, so that this can be undone, too. Runtime records, and nodes that came or went since, stay as they are.';
   static override examples = [
     '<%= config.bin %> configure restore 17 --dry-run',
     '<%= config.bin %> configure restore 17',
@@ -26,7 +26,10 @@ export class ConfigureRestore extends EditCommand {
     const client = this.client(flags);
     const base = await fetchConfiguration(client);
     const { configuration: now } = base;
-    const wanted = withNodesOf(now, await fetchVersion(client, args.version));
+    const version = await fetchVersion(client, args.version);
+    const namesAll = now.nodes.every(({ name }) => version.nodes.some((node) => node.name === name));
+    const wasMember = namesAll ? () => true : await fetchMembership(client, args.version);
+    const wanted = withRecordsOf(now, withNodesOf(now, version, wasMember));
     this.say(...configurationDifference(now, wanted, await secretParameters(client, now, wanted)));
     const change = diffConfigurations(now, wanted);
     if (!flags['dry-run'] && change.operations.length > 0)
@@ -36,8 +39,19 @@ export class ConfigureRestore extends EditCommand {
   }
 }
 
-/** Attributes of nodes are configured; which nodes there are is not. */
-function withNodesOf(now: Configuration, wanted: Configuration): Configuration {
+/**
+ * Attributes of nodes are configured; which nodes there are is not. A member appears in the configuration only with its
+ * first attribute, so one that the version does not name had none.
+ */
+function withNodesOf(
+  now: Configuration,
+  wanted: Configuration,
+  wasMember: (node: string) => boolean,
+): Configuration {
   const before = new Map(wanted.nodes.map((node) => [node.name, node]));
-  return { ...wanted, nodes: now.nodes.map((node) => before.get(node.name) ?? node) };
+  const nodes = now.nodes.map(
+    (node) =>
+      before.get(node.name) ?? (wasMember(node.name) ? { ...node, attributes: [], utilization: [] } : node),
+  );
+  return { ...wanted, nodes };
 }

@@ -3,7 +3,12 @@ import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { previewChange } from '../../configuration/change-plan.ts';
 import { formatDatabase } from '../../database/format-database.ts';
-import { databaseAsJson, readDatabases } from '../../database/read-databases.ts';
+import {
+  databaseAsJson,
+  readDatabases,
+  withForecast,
+  withMaintenance,
+} from '../../database/read-databases.ts';
 import { paint, wantsColour } from '../../status/paint.ts';
 
 /** `holdfast db status`. */
@@ -15,8 +20,11 @@ export class DbStatus extends HoldfastCommand {
   override async run(): Promise<readonly unknown[]> {
     const { args, flags } = await this.parse(DbStatus);
     const nowMs = Date.now();
-    const preview = await previewChange(this.client(flags));
-    const all = preview ? readDatabases(preview.now, nowMs) : [];
+    const client = this.client(flags);
+    const [preview, status] = await Promise.all([previewChange(client), client.status()]);
+    const all = (preview ? readDatabases(preview.now, nowMs) : []).map((each) =>
+      withForecast(withMaintenance(each, status, nowMs), status),
+    );
     const databases = all.filter(({ id }) => args.id === undefined || id === args.id);
     if (args.id !== undefined && databases.length === 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'replicated database', id: args.id });

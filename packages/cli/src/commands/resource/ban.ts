@@ -4,7 +4,7 @@ import { Args } from '@oclif/core';
 import { endOf, LIFETIME_FLAGS } from '../../command/lifetime.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
 import type { EditResult } from '../../configuration/edit-configuration.ts';
-import { nodesOf, refuseStranger } from '../../status/resource-state.ts';
+import { isUnproven, nodesOf, refuseStranger, reportsOf } from '../../status/resource-state.ts';
 
 /** `holdfast resource ban ID [NODE]`. */
 export class ResourceBan extends ResourceCommand {
@@ -36,7 +36,7 @@ export class ResourceBan extends ResourceCommand {
         flags.wait,
         args.id,
         `moving ${args.id} away from ${node}`,
-        (each) => !nodesOf(each, args.id).includes(node),
+        (each) => !nodesOf(each, args.id).includes(node) && !reportsOf(each, args.id).some(isUnproven),
       );
     return edit;
   }

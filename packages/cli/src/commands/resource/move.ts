@@ -1,21 +1,22 @@
-import type { ControlClient } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
 import {
   banNode,
-  type ConfigurationDraft,
+  ConfigurationDraft,
   clearMoves,
-  findInBlocks,
   movesOf,
   preferNode,
   type Statement,
 } from '@holdfast/formats';
-import { type Configuration, HoldfastError } from '@holdfast/model';
+import { changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { endOf, LIFETIME_FLAGS } from '../../command/lifetime.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
+import { previewChange } from '../../configuration/change-plan.ts';
 import { editConfiguration, fetchConfiguration } from '../../configuration/edit-configuration.ts';
 import { type Destination, refuseVainMove } from '../../configuration/refuse-vain-move.ts';
-import { isRunning, nodesOf, refuseStranger } from '../../status/resource-state.ts';
+import { MigrationWatch } from '../../status/migration-watch.ts';
+import { explainState, isRunning, nodesOf, refuseStranger, reportsOf } from '../../status/resource-state.ts';
 
 /** `holdfast resource move ID [NODE]`. */
 export class ResourceMove extends ResourceCommand {
@@ -23,8 +24,8 @@ export class ResourceMove extends ResourceCommand {
     'Move a resource to a node, or away from where it is, and wait until it runs there.';
   static override description =
     'A move to where the resource cannot run is refused at once. The constraint that moves it is removed once the ' +
-    'resource runs there and stickiness keeps it; without stickiness it stays, and "resource clear" removes it. A move ' +
-    'that does not come about takes its constraint back.';
+    'resource runs there, unless the policy engine would then move it again; "resource clear" removes a constraint ' +
+    'that stays. A move that does not come about takes its constraint back. A failed live migration exits with status 1.';
   static override aliases = ['resource:migrate'];
   static override args = {
     id: Args.string({ description: 'the resource', required: true }),
@@ -62,14 +63,15 @@ export class ResourceMove extends ResourceCommand {
     const edit = await this.change(flags, place, `${id}: asked to move`);
     if (!edit.applied || this.waitOf(flags) === 0)
       return { moved: id, nodes: from, constraintKept: edit.applied };
-    const nodes = await this.#arrival(flags, target, before);
+    const nodes = await this.#arrival(flags, target, { before, migration: new MigrationWatch(id, status) });
     this.say(`${id} runs on ${nodes.join(' ')}`);
     if (end.until !== undefined) {
       this.say(`the constraint ends at ${end.until}`);
       return { moved: id, nodes, constraintKept: true };
     }
-    const { configuration } = await fetchConfiguration(client);
-    if (flags.keep || !isSticky(configuration)) {
+    const need = flags.keep ? undefined : await whyConstraintStays(client, id);
+    if (need !== undefined) this.say(need);
+    if (flags.keep || need !== undefined) {
       this.say(`the constraint stays; remove it with: holdfast resource clear ${id}`);
       return { moved: id, nodes, constraintKept: true };
     }
@@ -84,26 +86,32 @@ export class ResourceMove extends ResourceCommand {
   async #arrival(
     flags: ChangeFlags & { readonly wait: number },
     { id, node, source }: Destination,
-    before: readonly Statement[],
+    { before, migration }: { before: readonly Statement[]; migration: MigrationWatch },
   ): Promise<readonly string[]> {
     const client = this.client(flags);
     const isThere = (nodes: readonly string[]): boolean =>
       node === undefined
         ? nodes.some((each) => each !== source) && !nodes.includes(source ?? '')
         : nodes.includes(node);
+    // After a failed migration the wait is for the recovery, wherever it takes place.
+    const isOver = (status: StatusReport): boolean => {
+      migration.observe(status);
+      return isRunning(status, id) && (migration.problem !== undefined || isThere(nodesOf(status, id)));
+    };
     try {
-      const status = await this.waitFor(
-        client,
-        flags.wait,
-        id,
-        `moving ${id}`,
-        (each) => isThere(nodesOf(each, id)) && isRunning(each, id),
-      );
-      return nodesOf(status, id);
+      // A member takes its whole group along, and returns with it if another member cannot start there.
+      const [whole = id] = reportsOf(await client.status(), id)[0]?.parents ?? [];
+      const status = await this.waitFor(client, flags.wait, whole, `moving ${id}`, isOver);
+      if (migration.problem === undefined) return nodesOf(status, id);
     } catch (error) {
-      await this.#takeBack(client, id, { before, isThere });
-      throw error;
+      if (migration.problem === undefined) {
+        await this.#takeBack(client, id, { before, isThere });
+        throw error;
+      }
     }
+    await this.#takeBack(client, id, { before, isThere });
+    const state = explainState(await client.status(), id);
+    throw new HoldfastError('MIGRATION_FAILED', { id, problem: migration.problem, state });
   }
 
   async #takeBack(
@@ -114,8 +122,9 @@ export class ResourceMove extends ResourceCommand {
     const stays = `the constraint stays; remove it with: holdfast resource clear ${id}`;
     try {
       // On its way it would only be sent back.
-      if (isThere(nodesOf(await client.status(), id))) {
-        this.logToStderr(`${id} is still on its way; ${stays}`);
+      const status = await client.status();
+      if (isThere(nodesOf(status, id))) {
+        this.logToStderr(isRunning(status, id) ? stays : `${id} is still on its way; ${stays}`);
         return;
       }
       await editConfiguration(client, (draft) => {
@@ -129,8 +138,17 @@ export class ResourceMove extends ResourceCommand {
   }
 }
 
-/** True when resources stay where they are by default. */
-function isSticky(configuration: Configuration): boolean {
-  const value = findInBlocks(configuration.resourceDefaults, 'resource-stickiness');
-  return value !== undefined && /^(\+?inf|[1-9])/i.test(value);
+/** Why the constraint of a finished move is still needed; undefined if the resource would stay without it. */
+async function whyConstraintStays(client: ControlClient, id: string): Promise<string | undefined> {
+  const { configuration } = await fetchConfiguration(client);
+  const draft = new ConfigurationDraft(configuration);
+  clearMoves(draft, id);
+  const preview = await previewChange(
+    client,
+    changeToJson(diffConfigurations(configuration, draft.configuration())),
+  );
+  if (preview === undefined) return `the cluster cannot tell whether ${id} would stay without the constraint`;
+  const { eventualAction } = await import('@holdfast/simulate');
+  const action = eventualAction(preview.after, id);
+  return action && `without the constraint the cluster would ${action}`;
 }

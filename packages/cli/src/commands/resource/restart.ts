@@ -1,24 +1,23 @@
-import { constants } from 'node:os';
 import { ConfigurationDraft, commandTarget, setResourceValue } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import type { PlanStep } from '@holdfast/simulate';
 import { Args } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
+import { exitFor, orInterrupted } from '../../command/interruption.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
 import { editConfiguration, fetchConfiguration } from '../../configuration/edit-configuration.ts';
 import { HeldStop } from '../../configuration/held-stop.ts';
-import { isRunning, isStopped } from '../../status/resource-state.ts';
+import { isPromoted, isRunning, isStopped } from '../../status/resource-state.ts';
 
 /** A stop ends by itself so long after the longest wait for it. Milliseconds. */
 const MARGIN_MS = 30_000;
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** `holdfast resource restart ID`. */
 export class ResourceRestart extends ResourceCommand {
   static override summary = 'Stop a resource, wait, and start it again.';
   static override description =
     'What is interrupted starts again, at the latest half a minute after the longest wait (--wait): the cluster itself ' +
-    'sees to that.';
+    'sees to that. A resource that had a promoted instance counts as restarted once it has one again.';
   static override args = { id: Args.string({ description: 'the resource', required: true }) };
 
   override async run(): Promise<{ restarted: string }> {
@@ -33,6 +32,7 @@ export class ResourceRestart extends ResourceCommand {
       await this.#tell(flags, target);
       return { restarted: '' };
     }
+    const wasPromoted = isPromoted(await client.status(), args.id);
     const stop = new HeldStop(client, target);
     const signal = await orInterrupted(async () => {
       await stop.begin(waitS * 1000 + MARGIN_MS);
@@ -48,9 +48,15 @@ export class ResourceRestart extends ResourceCommand {
     );
     if (signal !== undefined) {
       this.logToStderr(`interrupted: ${args.id} starts again`);
-      process.exit(128 + constants.signals[signal]);
+      exitFor(signal);
     }
-    await this.waitFor(client, waitS, args.id, `starting ${args.id}`, (status) => isRunning(status, args.id));
+    await this.waitFor(
+      client,
+      waitS,
+      args.id,
+      `starting ${args.id}`,
+      (status) => isRunning(status, args.id) && (!wasPromoted || isPromoted(status, args.id)),
+    );
     this.say(`${args.id} runs`);
     return { restarted: args.id };
   }
@@ -71,16 +77,5 @@ export class ResourceRestart extends ResourceCommand {
     });
     this.say('nothing was applied');
     this.sayPlan(steps && { steps });
-  }
-}
-
-/** Does something until it is done, or somebody ends this process: by which signal. */
-async function orInterrupted(act: () => Promise<void>): Promise<(typeof SIGNALS)[number] | undefined> {
-  const { promise, resolve } = Promise.withResolvers<(typeof SIGNALS)[number]>();
-  for (const signal of SIGNALS) process.once(signal, resolve);
-  try {
-    return await Promise.race([act().then(() => undefined), promise]);
-  } finally {
-    for (const signal of SIGNALS) process.off(signal, resolve);
   }
 }

@@ -3,7 +3,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { ResourceCommand } from '../../command/resource-command.ts';
 import type { EditResult } from '../../configuration/edit-configuration.ts';
-import { isRunning } from '../../status/resource-state.ts';
+import { isRunning, reportsOf } from '../../status/resource-state.ts';
 
 /** `holdfast resource start ID...`. */
 export class ResourceStart extends ResourceCommand {
@@ -29,10 +29,11 @@ export class ResourceStart extends ResourceCommand {
     );
     if (edit.applied && this.waitOf(flags) > 0)
       for (const id of named) {
-        await this.waitFor(this.client(flags), flags.wait, id, `starting ${id}`, (status) =>
+        const reached = await this.waitFor(this.client(flags), flags.wait, id, `starting ${id}`, (status) =>
           isRunning(status, id),
         );
-        this.say(`${id} runs`);
+        const isUnpromoted = reportsOf(reached, id).some(({ lacksPromoted }) => lacksPromoted);
+        this.say(isUnpromoted ? `${id} is started, but no instance is promoted yet` : `${id} runs`);
       }
     return edit;
   }

@@ -151,7 +151,9 @@ export class InstalledMachine {
   /** Runs a program on the machine to its end. */
   exec(command: string, ...args: string[]): Promise<string> {
     const into = ['-t', String(this.pid), '-n', '-m', '-p', '-u', '-i', '-C', '-r', '-w'];
-    return runProgram('nsenter', [...into, 'env', `PATH=${LOGIN_PATH}`, command, ...args], 120_000);
+    // The machine has a daemon of its own, whichever socket the host's shell names.
+    const login = ['env', '-u', 'HOLDFAST_SOCKET', `PATH=${LOGIN_PATH}`];
+    return runProgram('nsenter', [...into, ...login, command, ...args], 120_000);
   }
 
   /** Runs what a person types there. */

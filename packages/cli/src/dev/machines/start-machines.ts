@@ -103,7 +103,9 @@ export function machinePlace(pid: number, directory: string, name: string): stri
   if (!existsSync(file))
     throw new HoldfastError('USAGE', { problem: `${name} has no power (dev heal ${name})` });
   const its = readFileSync(file, 'utf8').trim();
-  return [...clientPlace(pid), 'nsenter', '-t', its, '-n', '-m', '-p', '-u', '-i', '-C', '-r', '-w'];
+  const enter = ['nsenter', '-t', its, '-n', '-m', '-p', '-u', '-i', '-C', '-r', '-w'];
+  // The caller's variable names a daemon outside of the machine.
+  return [...clientPlace(pid), ...enter, 'env', '-u', 'HOLDFAST_SOCKET'];
 }
 
 /** Gives an order to the machines' switchboard. @throws HoldfastError NOT_CONNECTED with its answer if that is no yes */

@@ -1,0 +1,70 @@
+import { HoldfastError } from '@holdfast/model';
+import { Args, Flags } from '@oclif/core';
+import { DatabaseProcedure } from '../database/database-procedure.ts';
+import { readCluster } from '../database/database-state.ts';
+import { readDatabases } from '../database/read-databases.ts';
+import { refuseStranger, reportsOf } from '../status/resource-state.ts';
+import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
+import { exitFor, orInterrupted } from './interruption.ts';
+
+/** The argument that names the database. */
+export const DATABASE_ARGUMENT = Args.string({
+  description: 'the resource or its clone; needed if there are several',
+});
+
+/** The flags of a command that acts on a database. */
+export function databaseFlags(waitSeconds: number) {
+  return {
+    wait: Flags.integer({ description: 'seconds to wait for each step', default: waitSeconds, min: 1 }),
+    'dry-run': Flags.boolean({
+      description: 'check and print the steps, but change nothing',
+      default: false,
+    }),
+  };
+}
+
+/** A command that acts on a database of `ocf:holdfast:postgres` or `ocf:holdfast:mariadb`. */
+export abstract class DatabaseCommand extends HoldfastCommand {
+  /** Runs the work, and removes its temporary constraints after success, failure or a signal. */
+  protected async withDatabase(
+    flags: ConnectionFlags & { readonly wait: number },
+    {
+      name,
+      id,
+      node,
+    }: { readonly name: string; readonly id: string | undefined; readonly node?: string | undefined },
+    work: (procedure: DatabaseProcedure) => Promise<void>,
+  ): Promise<void> {
+    const path = this.fileOf(flags);
+    if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: name, path });
+    const client = this.client(flags);
+    const { information, status } = await readCluster(client);
+    if (node !== undefined) refuseStranger(status, node);
+    const cloneOf = (primitive: string) => reportsOf(status, primitive)[0]?.parents[0] ?? primitive;
+    const named = readDatabases(information, Date.now()).filter(
+      (each) => id === undefined || id === each.id || id === cloneOf(each.id),
+    );
+    const [database, ...others] = named.filter(({ record }) => record !== undefined);
+    if (others.length > 0) {
+      const ids = [database, ...others].map((each) => each?.id).join(', ');
+      throw new HoldfastError('USAGE', { problem: `name one of the databases: ${ids}` });
+    }
+    if (!database && named[0]) {
+      const problem = 'it needs ocf:holdfast:postgres or ocf:holdfast:mariadb, with a primary';
+      throw new HoldfastError('DATABASE_NOT_READY', { operation: name, id: named[0].id, problem });
+    }
+    if (!database)
+      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'replicated database', id: id ?? 'in the cluster' });
+    const procedure = new DatabaseProcedure(client, {
+      name,
+      id: database.id,
+      clone: cloneOf(database.id),
+      waitMs: flags.wait * 1000,
+      say: (line) => this.say(line),
+    });
+    const signal = await orInterrupted(() => work(procedure)).finally(() => procedure.close());
+    if (signal === undefined) return;
+    this.logToStderr(`interrupted: holdfast db status ${database.id} shows the current state`);
+    exitFor(signal);
+  }
+}

@@ -1,0 +1,38 @@
+import { Args } from '@oclif/core';
+import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
+import { reinitReplica } from '../../database/restart-instance.ts';
+
+/** `holdfast db reinit NODE [ID]`. */
+export class DbReinit extends DatabaseCommand {
+  static override summary = 'Build the replica on a node again from the primary.';
+  static override description =
+    'The old data directory is renamed to DIRECTORY.aside-TIME and never deleted, so its disk needs room for both. If ' +
+    'the command is interrupted or times out after the copy has begun, the copy goes on.';
+  static override args = {
+    node: Args.string({ description: 'the node of the replica', required: true }),
+    id: DATABASE_ARGUMENT,
+  };
+  static override flags = databaseFlags(3600);
+
+  override async run(): Promise<{ node: string }> {
+    const { args, flags } = await this.parse(DbReinit);
+    const { node } = args;
+    await this.withDatabase(
+      flags,
+      { name: 'the rebuild of a replica', id: args.id, node },
+      async (procedure) => {
+        const state = await procedure.require((now) => {
+          if (now.primary === node) throw procedure.refusal(`${node} is the primary; switch over first`);
+          const hasFailed = now.failuresOn(node).length > 0;
+          return (
+            now.nodeProblem(node) ??
+            (hasFailed || now.nodes.includes(node) ? undefined : `it does not run on ${node}`)
+          );
+        });
+        if (flags['dry-run']) return this.say(`it would copy the data of ${state.primary} to ${node}`);
+        await reinitReplica(procedure, state, node);
+      },
+    );
+    return { node };
+  }
+}

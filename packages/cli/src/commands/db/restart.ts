@@ -1,0 +1,30 @@
+import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
+import {
+  describeStep,
+  planRestart,
+  type RestartStep,
+  restartInTurn,
+} from '../../database/rolling-restart.ts';
+
+/** `holdfast db restart [ID]`. */
+export class DbRestart extends DatabaseCommand {
+  static override summary = 'Restart the servers of a database one at a time, with at most one switchover.';
+  static override description =
+    'The replicas restart first, unless a changed setting requires that the primary does. The command stops at the ' +
+    'first server that does not return, and exits with status 0 only if no restart is pending afterwards.';
+  static override args = { id: DATABASE_ARGUMENT };
+  static override flags = databaseFlags(300);
+
+  override async run(): Promise<{ steps: readonly RestartStep[] }> {
+    const { args, flags } = await this.parse(DbRestart);
+    let steps: RestartStep[] = [];
+    await this.withDatabase(flags, { name: 'the restart', id: args.id }, async (procedure) => {
+      steps = await planRestart(procedure);
+      this.say(...steps.map((step, index) => `${index + 1}. ${describeStep(step)}`));
+      if (flags['dry-run']) return this.say('nothing was done');
+      const primary = await restartInTurn(procedure, steps);
+      this.say(`${procedure.id} is restarted; ${primary} is the primary`);
+    });
+    return { steps };
+  }
+}

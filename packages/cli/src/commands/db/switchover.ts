@@ -1,0 +1,38 @@
+import { Flags } from '@oclif/core';
+import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
+import { requireSwitchover, switchOver } from '../../database/switchover.ts';
+
+/** `holdfast db switchover [ID] [--to NODE]`. */
+export class DbSwitchover extends DatabaseCommand {
+  static override summary = 'Make a replica the primary, without losing a commit.';
+  static override description =
+    'The old primary becomes a replica, and the other resources of its node stay. The command exits with status 0 when ' +
+    'the new primary and the resources that follow it run.';
+  static override args = { id: DATABASE_ARGUMENT };
+  static override flags = {
+    to: Flags.string({ description: 'the node of the next primary; default: the best replica' }),
+    ...databaseFlags(120),
+  };
+
+  override async run(): Promise<{ primary: string }> {
+    const { args, flags } = await this.parse(DbSwitchover);
+    let primary = '';
+    await this.withDatabase(
+      flags,
+      { name: 'the switchover', id: args.id, node: flags.to },
+      async (procedure) => {
+        primary = (await procedure.require(() => undefined)).primary ?? '';
+        if (primary === flags.to) return this.say(`${primary} is already the primary of ${procedure.id}`);
+        const { state, plan } = await requireSwitchover(
+          (check) => procedure.require(check),
+          procedure,
+          flags.to,
+        );
+        if (flags['dry-run']) return this.say(`it would switch over from ${plan.from} to ${plan.to}`);
+        await switchOver(procedure, state, plan);
+        primary = plan.to;
+      },
+    );
+    return { primary };
+  }
+}

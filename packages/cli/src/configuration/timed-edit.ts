@@ -1,0 +1,33 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ControlClient } from '@holdfast/client';
+import { HoldfastError } from '@holdfast/model';
+
+const TRANSIENT = new Set(['NO_LEADER', 'TIMEOUT', 'NOT_CONNECTED']);
+const RETRY_MS = 1000;
+
+/** True for an error after which the request is worth repeating: a lost leader is replaced within seconds. */
+export function isTransient(error: unknown): error is HoldfastError {
+  return error instanceof HoldfastError && TRANSIENT.has(error.code);
+}
+
+/** Repeats a request after transient errors, until a time. @throws HoldfastError the last answer of the cluster */
+export async function retryUntil<T>(endMs: number, request: () => Promise<T>): Promise<T> {
+  for (;;)
+    try {
+      return await request();
+    } catch (error) {
+      if (!isTransient(error) || Date.now() > endMs) throw error;
+      await sleep(RETRY_MS);
+    }
+}
+
+/** The time by the leader's clock, which decides when a rule ends and may be wrong. Epoch milliseconds. */
+export async function leaderNowMs(client: ControlClient): Promise<number> {
+  const [{ leader }, { machines }] = await Promise.all([client.status(), client.machines([])]);
+  return Date.now() + (machines.find(({ node }) => node === leader)?.clockAheadMs ?? 0);
+}
+
+/** A time as a rule takes it. */
+export function ruleDate(epochMs: number): string {
+  return new Date(epochMs).toISOString().replace(/\.\d+Z$/, 'Z');
+}

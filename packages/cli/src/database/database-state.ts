@@ -1,0 +1,139 @@
+import { type ControlClient, type FailureReport, isUnheard, type StatusReport } from '@holdfast/client';
+import {
+  type ClusterInformation,
+  type CopyReport,
+  HoldfastError,
+  type ReplicationRecord,
+  replicaProblem,
+  resourceValues,
+} from '@holdfast/model';
+import { previewChange } from '../configuration/change-plan.ts';
+import { copiesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
+import { readDatabases, valueIn } from './read-databases.ts';
+
+/** A replica that is further behind would keep the database down for as long during a switchover. Milliseconds. */
+const MOST_LAG_MS = 10_000;
+
+/** One replicated database at one moment, as its agents and the policy engine see it. */
+export class DatabaseState {
+  readonly id: string;
+  readonly information: ClusterInformation;
+  readonly status: StatusReport;
+  readonly record: ReplicationRecord | undefined;
+  readonly reports: readonly CopyReport[];
+
+  constructor(id: string, information: ClusterInformation, status: StatusReport) {
+    const view = readDatabases(information, Date.now()).find((each) => each.id === id);
+    this.id = id;
+    this.information = information;
+    this.status = status;
+    this.record = view?.record;
+    this.reports = view?.copies ?? [];
+  }
+
+  /** The nodes that run an instance, by name. */
+  get nodes(): string[] {
+    return nodesOf(this.status, this.id).sort();
+  }
+
+  /** The node that takes writes, if the record, the agent and the cluster agree on it. */
+  get primary(): string | undefined {
+    const node = this.record?.primary;
+    if (node === undefined || this.reportOf(node)?.role !== 'primary') return undefined;
+    return this.#roleOn(node) === 'Promoted' ? node : undefined;
+  }
+
+  /** The nodes other than the primary's that run an instance. */
+  get replicas(): string[] {
+    return this.nodes.filter((node) => node !== this.record?.primary);
+  }
+
+  reportOf(node: string): CopyReport | undefined {
+    return this.reports.find((each) => each.node === node);
+  }
+
+  /** The value of a transient attribute of a node. */
+  attribute(node: string, name: string): string | undefined {
+    return valueIn(
+      this.information.status.nodes.find((each) => each.name === node)?.transientAttributes ?? [],
+      name,
+    );
+  }
+
+  /** The promotion score that the agent gives a node; 0 if it gives none. */
+  promotionScore(node: string): number {
+    return Number(this.attribute(node, `master-${this.id}`) ?? 0);
+  }
+
+  /** Why no `db` command can act on the database; undefined if one can. */
+  get obstacle(): string | undefined {
+    const resources = reportsOf(this.status, this.id);
+    if (resources.some(({ managed, maintenance }) => !managed || maintenance))
+      return 'it is in maintenance or unmanaged';
+    const unmanaged = resources.flatMap(copiesOf).find((each) => each.unmanaged || each.blocked);
+    if (unmanaged) return `its instance on ${unmanaged.node} is in maintenance or blocked`;
+    return this.primary === undefined ? 'it has no primary' : undefined;
+  }
+
+  /** Why a node does not have a sound replica that follows the primary closely; undefined if it has. */
+  replicaProblem(node: string): string | undefined {
+    const report = this.reportOf(node);
+    if (!this.nodes.includes(node)) return `${this.id} does not run on ${node}`;
+    if (report === undefined || this.#roleOn(node) !== 'Unpromoted')
+      return `the replica on ${node} is not ready`;
+    const problem = replicaProblem(report, Date.now());
+    if (problem !== undefined) return `the replica on ${node} is not ready: ${problem}`;
+    if (report.role === 'building') return `the replica on ${node} is being built`;
+    if (report.role !== 'replica' || report.upstream !== this.record?.primary)
+      return `the replica on ${node} does not follow the primary`;
+    const { lagMs = 0 } = report;
+    return lagMs > MOST_LAG_MS ? `the replica on ${node} is ${Math.round(lagMs / 1000)} s behind` : undefined;
+  }
+
+  /** True if commits wait for the replica on this node, or for no replica by configuration. */
+  isCounted(node: string): boolean {
+    const synchronous = resourceValues(this.information.configuration, 'params')(this.id, 'synchronous');
+    const { count = 0, among = [] } = this.record?.acknowledgement ?? {};
+    return synchronous === 'off' || (count > 0 && among.includes(node));
+  }
+
+  /** The failed operations of the database on a node. */
+  failuresOn(node: string): FailureReport[] {
+    return this.status.failures.filter(
+      (each) => each.node === node && each.resource.replace(/:\d+$/, '') === this.id,
+    );
+  }
+
+  /** Why a node cannot run resources; undefined if it can. */
+  nodeProblem(node: string): string | undefined {
+    const found = this.status.nodes.find(({ name }) => name === node);
+    if (found?.state !== 'online') return `node ${node} is ${found?.state ?? 'not a member'}`;
+    if (found.maintenance) return `node ${node} is in maintenance`;
+    return found.standby ? `node ${node} is in standby` : undefined;
+  }
+
+  /** Describes a failure on a node since an earlier state; undefined if there is none. */
+  failureSince(before: DatabaseState, node: string): string | undefined {
+    const known = new Set(before.failuresOn(node).map(({ atMs }) => atMs));
+    const failure = this.failuresOn(node).find(({ atMs }) => !known.has(atMs));
+    if (failure === undefined) return this.nodeProblem(node);
+    return `the ${failure.operation} on ${node} failed: ${failure.exitReason ?? `exit code ${failure.rcCode}`}`;
+  }
+
+  #roleOn(node: string): string | undefined {
+    const instances = reportsOf(this.status, this.id).flatMap(copiesOf);
+    return instances.find((each) => each.node === node && !each.failed)?.role;
+  }
+}
+
+/** Reads the cluster's state from its leader. @throws HoldfastError NO_LEADER, ACCESS_DENIED */
+export async function readCluster(
+  client: ControlClient,
+): Promise<{ readonly information: ClusterInformation; readonly status: StatusReport }> {
+  const preview = await previewChange(client);
+  // The call itself throws what the cluster has answered.
+  if (preview === undefined) await client.preview();
+  const status = await client.status();
+  if (preview === undefined || !status.quorate || isUnheard(status)) throw new HoldfastError('NO_LEADER', {});
+  return { information: preview.now, status };
+}

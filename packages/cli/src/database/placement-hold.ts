@@ -1,0 +1,166 @@
+import type { ControlClient } from '@holdfast/client';
+import { ConfigurationDraft } from '@holdfast/formats';
+import {
+  type ClusterInformation,
+  type Configuration,
+  changeToJson,
+  diffConfigurations,
+  type LocationConstraint,
+  type Rule,
+} from '@holdfast/model';
+import { previewChange } from '../configuration/change-plan.ts';
+import { editConfiguration, fetchConfiguration } from '../configuration/edit-configuration.ts';
+import { leaderNowMs, retryUntil, ruleDate } from '../configuration/timed-edit.ts';
+
+/** Where the instances of a database may be during one step of a command. */
+export interface Placement {
+  /** The only nodes that may run an instance. */
+  readonly nodes?: readonly string[];
+  /** The only node that may be promoted. */
+  readonly onlyPrimary?: string;
+  /** The node to promote for as long as its agent gives it a promotion score. */
+  readonly preferredPrimary?: string;
+}
+
+/** Constraints that stay for a while after a command has exited. */
+export interface Remainder {
+  readonly placement: Placement;
+  readonly lifetimeMs: number;
+}
+
+/** Outweighs every promotion score, and yields to mandatory constraints. */
+const PREFERENCE = '500000';
+/** Time for which a change is repeated while the cluster has no leader. Milliseconds. */
+const RETRY_MS = 30_000;
+
+/**
+ * The location constraints through which the `db` commands act. They expire, so that the cluster recovers by itself if
+ * the command is killed, and their ids are those that `holdfast resource clear` removes.
+ */
+export class PlacementHold {
+  readonly #client: ControlClient;
+  readonly #clone: string;
+  readonly #primitive: string;
+  #lastEdit: Promise<unknown> | undefined;
+  #isClosed = false;
+
+  constructor(client: ControlClient, { clone, primitive }: { clone: string; primitive: string }) {
+    this.#client = client;
+    this.#clone = clone;
+    this.#primitive = primitive;
+  }
+
+  /** The time at which the constraints of another command expire; undefined if there are none that still apply. */
+  async heldByOtherUntil({ constraints }: Configuration): Promise<string | undefined> {
+    const ends = constraints
+      .flatMap((each) => (each.kind === 'location' && this.#ids.includes(each.id) ? each.rules : []))
+      .flatMap(({ expressions }) => expressions.flatMap((each) => (each.kind === 'date' && each.end) || []));
+    const nowMs = ends.length === 0 ? 0 : await leaderNowMs(this.#client);
+    return ends.find((end) => Date.parse(end) > nowMs);
+  }
+
+  /** Replaces the constraints of the previous step. */
+  async set(placement: Placement, lifetimeMs: number): Promise<void> {
+    await retryUntil(Date.now() + RETRY_MS, async () => {
+      const until = await this.#dateIn(lifetimeMs);
+      if (this.#isClosed) return;
+      this.#lastEdit = editConfiguration(this.#client, (draft) => this.#write(draft, placement, until));
+      await this.#lastEdit;
+    });
+  }
+
+  /** Removes the constraints, if this command may have written any. */
+  async release(): Promise<void> {
+    if (!this.#isClosed) await this.#finish(undefined);
+  }
+
+  /** Like `release`, and a step that is still running cannot change the constraints afterwards. */
+  close(remainder?: Remainder): Promise<void> {
+    this.#isClosed = true;
+    return this.#finish(remainder);
+  }
+
+  async #finish(remainder: Remainder | undefined): Promise<void> {
+    if (this.#lastEdit === undefined) return;
+    await this.#lastEdit.catch(() => undefined);
+    await retryUntil(Date.now() + RETRY_MS, async () => {
+      const until = remainder ? await this.#dateIn(remainder.lifetimeMs) : '';
+      await editConfiguration(this.#client, (draft) => this.#write(draft, remainder?.placement ?? {}, until));
+    });
+    this.#lastEdit = undefined;
+  }
+
+  async #dateIn(lifetimeMs: number): Promise<string> {
+    return ruleDate((await leaderNowMs(this.#client)) + lifetimeMs);
+  }
+
+  /** The input of the policy engine under a placement, which is not applied. */
+  async preview(placement: Placement): Promise<ClusterInformation | undefined> {
+    const { configuration } = await fetchConfiguration(this.#client);
+    const draft = new ConfigurationDraft(configuration);
+    this.#write(draft, placement, '9999-01-01T00:00:00Z');
+    const change = diffConfigurations(configuration, draft.configuration());
+    const json = change.operations.length === 0 ? undefined : changeToJson(change);
+    return (await previewChange(this.#client, json))?.after;
+  }
+
+  get #ids(): readonly [string, string, string] {
+    const clone = this.#clone;
+    return [`cli-ban-${clone}-db-nodes`, `cli-ban-${clone}-db-primary`, `cli-prefer-${clone}-db-primary`];
+  }
+
+  #write(
+    draft: ConfigurationDraft,
+    { nodes, onlyPrimary, preferredPrimary }: Placement,
+    until: string,
+  ): void {
+    const present = this.#ids.filter((id) => draft.find(id) !== undefined);
+    if (present.length > 0) draft.delete(present);
+    const put = (id: string, role: 'Promoted' | undefined, score: string, tests: readonly Test[]) =>
+      draft.replace({
+        kind: 'constraint',
+        constraint: timedLocation({ id, resource: this.#clone, role, score, tests, until }),
+      });
+    const [nodesId, onlyId, preferredId] = this.#ids;
+    const isNot = (node: string): Test => ({
+      attribute: '#uname',
+      operation: 'ne',
+      value: node,
+      type: 'string',
+    });
+    if (nodes) put(nodesId, undefined, '-INFINITY', nodes.map(isNot));
+    if (onlyPrimary !== undefined) put(onlyId, 'Promoted', '-INFINITY', [isNot(onlyPrimary)]);
+    if (preferredPrimary !== undefined)
+      put(preferredId, 'Promoted', PREFERENCE, [
+        { attribute: '#uname', operation: 'eq', value: preferredPrimary, type: 'string' },
+        { attribute: `master-${this.#primitive}`, operation: 'gt', value: '0', type: 'integer' },
+      ]);
+  }
+}
+
+type Test = Omit<Extract<Rule['expressions'][number], { kind: 'attribute' }>, 'kind' | 'id'>;
+
+function timedLocation(parts: {
+  readonly id: string;
+  readonly resource: string;
+  readonly role: 'Promoted' | undefined;
+  readonly score: string;
+  readonly tests: readonly Test[];
+  readonly until: string;
+}): LocationConstraint {
+  const { id, resource, role, score, tests, until } = parts;
+  const expressions: Rule['expressions'] = [
+    ...tests.map((test, index) => ({ kind: 'attribute' as const, id: `${id}-expr-${index}`, ...test })),
+    { kind: 'date', id: `${id}-lifetime-end`, operation: 'lt', end: until },
+  ];
+  // As in Pacemaker, the role of a constraint with rules is that of each rule.
+  const rule: Rule = {
+    kind: 'rule',
+    id: `${id}-rule`,
+    score,
+    ...(role ? { role } : {}),
+    booleanOp: 'and',
+    expressions,
+  };
+  return { kind: 'location', id, resource, sets: [], rules: [rule] };
+}

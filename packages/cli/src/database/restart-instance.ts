@@ -1,0 +1,151 @@
+import { privateAttribute, REINIT_ANSWER, reinitRequestName } from '@holdfast/model';
+import type { DatabaseProcedure } from './database-procedure.ts';
+import type { DatabaseState } from './database-state.ts';
+
+/** Stops and starts one replica. Returns when it follows the primary again. */
+export async function restartReplica(
+  procedure: DatabaseProcedure,
+  before: DatabaseState,
+  node: string,
+): Promise<DatabaseState> {
+  const operation = `the restart of the replica on ${node}`;
+  procedure.say(`restarting the replica on ${node}`);
+  await stopReplica(procedure, before, { operation, node });
+  await startReplica(procedure, before, { operation, node });
+  return awaitReplica(procedure, before, { operation, node });
+}
+
+/** Has the agent set the data of a replica aside and copy the primary's. Returns when the new replica follows. */
+export async function reinitReplica(
+  procedure: DatabaseProcedure,
+  before: DatabaseState,
+  node: string,
+): Promise<void> {
+  const { client, id } = procedure;
+  const operation = `the rebuild of the replica on ${node}`;
+  const name = privateAttribute(reinitRequestName(id));
+  const request = (value: string | null) => client.attribute({ node, name, value, lifetime: 'reboot' });
+  procedure.say(`stopping the replica on ${node}`);
+  // A damaged replica may fail again until it is stopped.
+  const stopped = await stopReplica(procedure, before, { operation, node });
+  // A request that outlived the command would discard the replica at some later start.
+  procedure.atExit(() => request(null));
+  await request(String(before.record?.term));
+  await client.cleanup({ resource: id, node });
+  await startReplica(procedure, stopped, { operation, node });
+  await procedure.step(operation, {
+    failure: (now) =>
+      now.attribute(node, name) === REINIT_ANSWER.declined
+        ? 'the agent found no primary, and kept its data'
+        : now.failureSince(stopped, node),
+    missing: (now) =>
+      now.attribute(node, name) === REINIT_ANSWER.accepted
+        ? undefined
+        : `the agent on ${node} has not answered`,
+  });
+  procedure.say(`building a new replica on ${node}`);
+  await awaitReplica(procedure, stopped, { operation, node });
+  procedure.say(`the new replica on ${node} follows ${before.primary}`);
+}
+
+/** Stops and starts the primary while no other node may be promoted. A failure lifts that restriction. */
+export async function restartPrimary(
+  procedure: DatabaseProcedure,
+  before: DatabaseState,
+): Promise<DatabaseState> {
+  const { pendingAction } = await import('@holdfast/simulate');
+  const node = before.primary ?? '';
+  const operation = `the restart of the primary on ${node}`;
+  const failure = (now: DatabaseState) => now.failureSince(before, node);
+  procedure.say(`restarting the primary on ${node}; writes wait`);
+  await procedure.step(operation, {
+    placement: { nodes: before.replicas, onlyPrimary: node },
+    failure,
+    missing: (now) => stillRuns(now, node),
+  });
+  const unpromoted = (now: DatabaseState) =>
+    now.primary === node ? undefined : `${node} is not promoted yet`;
+  await procedure.step(operation, {
+    placement: { nodes: before.nodes, onlyPrimary: node },
+    failure,
+    missing: async (now) => {
+      const action = pendingAction((await procedure.hold.preview({})) ?? now.information, procedure.clone);
+      return unpromoted(now) ?? (action && `without the constraints the cluster would ${action}`);
+    },
+  });
+  await procedure.hold.release();
+  return procedure.step(operation, {
+    failure,
+    missing: (now) => unpromoted(now) ?? stoppedSince(before, now),
+  });
+}
+
+/** A resource that ran before and does not now, such as the primary's virtual IP. */
+function stoppedSince(before: DatabaseState, { status }: DatabaseState): string | undefined {
+  const ran = new Set(before.status.resources.filter(({ nodes }) => nodes.length > 0).map(({ id }) => id));
+  const stopped = status.resources.find(
+    ({ id, nodes, role, disabled }) =>
+      ran.has(id) && !disabled && (nodes.length === 0 || role === 'Starting'),
+  );
+  return stopped && `${stopped.id} does not run yet`;
+}
+
+interface ReplicaStep {
+  readonly operation: string;
+  readonly node: string;
+}
+
+async function stopReplica(
+  procedure: DatabaseProcedure,
+  before: DatabaseState,
+  { operation, node }: ReplicaStep,
+): Promise<DatabaseState> {
+  return procedure.step(operation, {
+    // Listing the nodes that stay keeps the instance from starting on a spare node.
+    placement: { nodes: before.nodes.filter((each) => each !== node) },
+    failure: (now) => primaryChanged(before, now),
+    missing: (now) => stillRuns(now, node),
+  });
+}
+
+async function startReplica(
+  procedure: DatabaseProcedure,
+  before: DatabaseState,
+  { operation, node }: ReplicaStep,
+): Promise<void> {
+  await procedure.step(operation, {
+    placement: { nodes: [...new Set([...before.nodes, node])] },
+    failure: (now) => primaryChanged(before, now) ?? now.failureSince(before, node),
+    missing: (now) => (now.nodes.includes(node) ? undefined : `${now.id} does not run on ${node} yet`),
+  });
+  await procedure.hold.release();
+}
+
+function awaitReplica(
+  procedure: DatabaseProcedure,
+  before: DatabaseState,
+  { operation, node }: ReplicaStep,
+): Promise<DatabaseState> {
+  const staleMs = before.reportOf(node)?.atMs;
+  return procedure.step(operation, {
+    failure: (now) => primaryChanged(before, now) ?? now.failureSince(before, node),
+    missing: (now) => {
+      if (now.reportOf(node)?.atMs === staleMs) return `the replica on ${node} is not ready`;
+      // Until commits wait for it, it could not take over.
+      const uncounted = now.isCounted(node)
+        ? undefined
+        : `commits do not wait for the replica on ${node} yet`;
+      return now.replicaProblem(node) ?? uncounted;
+    },
+  });
+}
+
+function stillRuns(now: DatabaseState, node: string): string | undefined {
+  return now.nodes.includes(node) ? `${now.id} still runs on ${node}` : undefined;
+}
+
+/** The replica that is down may be needed for a failover, so the command ends as soon as the primary is in doubt. */
+function primaryChanged(before: DatabaseState, now: DatabaseState): string | undefined {
+  if (now.record?.term !== before.record?.term) return `${now.record?.primary} was promoted meanwhile`;
+  return now.failureSince(before, before.primary ?? '');
+}

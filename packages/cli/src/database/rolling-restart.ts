@@ -1,0 +1,92 @@
+import type { DatabaseProcedure } from './database-procedure.ts';
+import type { DatabaseState } from './database-state.ts';
+import { restartPrimary, restartReplica } from './restart-instance.ts';
+import { planSwitchover, requireSwitchover, switchOver } from './switchover.ts';
+
+/** One step of a rolling restart. */
+export type RestartStep =
+  | { readonly kind: 'replica'; readonly node: string }
+  | { readonly kind: 'primary'; readonly node: string; readonly reason: string }
+  | { readonly kind: 'switchover'; readonly node: string; readonly to: string };
+
+/** Checks the preconditions and orders the restarts. @throws HoldfastError DATABASE_NOT_READY */
+export async function planRestart(procedure: DatabaseProcedure): Promise<RestartStep[]> {
+  const first = await procedure.require(firstProblem);
+  // The operator may have edited the settings a moment ago.
+  const state = await procedure.step('reading the pending settings', {
+    missing: (now) => {
+      const stale = now.nodes.find((node) => now.reportOf(node)?.atMs === first.reportOf(node)?.atMs);
+      return now.obstacle ?? firstProblem(now) ?? (stale && `${stale} has not reported its settings yet`);
+    },
+  });
+  const node = state.primary ?? '';
+  const { pendingRestart = [], primaryFirst } = state.reportOf(node) ?? {};
+  const replicas = state.replicas.map((each): RestartStep => ({ kind: 'replica', node: each }));
+  if (primaryFirst)
+    return [
+      { kind: 'primary', node, reason: 'it must take a lower setting before its replicas' },
+      ...replicas,
+    ];
+  // After a switchover, a setting that was changed on the primary alone would not be in effect.
+  const candidates = state.replicas.filter((each) =>
+    pendingRestart.every((setting) => state.reportOf(each)?.pendingRestart?.includes(setting)),
+  );
+  const plan =
+    candidates.length === 0 && state.replicas.length > 0
+      ? 'no replica has the same pending settings'
+      : await planSwitchover(procedure, state, candidates);
+  if (typeof plan === 'string') return [...replicas, { kind: 'primary', node, reason: plan }];
+  return [...replicas, { kind: 'switchover', node, to: plan.to }, { kind: 'replica', node }];
+}
+
+/** A step in words. */
+export function describeStep(step: RestartStep): string {
+  if (step.kind === 'switchover') return `switch over from ${step.node} to ${step.to}`;
+  if (step.kind === 'replica') return `restart the replica on ${step.node}`;
+  return `restart the primary on ${step.node} without a switchover (${step.reason})`;
+}
+
+/** Takes the steps, each only when every instance is sound. Returns the primary. */
+export async function restartInTurn(
+  procedure: DatabaseProcedure,
+  steps: readonly RestartStep[],
+): Promise<string> {
+  const nodes = [...new Set(steps.map(({ node }) => node))];
+  let primary = steps.find(({ kind }) => kind !== 'replica')?.node ?? '';
+  const whole = (operation: string) =>
+    procedure.step(operation, {
+      failure: ({ record }) =>
+        record?.primary === primary ? undefined : `${record?.primary} was promoted meanwhile`,
+      missing: (now) =>
+        now.obstacle ??
+        nodes.map((node) => (node === primary ? undefined : now.replicaProblem(node))).find(Boolean),
+    });
+  for (const step of steps) {
+    const operation = `the wait to ${describeStep(step)}`;
+    const state = await whole(operation);
+    if (step.kind === 'replica') await restartReplica(procedure, state, step.node);
+    else if (step.kind === 'primary') await restartPrimary(procedure, state);
+    else {
+      // A replica that has just restarted gets its promotion score a few monitors later.
+      const ready = await requireSwitchover(
+        (missing) => procedure.step(operation, { missing }),
+        procedure,
+        step.to,
+      );
+      await switchOver(procedure, ready.state, ready.plan);
+      primary = step.to;
+    }
+  }
+  const { reports } = await whole('the restart');
+  const pending = reports.find((each) => each.pendingRestart !== undefined);
+  if (pending)
+    throw procedure.failure(
+      'the restart',
+      `${pending.node} has not taken ${pending.pendingRestart?.join(', ')}`,
+    );
+  return primary;
+}
+
+function firstProblem(state: DatabaseState): string | undefined {
+  return state.replicas.map((node) => state.replicaProblem(node)).find(Boolean);
+}

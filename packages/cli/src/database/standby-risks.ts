@@ -1,0 +1,54 @@
+import { findInBlocks } from '@holdfast/formats';
+import {
+  type ClusterInformation,
+  type CopyReport,
+  choiceWithoutPrimary,
+  isTrue,
+  replicaSetState,
+} from '@holdfast/model';
+import { isOnline, readDatabases } from './read-databases.ts';
+
+/** One sentence for each database that a change leaves without a replica that could take over (rule 23). */
+export function standbyRisks(now: ClusterInformation, after: ClusterInformation, nowMs: number): string[] {
+  const leaves = (node: string) => hosts(now, node) && !hosts(after, node);
+  return readDatabases(now, nowMs).flatMap(({ id, record, copies, replicaSet }) => {
+    if (replicaSet) return majorityRisk(id, copies, (node) => hosts(after, node), leaves, nowMs);
+    if (!record || !copies.some(({ node }) => leaves(node))) return [];
+    const staying = copies.filter(({ node }) => !leaves(node) && node !== record.primary);
+    const primary = copies.filter(({ node }) => node === record.primary);
+    // The primary hands its last commits to the replicas that stay, so any one of those is enough.
+    const canTakeOver = ({ node }: { node: string }) => {
+      const own = { ...record, acknowledgement: { count: 1, among: [node] } };
+      const reports = [...primary, ...staying.filter((each) => each.node === node)];
+      return choiceWithoutPrimary(own, reports, nowMs)?.kind !== 'refused';
+    };
+    if (staying.some(canTakeOver)) return [];
+    return leaves(record.primary)
+      ? `no replica of ${id} can take over from ${record.primary}: see holdfast db status`
+      : `after this only ${record.primary} has the newest commits of ${id}: see holdfast db status`;
+  });
+}
+
+/** The warning for a database that elects its own primary. A node that is still stopping its member does not count. */
+function majorityRisk(
+  id: string,
+  copies: readonly CopyReport[],
+  stays: (node: string) => boolean,
+  leaves: (node: string) => boolean,
+  nowMs: number,
+): string[] {
+  const nodes = copies.map(({ node }) => node);
+  const after = replicaSetState(
+    copies,
+    nowMs,
+    nodes.filter((node) => !stays(node)),
+  );
+  if (!nodes.some(leaves) || !after || after.voters === 0 || after.hasMajority) return [];
+  const votes = `${after.available} of ${after.voters} voting members`;
+  return [`after this ${id} has no majority for writes, with ${votes}: see holdfast db status`];
+}
+
+function hosts(information: ClusterInformation, node: string): boolean {
+  const attributes = information.configuration.nodes.find(({ name }) => name === node)?.attributes ?? [];
+  return isOnline(information, node) && !isTrue(findInBlocks(attributes, 'standby'));
+}

@@ -1,0 +1,153 @@
+import type { ClusterInformation } from '@holdfast/model';
+import type { Check, DatabaseProcedure } from './database-procedure.ts';
+import type { DatabaseState } from './database-state.ts';
+
+/** A switchover that the policy engine would carry out and keep. */
+export interface Switchover {
+  readonly from: string;
+  readonly to: string;
+  /** The resources that move or restart with the primary. */
+  readonly dependents: readonly string[];
+}
+
+/** Time for the agents to exchange their promotion scores after a promotion: several monitor intervals. */
+const SCORE_EXCHANGE_MS = 30_000;
+
+/** Chooses the first candidate that can become the primary. Returns the reasons against them if none can. */
+export async function planSwitchover(
+  procedure: DatabaseProcedure,
+  state: DatabaseState,
+  candidates: readonly string[],
+): Promise<Switchover | string> {
+  const score = (node: string) => state.promotionScore(node);
+  const lagMs = (node: string) => state.reportOf(node)?.lagMs ?? 0;
+  const reasons: string[] = [];
+  for (const node of candidates.toSorted((a, b) => score(b) - score(a) || lagMs(a) - lagMs(b))) {
+    const unfit = score(node) > 0 ? undefined : `the replica on ${node} cannot be promoted yet`;
+    const plan = state.replicaProblem(node) ?? unfit ?? (await predict(procedure, state, node));
+    if (typeof plan !== 'string') return plan;
+    reasons.push(plan);
+  }
+  return reasons.join('; ') || 'it has no replica';
+}
+
+/**
+ * Waits until a switchover is possible.
+ * @param wait polls a check, and throws if it is never satisfied
+ * @param to the next primary; undefined: any replica
+ */
+export async function requireSwitchover(
+  wait: (check: Check) => Promise<DatabaseState>,
+  procedure: DatabaseProcedure,
+  to: string | undefined,
+): Promise<{ readonly state: DatabaseState; readonly plan: Switchover }> {
+  const plans: Switchover[] = [];
+  const state = await wait(async (now) => {
+    const plan =
+      now.obstacle ?? (await planSwitchover(procedure, now, to === undefined ? now.replicas : [to]));
+    if (typeof plan === 'string') return plan;
+    plans.push(plan);
+    return undefined;
+  });
+  return { state, plan: plans[0]! };
+}
+
+/** Demotes the primary and promotes a replica. Returns when that will last and the dependents have followed. */
+export async function switchOver(
+  procedure: DatabaseProcedure,
+  before: DatabaseState,
+  { from, to, dependents }: Switchover,
+): Promise<DatabaseState> {
+  const { eventualAction, pendingAction } = await import('@holdfast/simulate');
+  const { clone, hold } = procedure;
+  const operation = `the switchover from ${from} to ${to}`;
+  const failure = (now: DatabaseState) => {
+    const { term, primary } = now.record ?? {};
+    const isOther = term !== before.record?.term && primary !== to;
+    return now.failureSince(before, to) ?? (isOther ? `${primary} was promoted instead` : undefined);
+  };
+  const unpromoted = (now: DatabaseState) => (now.primary === to ? undefined : `${to} is not promoted yet`);
+  const pending = (action: string | undefined) => action && `the cluster has yet to ${action}`;
+  procedure.say(`switching over from ${from} to ${to}`);
+  const placement = { preferredPrimary: to };
+  // The old primary keeps the highest promotion score until its agent has seen the new one. If a timeout or an
+  // interrupt removed the preference before that, the cluster would switch back, which is a second outage.
+  procedure.remainder = (now) => {
+    if (now.primary === from || failure(now) !== undefined) return undefined;
+    procedure.say(`the switchover continues: ${to} stays preferred for ${SCORE_EXCHANGE_MS / 1000} s`);
+    return { placement, lifetimeMs: SCORE_EXCHANGE_MS };
+  };
+  await procedure.step(operation, { placement, failure, missing: unpromoted });
+  await procedure.step(operation, {
+    placement,
+    failure,
+    missing: async (now) => {
+      const without = (await hold.preview({})) ?? now.information;
+      const action = eventualAction(without, clone);
+      return unpromoted(now) ?? (action && `without the preference the cluster would ${action}`);
+    },
+  });
+  procedure.remainder = undefined;
+  await hold.release();
+  const after = await procedure.step(operation, {
+    failure,
+    missing: (now) =>
+      unpromoted(now) ??
+      dependents.map((id) => pending(pendingAction(now.information, id))).find(Boolean) ??
+      stoppedDependent(now, dependents),
+  });
+  procedure.say(`${to} is the primary of ${procedure.id}`);
+  return after;
+}
+
+function stoppedDependent({ status }: DatabaseState, dependents: readonly string[]): string | undefined {
+  const stopped = status.resources.find(({ id, nodes }) => dependents.includes(id) && nodes.length === 0);
+  return stopped && `${stopped.id} does not run${stopped.reason === null ? '' : `: ${stopped.reason}`}`;
+}
+
+async function predict(
+  { id, hold }: DatabaseProcedure,
+  state: DatabaseState,
+  to: string,
+): Promise<Switchover | string> {
+  const { executionDate, settle } = await import('@holdfast/simulate');
+  const { information, record } = state;
+  const from = record?.primary ?? '';
+  const nowSeconds = executionDate(information) ?? 0;
+  const during = settle((await hold.preview({ preferredPrimary: to })) ?? information, nowSeconds);
+  const advice = `see holdfast resource why ${id}`;
+  if (!during.active.get(id)?.promoted.includes(to))
+    return `constraints keep the primary away from ${to}: ${advice}`;
+  const { configuration } = information;
+  const later = settle(
+    { ...withScoresSwapped(during.information, state, from, to), configuration },
+    nowSeconds,
+  );
+  if (!later.active.get(id)?.promoted.includes(to))
+    return `constraints would move the primary back from ${to}: ${advice}`;
+  const moved = [...settle(information, nowSeconds).active].filter(
+    ([name, { nodes }]) => name !== id && nodes.join() !== during.active.get(name)?.nodes.join(),
+  );
+  const [stopped] = moved.find(([name]) => during.active.get(name)?.nodes.length === 0) ?? [];
+  if (stopped !== undefined) return `${stopped} could not run if ${to} were the primary`;
+  return { from, to, dependents: moved.map(([name]) => name) };
+}
+
+/** The state once the agents have noticed the switchover: each of two nodes has the promotion score of the other. */
+function withScoresSwapped(
+  information: ClusterInformation,
+  state: DatabaseState,
+  one: string,
+  other: string,
+): ClusterInformation {
+  const nodes = information.status.nodes.map((node) => {
+    if (node.name !== one && node.name !== other) return node;
+    const value = String(state.promotionScore(node.name === one ? other : one));
+    const transientAttributes = node.transientAttributes.map((block) => ({
+      ...block,
+      pairs: block.pairs.map((pair) => (pair.name === `master-${state.id}` ? { ...pair, value } : pair)),
+    }));
+    return { ...node, transientAttributes };
+  });
+  return { ...information, status: { ...information.status, nodes } };
+}

@@ -1,0 +1,37 @@
+import { describeFailed, type FailureReport, type StatusReport } from '@holdfast/client';
+import { copiesOf, reportsOf } from './resource-state.ts';
+
+/** Follows the status during a move, and notices a live migration that ends in a stop and a cold start. */
+export class MigrationWatch {
+  /** Why the live migration failed; undefined while it has not. */
+  problem: string | undefined;
+  readonly #id: string;
+  readonly #earlier: ReadonlySet<string>;
+  /** Nodes that were seen to take part in the migration. */
+  readonly #nodes = new Set<string>();
+
+  /** @param before the status from before the move */
+  constructor(id: string, before: StatusReport) {
+    this.#id = id;
+    this.#earlier = new Set(before.failures.map(keyOf));
+  }
+
+  observe(status: StatusReport): void {
+    const reports = reportsOf(status, this.#id);
+    for (const { node, role } of reports.flatMap(copiesOf)) if (role === 'Migrating') this.#nodes.add(node);
+    const failure = status.failures.find(
+      (each) =>
+        each.operation.startsWith('migrate_') &&
+        !this.#earlier.has(keyOf(each)) &&
+        reports.some(({ id }) => id === each.resource.replace(/:\d+$/, '')),
+    );
+    const lost = status.nodes.find(
+      ({ name, state }) => this.#nodes.has(name) && (state === 'unclean' || state === 'fenced'),
+    );
+    this.problem ??= failure ? describeFailed(failure) : lost && `${lost.name} was lost`;
+  }
+}
+
+function keyOf({ resource, node, operation, atMs }: FailureReport): string {
+  return `${resource} ${node} ${operation} ${atMs}`;
+}

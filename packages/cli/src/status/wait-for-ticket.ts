@@ -1,0 +1,52 @@
+import { type ControlClient, isUnheard, listed, type StatusReport } from '@holdfast/client';
+import { explainState, reportsOf } from './resource-state.ts';
+import { waitForStatus } from './wait-for-status.ts';
+
+/** The primitives that use the ticket according to this status. */
+export function ticketUsers({ tickets = [] }: StatusReport, ticket: string): readonly string[] {
+  return tickets.find(({ id }) => id === ticket)?.usedBy ?? [];
+}
+
+/**
+ * Waits until no resource is active, or may be active, in a role that requires the ticket.
+ * @throws HoldfastError TIMEOUT with the resources that remain
+ */
+export function waitForTicketRelease(
+  client: ControlClient,
+  ticket: string,
+  timeoutMs: number,
+): Promise<StatusReport> {
+  const isReleased = (status: StatusReport): boolean => {
+    const report = status.tickets?.find(({ id }) => id === ticket);
+    const isWithdrawn = report !== undefined && (!report.granted || report.standby);
+    // A node that has not been probed may run anything.
+    const isKnown =
+      status.quorate && !isUnheard(status) && status.nodes.every(({ state }) => state !== 'pending');
+    return isKnown && isWithdrawn && report.usedBy.length === 0;
+  };
+  return waitForStatus(client, isReleased, {
+    timeoutMs,
+    operation: `stopping the resources of ticket ${ticket}`,
+    problem: (status) => `${whyNotReleased(status, ticket)}; do not grant the ticket to another site yet`,
+  });
+}
+
+function whyNotReleased(status: StatusReport | undefined, ticket: string): string {
+  if (status === undefined || !status.quorate || isUnheard(status))
+    return 'no leader reports what is running';
+  if (status.tickets === undefined) return 'the leader has an older version that does not report tickets';
+  const users = ticketUsers(status, ticket);
+  if (users.length > 0) return users.map((id) => describeUser(status, id)).join('; ');
+  const pending = status.nodes.filter(({ state }) => state === 'pending').map(({ name }) => name);
+  return pending.length > 0
+    ? `the probes on ${listed(pending)} have not finished`
+    : 'the ticket was granted again';
+}
+
+function describeUser(status: StatusReport, id: string): string {
+  const isUnmanaged = reportsOf(status, id).some(({ managed }) => !managed);
+  const note = isUnmanaged
+    ? ' (it is in maintenance, unmanaged or frozen, so the cluster does not stop it)'
+    : '';
+  return `${explainState(status, id)}${note}`;
+}
