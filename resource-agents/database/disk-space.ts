@@ -14,7 +14,8 @@ export function hasAmpleSpace(...folders: readonly string[]): boolean {
   return folders.filter(existsSync).every((folder) => freeBytes(folder) >= 4 * LEAST_SPACE_BYTES);
 }
 
-function freeBytes(folder: string): number {
+/** Space that is left for the server's user on the disk of a folder. */
+export function freeBytes(folder: string): number {
   const { bavail, bsize } = statfsSync(folder);
   return bavail * bsize;
 }

@@ -1,11 +1,15 @@
-import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AgentError } from '@holdfast/agent-sdk';
 import { isServer, postmasterPid, serverProcesses, signalAll } from './server-processes.ts';
-import { asServer, lastLine, type ServerContext } from './server-programs.ts';
+import type { ServerContext } from './server-programs.ts';
+import { skipStuckArchiver } from './stuck-archiver.ts';
 
 /** Kept back of the time for the immediate shutdown. */
 const IMMEDIATE_RESERVE_MS = 10_000;
 /** Kept back of it for killing what is left. */
 const KILL_RESERVE_MS = 2000;
+const POLL_MS = 10;
+const SHUTDOWN_SIGNALS = { fast: 'SIGINT', immediate: 'SIGQUIT' } as const;
 
 /**
  * Ends the server and everything it has started: fast, then immediate, which makes the next start recover, then by
@@ -19,9 +23,13 @@ export async function endServer(context: ServerContext, timeoutMs = context.rema
   // A stopped process would see no shutdown.
   signalAll(serverProcesses(pgdata), 'SIGCONT');
   if (postmasterPid(pgdata) !== undefined) {
-    const fast = await shutDown(context, 'fast', Math.max(1000, leftMs() - IMMEDIATE_RESERVE_MS));
-    if (fast.code !== 0) {
-      context.log('warn', `a fast shutdown of ${pgdata} failed: ${lastLine(fast)}; now immediate`);
+    const done = new AbortController();
+    const [hasExited] = await Promise.all([
+      shutDown(context, 'fast', Math.max(1000, leftMs() - IMMEDIATE_RESERVE_MS)).finally(() => done.abort()),
+      skipStuckArchiver(context, done.signal),
+    ]);
+    if (!hasExited) {
+      context.log('warn', `a fast shutdown of ${pgdata} timed out; now immediate`);
       await shutDown(context, 'immediate', Math.max(1000, leftMs() - KILL_RESERVE_MS));
     }
   }
@@ -36,12 +44,19 @@ export async function endServer(context: ServerContext, timeoutMs = context.rema
   if (!ended) throw new AgentError(`processes of the server cannot be killed: ${[...left].join(' ')}`);
 }
 
-function shutDown(
-  context: ServerContext,
-  mode: 'fast' | 'immediate',
+/**
+ * Returns true if the server has exited in time. Sends the signal of `pg_ctl stop`, which itself would look for the
+ * exit only every 100 ms while a switchover waits.
+ */
+async function shutDown(
+  { parameters: { pgdata } }: ServerContext,
+  mode: keyof typeof SHUTDOWN_SIGNALS,
   timeoutMs: number,
-): Promise<CommandResult> {
-  const seconds = String(Math.max(1, Math.floor(timeoutMs / 1000)));
-  const args = ['stop', '-D', context.parameters.pgdata, '-m', mode, '-w', '-t', seconds];
-  return asServer(context, 'pg_ctl', args, timeoutMs + 1000);
+): Promise<boolean> {
+  const endMs = performance.now() + timeoutMs;
+  const pid = postmasterPid(pgdata);
+  if (pid === undefined) return true;
+  signalAll([pid], SHUTDOWN_SIGNALS[mode]);
+  while (isServer(pid) && performance.now() < endMs) await sleep(POLL_MS);
+  return !isServer(pid);
 }

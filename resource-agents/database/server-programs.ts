@@ -96,10 +96,10 @@ function versionFolders(pgdata: string, root: string): string[] {
     .map(({ folder }) => folder);
 }
 
-/** Undefined: the data directory is new, or on a filesystem that is not mounted here. */
-function versionOf(pgdata: string): string | undefined {
+/** Undefined: the data directory is new, damaged, or on a filesystem that is not mounted here. */
+export function versionOf(pgdata: string): string | undefined {
   try {
-    return readFileSync(join(pgdata, 'PG_VERSION'), 'utf8').trim();
+    return /^[\d.]+$/.exec(readFileSync(join(pgdata, 'PG_VERSION'), 'utf8').trim())?.[0];
   } catch {
     return undefined;
   }

@@ -3,24 +3,30 @@ import { join } from 'node:path';
 import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
 import { endServer } from '../database/end-server.ts';
 import { directoryState, isBeingMade } from '../database/new-database.ts';
-import { configurationFile } from '../database/server-folders.ts';
-import { postmasterPid, removeStaleLocks } from '../database/server-processes.ts';
-import { allGroups, asServer, lastLine } from '../database/server-programs.ts';
+import { postmasterPid } from '../database/server-processes.ts';
 import { setAside } from '../database/set-aside.ts';
-import { type Copies, connectionTo, readCopies, tell } from './copy-board.ts';
-import { copyFrom, lackOfSpaceFor, readControl, refusalOf } from './data-care.ts';
+import { type Copies, connectionTo, readCopies, streamSettings, tell } from './copy-board.ts';
+import { createReplica } from './create-replica.ts';
+import { lackOfSpaceFor, readControl } from './data-care.ts';
 import { noteLoss } from './note-loss.ts';
-import { changeSettings } from './own-settings.ts';
+import { changeSettings, RECOVERY_SETTINGS } from './own-settings.ts';
 import type { Context } from './parameters.ts';
+import { prepareForRewind } from './remote-primary.ts';
 import { dropCopy, dropHalfRewound, hasEndedWell, isHalfRewound, rewindTo } from './rewind.ts';
 import { askServer, becomeStandby, isStandby } from './server-facts.ts';
-import { endOfServerLog, mistakeIn, problemAround } from './server-log.ts';
+import { endOfServerLog, problemAround } from './server-log.ts';
+import { answers, logOf, startServer } from './start-server.ts';
+import { endWaiting, offerStoppedPrimary } from './stopped-primary.ts';
 import { forgetSilence, type Need, tendStandby } from './tend-standby.ts';
 
 /** Between two looks at whether it can go on. */
 const PAUSE_MS = 300;
 /** So long a server that has crashed lets another copy take over. */
 const YIELD_MS = 15_000;
+/** A primary that was shut down cleanly stays down for at most this long, waiting to be promoted again. */
+const RESUME_MS = 30_000;
+/** A recovery that takes longer is reported: it may be waiting for WAL that it cannot get. */
+const LONG_RECOVERY_MS = 60_000;
 /** Attempts at something that fails, before the cluster is told. */
 const ATTEMPTS = 3;
 const RETRY_MS = 5000;
@@ -52,17 +58,21 @@ export async function noteFailure(context: Context, reason: string): Promise<voi
 /** Ends it, and forgets how it went. */
 export async function endBringUp(context: Context): Promise<void> {
   await bringUpProcess(context).stop({ graceMs: 1000 });
+  endWaiting(context);
   rmSync(failurePath(context), { force: true });
 }
 
 /** Begins it in the background. `need`: what a copy that runs has to go through. */
-export async function beginBringUp(context: Context, need?: Need): Promise<void> {
+export async function beginBringUp(context: Context, need?: Need, delayMs = 0): Promise<void> {
   const { environment, runFolder, instance } = context;
   rmSync(failurePath(context), { force: true });
   forgetSilence(context);
+  endWaiting(context);
+  const args = ['--no-warnings', process.argv[1] ?? '', 'bring-up', ...(need ? [need] : [])];
+  // A shell does the waiting, because the start of Node is most of the work that is put off.
+  const delayed = ['-c', `sleep ${delayMs / 1000}; exec "$0" "$@"`, process.execPath, ...args];
   await bringUpProcess(context).start({
-    command: process.execPath,
-    args: ['--no-warnings', process.argv[1] ?? '', 'bring-up', ...(need ? [need] : [])],
+    ...(delayMs > 0 ? { command: '/bin/sh', args: delayed } : { command: process.execPath, args }),
     env: environment,
     logFile: join(runFolder, `postgres-${instance}-bring-up.log`),
   });
@@ -72,7 +82,7 @@ export async function beginBringUp(context: Context, need?: Need): Promise<void>
 export async function bringUp(context: Context, need: Need): Promise<void> {
   const beganMs = performance.now();
   if (need) await endServer(context, END_MS);
-  let left = need;
+  let left = need === 'restart' ? undefined : need;
   let wasRenewed = need === 'renew';
   for (let failures = 0; ; ) {
     // Without an answer of the cluster nobody can say what the copy has to become.
@@ -82,7 +92,11 @@ export async function bringUp(context: Context, need: Need): Promise<void> {
       continue;
     }
     try {
-      const waitsFor = await nextStep(context, copies, { need: left, waitedMs: performance.now() - beganMs });
+      const waitsFor = await nextStep(context, copies, {
+        need: left,
+        waitedMs: performance.now() - beganMs,
+        mayResume: need === undefined,
+      });
       if (waitsFor === undefined) break;
       if (waitsFor === 'again') left = undefined;
       else if (waitsFor === 'renew') {
@@ -109,7 +123,11 @@ export async function bringUp(context: Context, need: Need): Promise<void> {
 async function nextStep(
   context: Context,
   copies: Copies,
-  { need, waitedMs }: { readonly need: Need; readonly waitedMs: number },
+  {
+    need,
+    waitedMs,
+    mayResume,
+  }: { readonly need: Need; readonly waitedMs: number; readonly mayResume: boolean },
 ): Promise<string | undefined> {
   const { record, node, primary } = copies;
   const connection = primary && connectionTo(context, copies, primary.node);
@@ -122,9 +140,11 @@ async function nextStep(
     // Somebody else has begun it.
     if (state === 'unfinished' && !isBeingMade(pgdata)) setAside(pgdata);
     await copies.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });
-    await copyFrom(context, connection);
+    await createReplica(context, connection);
     return 'again';
   }
+  if (mayResume && waitedMs < RESUME_MS && (await offerStoppedPrimary(context, copies))) return 'again';
+  endWaiting(context);
   const wasPrimary = !isStandby(context);
   const mayDiffer = need !== undefined || (wasPrimary && record !== undefined && record.primary !== node);
   if (mayDiffer) {
@@ -145,15 +165,9 @@ async function nextStep(
 /** Gives a copy the history of the primary: what it has beyond that is kept, and told. */
 async function joinHistory(context: Context, copies: Copies, connection: string, need: Need): Promise<void> {
   // None of this could succeed then, and the copy would be given up for it.
-  const obstacle = lackOfSpaceFor(context) ?? (await refusalOf(context, connection));
-  if (obstacle !== undefined) throw new AgentError(obstacle);
-  const reached = await asServer(
-    context,
-    'psql',
-    ['-XAtqc', 'checkpoint', `${connection} dbname=postgres`],
-    60_000,
-  );
-  if (reached.code !== 0) throw new AgentError(`the primary does not answer: ${lastLine(reached)}`);
+  const lack = lackOfSpaceFor(context);
+  if (lack !== undefined) throw new AgentError(lack);
+  await prepareForRewind(context, connection);
   await noteLoss(context, copies);
   if (isStandby(context) && !(await hasEndedWell(context))) {
     // Only by itself can a standby read its log to the end without adding to it.
@@ -172,65 +186,48 @@ async function joinHistory(context: Context, copies: Copies, connection: string,
     context.log('warn', `${(error as Error).message}: the copy is made anew`);
   }
   context.log('info', `the old copy is in ${dropCopy(context)}`);
-  await copyFrom(context, connection);
+  await createReplica(context, connection);
   markAsStandby(context);
 }
 
 /** Returns when the server answers; false: it has ended. @throws AgentError when that is not for its data */
 async function startStandby(context: Context, copies: Copies): Promise<boolean> {
-  const { pgdata, options } = context.parameters;
+  const { pgdata } = context.parameters;
   const log = logOf(context);
   const logged = endOfServerLog(log);
   markAsStandby(context);
-  let connection = followWhileDown(context, copies, '');
-  if (postmasterPid(pgdata) === undefined) {
-    removeStaleLocks(pgdata, pgdata, 0);
-    const config = configurationFile(context);
-    const settings = config === undefined ? [] : [`-c`, `config_file=${config}`];
-    const checked = await asServer(context, 'postgres', ['-D', pgdata, ...settings, '-C', 'port']);
-    if (checked.code !== 0) throw new AgentError(`the settings are wrong: ${mistakeIn(checked.stderr)}`);
-    const given = settings.map((each) => `'${each.replaceAll("'", `'\\''`)}'`).join(' ');
-    const args = ['start', '-D', pgdata, '-l', log, '-W', '-o', `${given} ${options}`.trim()];
-    // The mark by which this process is found would have the server ended with it.
-    const own = { ...(await allGroups(context)), env: { HOLDFAST_PID_FILE: '' } };
-    const result = await asServer(context, 'pg_ctl', args, 60_000, own);
-    if (result.code !== 0) throw new AgentError(`pg_ctl failed: ${lastLine(result)}; see ${log}`);
-  }
+  let followed = followWhileDown(context, copies, '');
+  const beganMs = performance.now();
+  if (postmasterPid(pgdata) === undefined) await startServer(context);
   for (let missing = 0; missing < 10; await pause(PAUSE_MS)) {
     if (await answers(context)) return true;
     // Its recovery may take as long as it needs, and needs what the primary has written meanwhile.
     missing = postmasterPid(pgdata) === undefined ? missing + 1 : 0;
     const now = await readCopies(context).catch(() => copies);
-    connection = followWhileDown(context, now, connection);
+    followed = followWhileDown(context, now, followed);
+    if (now !== copies && performance.now() - beganMs > LONG_RECOVERY_MS) {
+      const trouble = `its server is still in recovery and accepts no connections; see ${log}`;
+      await tell(now, { role: 'stopped', atMs: Date.now(), trouble }).catch(() => undefined);
+    }
   }
   const problem = problemAround(log, logged);
   if (problem !== undefined) throw new AgentError(`the server does not start: ${problem}`);
   return false;
 }
 
-/** Has a server that does not answer yet follow the primary. Gives the connection that it has now. */
+/** Has a server that does not answer yet follow the primary. Returns the settings that it has now, as text. */
 function followWhileDown(context: Context, copies: Copies, present: string): string {
-  const wanted = copies.primary ? connectionTo(context, copies, copies.primary.node) : present;
-  if (wanted !== present) changeSettings(context, { primary_conninfo: wanted });
+  if (!copies.primary) return present;
+  const settings = streamSettings(context, copies, copies.primary.node);
+  const wanted = JSON.stringify(settings);
+  if (wanted !== present) changeSettings(context, settings);
   return wanted;
-}
-
-function logOf({ parameters }: Context): string {
-  return parameters.logfile ?? join(parameters.pgdata, 'startup.log');
-}
-
-async function answers(context: Context): Promise<boolean> {
-  return askServer(context).then(
-    () => true,
-    () => false,
-  );
 }
 
 /** A standby that follows nobody yet, and that can be rewound. */
 function markAsStandby(context: Context): void {
   becomeStandby(context.parameters.pgdata);
-  // In the file, since a rewind begins with a recovery of its own.
-  changeSettings(context, { primary_conninfo: '', wal_log_hints: 'on', hot_standby: 'on' });
+  changeSettings(context, RECOVERY_SETTINGS);
 }
 
 function failurePath({ runFolder, instance }: Context): string {

@@ -1,12 +1,29 @@
 import { ReplicationBoard, type replication } from '@holdfast/agent-sdk';
+import { versionOf } from '../database/server-programs.ts';
 import { lackOfSpaceFor } from './data-care.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
+import { pendingRestartOf } from './pending-restart.ts';
+import { isRestorePending } from './restored-replica.ts';
 import { listeningOf, positionOf, type ServerFacts } from './server-facts.ts';
+import { memberSlotsOnDisk, slotName } from './slot-names.ts';
 import { shownPosition } from './wal-position.ts';
 
 /** Positions and lags alone are told at least this far apart. Milliseconds. */
 const REPORT_MS = 10_000;
-const ESSENTIALS = ['role', 'address', 'upstream', 'sync', 'trouble', 'cutAt'] as const;
+const ESSENTIALS = [
+  'role',
+  'address',
+  'upstream',
+  'sync',
+  'trouble',
+  'cutAt',
+  'stalled',
+  'incomplete',
+  'pendingRestart',
+  'primaryFirst',
+  'slots',
+  'failoverSlots',
+] as const;
 
 /** A machine that was lost ends no connection: whoever copies from it would wait for hours. Seconds. */
 const KEEPALIVES = { keepalives_idle: '10', keepalives_interval: '5', keepalives_count: '4' } as const;
@@ -38,7 +55,7 @@ export async function tell(
   { board, own }: Copies,
   report: Omit<replication.CopyReport, 'node'>,
 ): Promise<void> {
-  const isSame = own !== undefined && ESSENTIALS.every((name) => own[name] === report[name]);
+  const isSame = own !== undefined && ESSENTIALS.every((name) => String(own[name]) === String(report[name]));
   if (!isSame || report.atMs - own.atMs >= REPORT_MS) await board.report(report);
 }
 
@@ -46,14 +63,42 @@ export async function tell(
 export function reportOf(context: Context, facts: ServerFacts): Omit<replication.CopyReport, 'node'> {
   const position = positionOf(context, facts);
   const shown = shownPosition(position);
-  const trouble = lackOfSpaceFor(context);
+  const trouble = lackOfSpaceFor(context) ?? (facts.paused ? 'its replay is paused' : undefined);
+  const failoverSlots = facts.slots.all.filter(({ failover }) => failover).map(({ name }) => name);
   return {
     role: facts.recovery ? 'replica' : 'primary',
     ...(position ? { position } : {}),
     ...(shown === undefined ? {} : { shown }),
     ...(context.nodeName === undefined ? {} : { address: addressOf(context, context.nodeName) }),
     atMs: Date.now(),
+    ...(facts.paused ? { stalled: true } : {}),
+    ...(isRestorePending(context) ? { incomplete: true } : {}),
+    ...slotsOf(context),
+    ...(failoverSlots.length > 0 && !facts.recovery ? { failoverSlots: failoverSlots.sort() } : {}),
+    ...pendingRestartOf(facts.restartSettings ?? [], context.parameters.options),
     ...(trouble === undefined ? {} : { trouble }),
+  };
+}
+
+/** The part of a report that tells the other members whether this server has a slot for them. */
+export function slotsOf(context: Context): Pick<replication.CopyReport, 'slots'> {
+  const slots = memberSlotsOnDisk(context);
+  return slots.length > 0 ? { slots } : {};
+}
+
+/** The settings with which this standby streams from another node. Naming a slot that is missing would stop it. */
+export function streamSettings(
+  context: Context,
+  copies: Copies,
+  node: string,
+): { readonly primary_conninfo: string; readonly primary_slot_name: string } {
+  const slot = slotName(copies.node);
+  const hasSlot = copies.reports.find((each) => each.node === node)?.slots?.includes(slot);
+  // The synchronization of logical slots connects to a database.
+  const database = Number(versionOf(context.parameters.pgdata)) >= 17 ? 'dbname=postgres ' : '';
+  return {
+    primary_conninfo: `${database}${connectionTo(context, copies, node)}`,
+    primary_slot_name: hasSlot ? slot : '',
   };
 }
 

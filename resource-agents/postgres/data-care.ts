@@ -2,10 +2,8 @@ import { constants, copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { hasAmpleSpace, lackOfSpace } from '../database/disk-space.ts';
-import { makeDatabase } from '../database/new-database.ts';
 import { asServer, lastLine } from '../database/server-programs.ts';
 import type { Context } from './parameters.ts';
-import { becomeStandby } from './server-facts.ts';
 import { endOfLog, walBytes } from './wal-position.ts';
 
 /** A large database takes hours. Milliseconds. */
@@ -24,11 +22,14 @@ export interface ControlFacts {
 }
 
 /** @throws AgentError when it has none */
-export async function readControl(context: Context): Promise<ControlFacts> {
-  const result = await asServer(context, 'pg_controldata', ['-D', context.parameters.pgdata]);
+export async function readControl(
+  context: Context,
+  folder = context.parameters.pgdata,
+): Promise<ControlFacts> {
+  const result = await asServer(context, 'pg_controldata', ['-D', folder]);
   const value = (name: string) => new RegExp(`^${name}:\\s*(.+)$`, 'm').exec(result.stdout)?.[1] ?? '';
   const state = value('Database cluster state');
-  if (state === '') throw new AgentError(`${context.parameters.pgdata} cannot be read: ${lastLine(result)}`);
+  if (state === '') throw new AgentError(`${folder} cannot be read: ${lastLine(result)}`);
   return {
     state,
     checkpoint: value('Latest checkpoint location'),
@@ -72,27 +73,6 @@ export function lackOfSpaceFor({ parameters: { pgdata } }: Context): string | un
 /** True if a primary whose disk is full should hand over to this copy. */
 export function hasRoomToTakeOver({ parameters: { pgdata } }: Context): boolean {
   return hasAmpleSpace(pgdata, join(pgdata, 'pg_wal'));
-}
-
-/** Reason why a server lets no standby stream, nor be made from it. Undefined: it does. */
-export async function refusalOf(context: Context, connection: string): Promise<string | undefined> {
-  const asked = await asServer(context, 'psql', [
-    '-XAtqc',
-    'IDENTIFY_SYSTEM',
-    `${connection} replication=true`,
-  ]);
-  return asked.code === 0 ? undefined : `the primary does not let standbys in: ${lastLine(asked)}`;
-}
-
-/** Makes the data directory, where there is no database, from another server. @throws AgentError */
-export function copyFrom(context: Context, connection: string): Promise<void> {
-  return makeDatabase(context, async (_context, folder) => {
-    const args = ['-D', folder, '-d', connection, '-X', 'stream', '-c', 'fast'];
-    const result = await asServer(context, 'pg_basebackup', args, COPY_MS);
-    if (result.code !== 0) throw new AgentError(`pg_basebackup failed: ${lastLine(result)}`);
-    // Before it is the data directory: a recovery without this would begin a history of its own.
-    becomeStandby(folder);
-  });
 }
 
 /** Copies a file, and never to where a link leads: the folders are the server's, and this process is root. */

@@ -14,7 +14,7 @@ if (action === 'bring-up') {
     log: (level, message) => writeSync(2, `${new Date().toISOString()} ${level}: ${message}\n`),
   });
   try {
-    await bringUp(context, need === 'rewind' || need === 'renew' ? need : undefined);
+    await bringUp(context, need === 'rewind' || need === 'renew' || need === 'restart' ? need : undefined);
   } catch (error) {
     await noteFailure(context, error instanceof Error ? error.message : String(error));
     process.exit(1);

@@ -23,6 +23,19 @@ export const PARAMETERS = {
     min: 1,
     max: 16,
   }),
+  maximum_lag_on_failover: parameter.integer({
+    text: 'Bytes that a failover may lose',
+    longText:
+      'With synchronous=off, no standby is promoted unless one was within this many bytes of WAL of the primary at the ' +
+      'primary’s last monitor. Default: no limit.',
+    min: 0,
+  }),
+  create_replica_command: parameter.string({
+    text: 'Command that creates a replica from a backup',
+    longText:
+      'A shell command, run as the system user, that restores a backup into the empty folder $PGDATA. If it fails or ' +
+      'restores another database, pg_basebackup is used. Default: pg_basebackup.',
+  }),
   on_crash: parameter.select(['switch', 'restart'], {
     text: 'What follows when the primary’s server ends by itself',
     longText:
@@ -40,7 +53,8 @@ export const PARAMETERS = {
   replication_user: parameter.string({
     text: 'Database user of the standbys',
     longText:
-      'A superuser, by which standbys stream, are made and are put right. pg_hba.conf has to let it in from each machine, ' +
+      'The role with which standbys stream, are created and are rewound: a superuser, or a role with REPLICATION that may ' +
+      'execute the functions that pg_rewind needs. pg_hba.conf has to let it in from each machine, ' +
       'for replication and for the database postgres; a password is taken from the .pgpass file of the system user.',
     default: 'postgres',
   }),

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   AgentError,
   ArgumentError,
@@ -10,17 +12,19 @@ import { postmasterPid, serverProcesses } from '../database/server-processes.ts'
 import { identityOf, programFolder } from '../database/server-programs.ts';
 import { beginBringUp, bringUpProcess, endBringUp, failureOfBringUp } from './bring-up.ts';
 import { readCopies, standbyName } from './copy-board.ts';
-import { readControl, readLog } from './data-care.ts';
 import { changeSettings } from './own-settings.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { promoteCopy } from './promote-copy.ts';
+import { honorReinitRequest } from './reinit.ts';
 import { askServer, becomeStandby, isStandby, type ServerFacts } from './server-facts.ts';
+import { cleanShutdownOf, shutdownName, wakeStoppedPrimary } from './stopped-primary.ts';
 import { protectSoon, tendPrimary } from './tend-primary.ts';
 import { cutStream, tendStandby } from './tend-standby.ts';
-import { shownPosition, walPosition } from './wal-position.ts';
 
 /** PostgreSQL cuts off the rest of an `application_name`. */
 const LONGEST_NAME = 63;
+/** A demoted primary leaves the cluster's daemons to the promotion for this long before it becomes a standby. */
+const PROMOTION_HEAD_START_MS = 500;
 
 /** A PostgreSQL server with standbys. */
 export const postgres = defineAgent({
@@ -34,6 +38,7 @@ export const postgres = defineAgent({
     'or later.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pgdata}/postmaster.pid',
+  prestarted: true,
   times: {
     start: { timeoutMs: 60_000 },
     stop: { timeoutMs: 120_000 },
@@ -69,8 +74,12 @@ export const postgres = defineAgent({
       const failure = failureOfBringUp(context);
       if (failure !== undefined) throw new AgentError(failure);
       const left = serverProcesses(pgdata);
-      if (left.length === 0) return 'stopped';
-      throw new AgentError(`the server is gone, but processes of it live: ${left.join(' ')}`);
+      if (left.length > 0)
+        throw new AgentError(`the server is gone, but processes of it live: ${left.join(' ')}`);
+      // No further action need follow, and the last report of a primary would block every promotion.
+      if (context.isProbe || context.operation === 'stop')
+        await inCluster(context, () => new ReplicationBoard(context).withdraw());
+      return 'stopped';
     }
     // Other actions have just done something themselves, and have not the time.
     if (context.operation !== 'monitor') return isStandby(context) ? 'running' : 'promoted';
@@ -80,6 +89,7 @@ export const postgres = defineAgent({
   },
 
   async start(context) {
+    await honorReinitRequest(context);
     await beginBringUp(context);
   },
 
@@ -98,25 +108,42 @@ export const postgres = defineAgent({
   async demote(context) {
     await endServer(context);
     await inCluster(context, () => tellEnd(context));
-    await beginBringUp(context);
+    await beginBringUp(context, undefined, isReplacedByOthers(context) ? PROMOTION_HEAD_START_MS : 0);
   },
 
   async notify(context) {
     if (context.meta('notify_operation') !== 'promote') return;
-    if (bringUpProcess(context).find() !== undefined) return;
-    const facts = await askServer(context);
-    if (!facts.recovery) {
-      if (context.meta('notify_type') === 'post') await protectSoon(context);
+    const promoted = nodeToPromote(context);
+    if (bringUpProcess(context).find() !== undefined) {
+      if (promoted !== context.nodeName) wakeStoppedPrimary(context);
       return;
     }
     if (context.meta('notify_type') === 'pre') {
-      await cutStream(context, await readCopies(context));
+      const board = new ReplicationBoard(context);
+      if (isStandby(context)) await cutStream(context, { board, record: await board.readRecord() });
       return;
     }
-    const [promoted] = (context.meta('notify_promote_uname') ?? '').trim().split(/\s+/);
-    await tendStandby(context, facts, promoted || undefined);
+    const facts = await askServer(context);
+    if (facts.recovery) await tendStandby(context, facts, promoted);
+    else await protectSoon(context);
   },
 });
+
+/** The node that this transition promotes, if any. */
+function nodeToPromote(context: Context): string | undefined {
+  return context.meta('notify_promote_uname')?.trim().split(/\s+/)[0] || undefined;
+}
+
+/** True if another node is about to be promoted, and has enough standbys for its commits without this one. */
+function isReplacedByOthers(context: Context): boolean {
+  const promoted = nodeToPromote(context);
+  const otherStandbys = Number(context.meta('clone_max') ?? 0) - 2;
+  return (
+    promoted !== undefined &&
+    promoted !== context.nodeName &&
+    otherStandbys >= context.parameters.confirmations
+  );
+}
 
 function isRecurring(context: Context): boolean {
   return context.operation === 'monitor' && context.intervalMs > 0;
@@ -174,22 +201,18 @@ async function giveWay(context: Context, trouble: string): Promise<void> {
 /** After a clean end: how far it is, so that the next primary is known to have everything. */
 async function tellEnd(context: Context): Promise<void> {
   const { pgdata } = context.parameters;
-  const control = await readControl(context);
-  // After a crash the monitor has said so, or the next start does.
-  if (isStandby(context) || control.state !== 'shut down') return;
-  const [{ board, record }, { end }] = await Promise.all([
-    readCopies(context),
-    readLog(context, { ...control, from: control.checkpoint }),
-  ]);
-  const position = walPosition(pgdata, control, end);
-  const shown = shownPosition(position);
-  await board.report({
-    role: 'replica',
-    atMs: Date.now(),
-    cutAt: record?.revision ?? 0,
-    ...(position ? { position } : {}),
-    ...(shown === undefined ? {} : { shown }),
-  });
+  // A crash leaves the lock file. The monitor has reported that, or the next start does.
+  const hasCrashed = existsSync(join(pgdata, 'postmaster.pid'));
+  const stopped = hasCrashed || isStandby(context) ? undefined : await cleanShutdownOf(context);
+  if (!stopped) return;
+  const { board, record, node } = await readCopies(context);
+  const noted = record?.primary === node && {
+    ...record,
+    revision: record.revision + 1,
+    shutdown: shutdownName(stopped.control),
+  };
+  const present = noted && (await board.writeRecord(record, noted)) ? noted : record;
+  await board.report({ ...stopped.report, cutAt: present?.revision ?? 0 });
   // Now it is a standby, whatever ends the action that was to make it one.
   becomeStandby(pgdata);
   changeSettings(context, { primary_conninfo: '' });

@@ -1,14 +1,16 @@
-import { AgentError, replication } from '@holdfast/agent-sdk';
-import { bringUpProcess } from './bring-up.ts';
-import { addressOf, type Copies, connectionTo, readCopies } from './copy-board.ts';
+import { AgentError, ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { serverProcesses } from '../database/server-processes.ts';
+import { beginBringUp, bringUpProcess, endBringUp } from './bring-up.ts';
+import { addressOf, type Copies, connectionTo, readCopies, slotsOf } from './copy-board.ts';
 import { lackOfSpaceFor } from './data-care.ts';
 import { nextTimeline, prepareTimeline, withReserved } from './new-timeline.ts';
 import { changeSettings } from './own-settings.ts';
-import type { Context } from './parameters.ts';
-import { askServer, positionOf, query } from './server-facts.ts';
-import { standbyNames } from './tend-primary.ts';
+import { type Context, ownNode } from './parameters.ts';
+import { askServer, isStandby, positionOf, query } from './server-facts.ts';
+import { isWaitingForPromotion, resumePrimary } from './stopped-primary.ts';
+import { firstDemand } from './tend-primary.ts';
 import { chooseAmong, cutStream, type Election, mayStillTell } from './tend-standby.ts';
-import { newestStart, newestTimeline } from './wal-position.ts';
+import { newestStart, newestTimeline, shownPosition } from './wal-position.ts';
 
 /** Reports of the other copies are there by then, or do not come. */
 const ANSWERS_MS = 5000;
@@ -16,6 +18,8 @@ const ANSWERS_MS = 5000;
 const LATE_ANSWERS_MS = 20_000;
 /** Time for what another copy has and this one lacks. */
 const FETCH_MS = 20_000;
+/** Time for the processes of a server that has failed to exit. */
+const EXIT_MS = 5000;
 
 /**
  * Lets a standby take writes, if the copies that answer show that it has every acknowledged commit; what another one
@@ -23,55 +27,85 @@ const FETCH_MS = 20_000;
  */
 export async function promoteCopy(context: Context): Promise<void> {
   // A server that starts again is promoted once it is there.
-  await context.waitUntil(() => bringUpProcess(context).find() === undefined);
-  const copies = await readCopies(context);
-  const { board, node } = copies;
+  const isUp = () => bringUpProcess(context).find() === undefined;
+  await context.waitUntil(() => isUp() || isWaitingForPromotion(context));
+  if (!isUp() && isWaitingForPromotion(context)) {
+    await endBringUp(context);
+    if (await resumePrimary(context, await readCopies(context))) return;
+    await beginBringUp(context, 'restart');
+    await context.waitUntil(isUp);
+  }
+  const board = new ReplicationBoard(context);
+  const node = await ownNode(context);
   const lack = lackOfSpaceFor(context);
   if (lack !== undefined) {
     await board.setPromotionScore(undefined);
     throw new AgentError(`this copy is not promoted: ${lack}`);
   }
-  const facts = await cutStream(context, copies);
-  const election = await elect(context, copies);
+  const facts = await cutStream(context, { board, record: await board.readRecord() });
+  if (facts.paused) {
+    await board.setPromotionScore(undefined);
+    throw new AgentError(
+      'this standby is not promoted: it must first restart with the higher settings of the primary',
+    );
+  }
+  const election = await elect(context, board, node);
   const { record, choice } = election;
   if (choice.kind === 'refused') {
     await board.setPromotionScore(undefined);
     throw new AgentError(refusalText(choice));
   }
-  if (choice.node !== node) await fetchFrom(context, copies, election);
+  if (choice.node !== node) await fetchFrom(context, await readCopies(context), election);
   const { pgdata } = context.parameters;
   const known = [record?.since, ...election.reports.map(({ position }) => position)];
   const timeline = nextTimeline(newestTimeline(pgdata), facts.system, known);
   const since = withReserved(record?.since, timeline);
-  const promotion = { node, atMs: Date.now(), since, ...(choice.mayLose ? {} : { lost: 0n }) };
+  // Slots show that there was a primary before, and without a record nothing shows what it had.
+  const mayLose = choice.mayLose || (!record && election.reports.some(({ slots }) => slots !== undefined));
+  const promotion = { node, atMs: Date.now(), since, ...(mayLose ? {} : { lost: 0n }) };
   const promoted = replication.promotedRecord(record, promotion);
   // From here on no other copy can be promoted by what it was told before.
   if (!(await board.writeRecord(record, promoted)))
     throw new AgentError('another copy was promoted at the same time, or the record was changed');
-  const { synchronous, confirmations } = context.parameters;
   const among = election.reports.map((each) => each.node).filter((each) => each !== node);
-  const demand = synchronous === 'strict' ? { count: confirmations, among } : { count: 0, among: [] };
-  changeSettings(context, { primary_conninfo: '', synchronous_standby_names: standbyNames(context, demand) });
-  await prepareTimeline(context, timeline);
-  const seconds = Math.max(1, Math.floor(context.remainingMs / 1000));
-  if ((await query(context, `select pg_promote(true, ${seconds})`, context.remainingMs)) !== 't')
-    throw new AgentError('the server was not promoted in time');
+  try {
+    changeSettings(context, { primary_conninfo: '', synchronous_standby_names: firstDemand(context, among) });
+    await prepareTimeline(context, timeline);
+    const seconds = Math.max(1, Math.floor(context.remainingMs / 1000));
+    if ((await query(context, `select pg_promote(true, ${seconds})`, context.remainingMs)) !== 't')
+      throw new AgentError('the server was not promoted in time');
+  } catch (error) {
+    if (record && (await diedAsStandby(context)))
+      // The timeline stays reserved: its history file may exist.
+      await board.writeRecord(promoted, { ...record, revision: promoted.revision + 1, since });
+    throw error;
+  }
   const begun = newestStart(pgdata, facts.system);
+  const shown = shownPosition(begun);
   // The score is left to the next monitor: news of it would have the cluster plan anew before the address has followed.
   await Promise.all([
     board.report({
       role: 'primary',
       address: addressOf(context, node),
       atMs: Date.now(),
-      ...(begun ? { position: begun } : {}),
+      ...slotsOf(context),
+      ...(begun && shown ? { position: begun, shown } : {}),
     }),
     begun && board.writeRecord(promoted, { ...promoted, revision: promoted.revision + 1, since: begun }),
   ]);
 }
 
+/**
+ * True if the server has exited without leaving recovery, so that the promotion never happened and can be taken back.
+ * PostgreSQL removes `standby.signal` before it accepts the first write.
+ */
+async function diedAsStandby(context: Context): Promise<boolean> {
+  const isGone = () => serverProcesses(context.parameters.pgdata).length === 0;
+  return (await context.waitUntil(isGone, Math.min(EXIT_MS, context.remainingMs))) && isStandby(context);
+}
+
 /** Asks until the others have answered. */
-async function elect(context: Context, copies: Copies): Promise<Election> {
-  const { board, node } = copies;
+async function elect(context: Context, board: ReplicationBoard, node: string): Promise<Election> {
   const beganMs = performance.now();
   let election = await chooseAmong(context, board, [node]);
   await context.waitUntil(async () => {
@@ -81,9 +115,9 @@ async function elect(context: Context, copies: Copies): Promise<Election> {
     if (!isLate && performance.now() - beganMs > ANSWERS_MS) return true;
     // The primary may have changed the record in its last moment, which voids what this copy has said.
     const own = reports.find((each) => each.node === node);
-    if (own?.cutAt !== (record?.revision ?? 0)) await cutStream(context, { ...copies, record });
+    if (own?.cutAt !== (record?.revision ?? 0)) await cutStream(context, { board, record });
     election = await chooseAmong(context, board, [node]);
-    return false;
+    return election.choice.kind === 'chosen';
   }, LATE_ANSWERS_MS);
   return election;
 }
@@ -93,7 +127,10 @@ async function fetchFrom(context: Context, copies: Copies, { choice, reports }: 
   if (choice.kind === 'refused') return;
   const ahead = reports.find((each) => each.node === choice.node)?.position ?? {};
   context.log('info', `${choice.node} has more: it is fetched from there`);
-  changeSettings(context, { primary_conninfo: connectionTo(context, copies, choice.node) });
+  changeSettings(context, {
+    primary_conninfo: connectionTo(context, copies, choice.node),
+    primary_slot_name: '',
+  });
   const isEven = await context.waitUntil(async () => {
     const own = positionOf(context, await askServer(context));
     return own !== undefined && ['same', 'ahead'].includes(replication.compareData(own, ahead));
@@ -109,8 +146,12 @@ function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { kind: 're
       return `no copy is promoted: ${names} still takes writes`;
     case 'too-few':
       return `no copy is promoted: ${names} may have commits that the others lack, and does not answer`;
+    case 'lagging':
+      return `no copy is promoted: no standby is known to be within maximum_lag_on_failover; waiting for ${names}`;
     case 'diverged':
       return `no copy is promoted: the histories of ${names} differ`;
+    case 'stalled':
+      return `no copy is promoted: replay is paused on ${names}`;
     case 'no-data':
       return `no copy is promoted: none has data, and ${names || 'nobody'} has not answered`;
   }

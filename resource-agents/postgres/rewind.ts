@@ -10,6 +10,7 @@ import { COPY_MS, copyOver, readControl } from './data-care.ts';
 import type { Context } from './parameters.ts';
 import { becomeStandby, isStandby } from './server-facts.ts';
 import { problemIn } from './server-log.ts';
+import { setTablespacesAside } from './tablespaces.ts';
 
 /** The primary has gone away, or was never reached. */
 const DISCONNECTED = new RegExp(
@@ -52,6 +53,7 @@ export function dropHalfRewound(context: Context): void {
 /** Sets the data aside, in whatever state a rewind has left them. Gives their new place. @throws AgentError */
 export function dropCopy(context: Context): string {
   const place = setAside(context.parameters.pgdata);
+  setTablespacesAside(context, place);
   rmSync(rewindMark(context), { force: true });
   return place;
 }

@@ -2,7 +2,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
 import { asServer, lastLine } from '../database/server-programs.ts';
+import { ORDERED_SETTINGS } from './ordered-settings.ts';
 import type { Context } from './parameters.ts';
+import { RESTART_SETTINGS, type RestartSetting } from './pending-restart.ts';
+import { SLOT_FACTS, type SlotFacts } from './slot-facts.ts';
 import { walPosition } from './wal-position.ts';
 
 /** A standby as the primary sees it. */
@@ -12,6 +15,8 @@ export interface ConnectedStandby {
   readonly state: string;
   /** End of what it has on its disk. */
   readonly flushed: string;
+  /** The replication slot that it uses. */
+  readonly slot: string | null;
 }
 
 /** State of a server that answers. */
@@ -25,6 +30,10 @@ export interface ServerFacts {
   /** False while a standby still reads what it has itself. */
   readonly complete: boolean;
   readonly receiving: boolean;
+  /** Replay is paused, by a DBA or because the primary has higher `ordered` settings. */
+  readonly paused: boolean;
+  /** Present values of the settings that must not be lower than the primary's. */
+  readonly ordered: Readonly<Record<string, number>>;
   /** Process that receives from the primary; 0: none. */
   readonly receiver: number;
   /** Bytes that the primary had and this standby has not applied. */
@@ -36,24 +45,36 @@ export interface ServerFacts {
   /** `synchronous_commit`: with `off` and `local` commits wait for no standby, whatever `names` has. */
   readonly commits: string;
   readonly standbys: readonly ConnectedStandby[] | null;
+  readonly restartSettings: readonly RestartSetting[] | null;
+  readonly slots: SlotFacts;
+  /** Timeline of the last completed checkpoint. */
+  readonly checkpointTimeline: number;
 }
 
-const FACTS = `select json_build_object(
+const FACTS = `with files as materialized (select lower(name) as name, setting, error, seqno, sourcefile
+  from pg_file_settings)
+select json_build_object(
   'recovery', r,
   'at', case when r then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
     else pg_current_wal_flush_lsn() end - '0/0'::pg_lsn || '',
   'system', (select system_identifier from pg_control_system()) || '',
-  'segment', (select setting from pg_settings where name = 'wal_segment_size'),
+  'segment', pg_size_bytes(current_setting('wal_segment_size')) || '',
   'complete', not r or pg_last_wal_receive_lsn() is not null or exists (select from pg_stat_activity
     where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')),
   'receiving', exists (select from pg_stat_wal_receiver where status = 'streaming'),
+  'paused', case when r then pg_is_wal_replay_paused() else false end,
+  'ordered', json_build_object(${Object.keys(ORDERED_SETTINGS).map((name) => `'${name}', current_setting('${name}')::integer`)}),
   'receiver', coalesce((select pid from pg_stat_wal_receiver), 0),
   'lag', coalesce((select greatest(latest_end_lsn - pg_last_wal_replay_lsn(), 0) from pg_stat_wal_receiver), 0) || '',
   'ageMs', coalesce(round(extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000), 0),
   'conninfo', current_setting('primary_conninfo'),
   'names', current_setting('synchronous_standby_names'),
   'commits', current_setting('synchronous_commit'),
+  'restartSettings', (${RESTART_SETTINGS}),
+  'slots', (${SLOT_FACTS}),
+  'checkpointTimeline', (select timeline_id from pg_control_checkpoint()),
   'standbys', (select json_agg(json_build_object('name', application_name, 'state', state,
+    'slot', (select min(slot_name::text) from pg_replication_slots where active_pid = pid),
     'flushed', coalesce(flush_lsn, '0/0') - '0/0'::pg_lsn || '')) from pg_stat_replication)
 ) from pg_is_in_recovery() r`;
 

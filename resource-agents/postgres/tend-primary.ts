@@ -1,11 +1,14 @@
-import { join } from 'node:path';
 import { replication } from '@holdfast/agent-sdk';
 import { type Copies, nodeOfStandby, readCopies, reportOf, standbyName, tell } from './copy-board.ts';
 import { lackOfSpaceFor } from './data-care.ts';
 import { inTurn } from './in-turn.ts';
+import { recordLagLimit } from './lag-limit.ts';
+import { maintainSlots } from './maintain-slots.ts';
 import { changeSettings } from './own-settings.ts';
 import type { Context } from './parameters.ts';
-import { askServer, type ServerFacts, writtenWithoutWait } from './server-facts.ts';
+import { forgetRestore } from './restored-replica.ts';
+import { askServer, positionOf, query, type ServerFacts, writtenWithoutWait } from './server-facts.ts';
+import { demandLock } from './settings-locks.ts';
 import { SCORE_DELAY_MS } from './tend-standby.ts';
 
 /** Promotion scores; one whose disk is full stays below standbys that are safe and have room, and above all others. */
@@ -17,6 +20,7 @@ const RELOAD_MS = 500;
 const SETTLE_MS = 2000;
 /** Standbys follow a new primary by then, or the next monitors see to it. */
 const PROTECT_MS = 10_000;
+const CHECKPOINT_WAIT_MS = 200;
 /** From any demand to any other one, and a repair of the record before it. */
 const MOST_STEPS = 6;
 
@@ -33,7 +37,23 @@ export async function tendPrimary(context: Context, facts: ServerFacts): Promise
   // Before its clients fail: without room for its log the server ends.
   else if (lackOfSpaceFor(context) !== undefined) await board.setPromotionScore(SCORE.full);
   else await board.setPromotionScore(SCORE.sound, SCORE_DELAY_MS);
-  if (isOurs) await keepCommitsSafe(context, copies, facts);
+  if (!isOurs) return;
+  await keepCommitsSafe(context, copies, facts);
+  await recordLagLimit(context, copies, facts);
+  // The rest can wait for a monitor: clients may be waiting for the notification after a promotion.
+  if (context.operation !== 'monitor') return;
+  forgetRestore(context);
+  await maintainSlots(context, copies, facts);
+  await checkpointForRewind(context, copies, facts);
+}
+
+/** Hurries the first checkpoint after a promotion if a node waits for it, whose role may not be allowed to ask. */
+async function checkpointForRewind(context: Context, { reports }: Copies, facts: ServerFacts): Promise<void> {
+  if (!reports.some(({ role }) => role === 'building')) return;
+  const timeline = Number(positionOf(context, facts)?.[facts.system]?.branches.at(-1)?.name);
+  if (!(facts.checkpointTimeline < timeline)) return;
+  // The checkpoint goes on after the statement is canceled, and a monitor must not wait for it.
+  await query(context, `set statement_timeout = ${CHECKPOINT_WAIT_MS}; checkpoint`).catch(() => undefined);
 }
 
 /** Reason in the server's own settings why commits wait for nobody although they should. */
@@ -51,6 +71,12 @@ export async function protectSoon(context: Context): Promise<void> {
   }, PROTECT_MS);
 }
 
+/** `synchronous_standby_names` for a server that is about to take writes. */
+export function firstDemand(context: Context, others: readonly string[]): string {
+  const { synchronous, confirmations: count } = context.parameters;
+  return standbyNames(context, synchronous === 'strict' ? { count, among: others } : PRIMARY_ALONE);
+}
+
 /** `synchronous_standby_names` for a demand. */
 export function standbyNames(context: Context, { count, among }: replication.Acknowledgement): string {
   if (count === 0) return '';
@@ -66,8 +92,9 @@ async function keepCommitsSafe(context: Context, copies: Copies, facts: ServerFa
   if (!record || nextStep(record, between, false).kind === 'done') return;
   // After a promotion a notification and monitors come here at once: one could raise the record while another one has
   // just lowered it and is about to have the server wait for fewer.
-  const lock = join(context.runFolder, `postgres-${context.instance}.demand`);
-  await inTurn(lock, async () => walk(context, await readCopies(context), await askServer(context)));
+  await inTurn(demandLock(context), async () =>
+    walk(context, await readCopies(context), await askServer(context)),
+  );
 }
 
 /** Walks there in steps, the record always ahead of a loss. */

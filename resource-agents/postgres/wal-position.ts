@@ -84,12 +84,17 @@ export function historyName(timeline: number): string {
   return `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
 }
 
-/** Timelines that have files of the segment in which a copy ends, newest first. */
-function timelinesAt(pgdata: string, at: bigint, segmentBytes: bigint): number[] {
-  const first = (at > 0n ? at - 1n : 0n) / segmentBytes;
+/** The name of the log file that holds a position, without its timeline. */
+export function segmentName(at: bigint, segmentBytes: bigint): string {
+  const number = at / segmentBytes;
   const perFile = 0x100000000n / segmentBytes;
   const hex = (value: bigint) => value.toString(16).toUpperCase().padStart(8, '0');
-  const segment = `${hex(first / perFile)}${hex(first % perFile)}`;
+  return `${hex(number / perFile)}${hex(number % perFile)}`;
+}
+
+/** Timelines that have files of the segment in which a copy ends, newest first. */
+function timelinesAt(pgdata: string, at: bigint, segmentBytes: bigint): number[] {
+  const segment = segmentName(at > 0n ? at - 1n : 0n, segmentBytes);
   return readdirSync(join(pgdata, 'pg_wal'))
     .filter((name) => name.length === 24 && name.endsWith(segment))
     .map((name) => Number.parseInt(name.slice(0, 8), 16))

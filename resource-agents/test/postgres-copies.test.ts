@@ -1,112 +1,23 @@
-import { execFile } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
+import { BuiltAgents, isMissing, isRoot } from './built-agents.ts';
+import { Machine, prepareMachines } from './postgres-machine.ts';
 
 const agents = new BuiltAgents();
 const { folder } = agents;
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 const PATIENCE = { timeout: 60_000, interval: 300 };
 
-/** One of two machines, which share this host and the state of a small cluster. */
-class Machine {
-  readonly name: string;
-  readonly port: number;
-  readonly pgdata: string;
-  /** Further parameters of its agent. */
-  parameters: Readonly<Record<string, string>> = {};
-
-  constructor(name: string, port: number) {
-    this.name = name;
-    this.port = port;
-    this.pgdata = join(folder, name, 'data');
-  }
-
-  /** Exit code and last words of an action of the agent. */
-  run(action: string, intervalMs = 0): Promise<string> {
-    const env = {
-      PATH: `${folder}/commands:${process.env.PATH}`,
-      HOLDFAST_NODE_BINARY: process.execPath,
-      FAKE_CLUSTER: `${folder}/cluster`,
-      FAKE_NODE: this.name,
-      HA_RSCTMP: `${folder}/${this.name}/run`,
-      OCF_RESOURCE_INSTANCE: 'pg',
-      OCF_RESKEY_pgdata: `${this.pgdata}/`,
-      OCF_RESKEY_hosts: 'n1=127.0.0.1 n2=127.0.0.1',
-      OCF_RESKEY_options: `-p ${this.port}`,
-      ...Object.fromEntries(
-        Object.entries(this.parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]),
-      ),
-      OCF_RESKEY_CRM_meta_on_node: this.name,
-      OCF_RESKEY_CRM_meta_timeout: '30000',
-      OCF_RESKEY_CRM_meta_interval: String(intervalMs),
-    };
-    return new Promise((resolve) => {
-      execFile(`${folder}/dist/ocf/holdfast/postgres`, [action], { env }, (error, _stdout, stderr) => {
-        // Code 8 is that of a primary in order.
-        const isGood = error === null || error.code === 8;
-        resolve(`${error?.code ?? 0}${isGood ? '' : `: ${stderr.trim().split('\n').at(-1)}`}`);
-      });
-    });
-  }
-
-  monitor(): Promise<string> {
-    return this.run('monitor', 2000);
-  }
-
-  /** Ends its server with all it has in memory. */
-  kill(): void {
-    sh(`kill -KILL $(head -n 1 ${this.pgdata}/postmaster.pid)`);
-  }
-
-  /**
-   * Starts its server as a system does that knows nothing of a cluster. Gives what it has said when it answers or has
-   * ended.
-   */
-  startByHand(): string {
-    const start = `$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/pg_ctl start -D ${this.pgdata} -o "-p ${this.port}"`;
-    sh(
-      `cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${start} > ${folder}/by-hand.log 2>&1 || true`,
-    );
-    return readFileSync(`${folder}/by-hand.log`, 'utf8');
-  }
-
-  /** The newest timeline that its files have. */
-  timeline(): number {
-    const names = readdirSync(join(this.pgdata, 'pg_wal')).filter((name) => name.endsWith('.history'));
-    return Number.parseInt(names.sort().at(-1) ?? '', 16);
-  }
-
-  ask(statement: string): string {
-    const psql = `psql -h ${folder}/socket -p ${this.port} -U postgres -Atqc`;
-    return sh(
-      `cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${psql} "${statement}"`,
-    ).trim();
-  }
-}
-
 /** Copies of one database through a loss of the primary, as `docs/databases.md` describes it. */
 describe.skipIf(isMissing(needs, 'a database with a standby'))('two copies of a database', () => {
-  const [n1, n2] = [new Machine('n1', 54_341), new Machine('n2', 54_342)];
-  const told = (machine: Machine, name = 'replication-of-pg') => {
-    const file = join(folder, 'cluster', name, machine.name);
-    return existsSync(file) ? readFileSync(file, 'utf8') : '';
-  };
-  const record = () => readFileSync(join(folder, 'cluster/record'), 'utf8');
+  const [n1, n2] = [new Machine(folder, 'n1', 54_341), new Machine(folder, 'n2', 54_342)];
+  const told = (machine: Machine, name?: string) => machine.attribute(name);
+  const record = () => n1.record();
 
   beforeAll(async () => {
     await agents.start();
-    for (const each of ['cluster', 'commands', 'n1/run', 'n2/run'])
-      mkdirSync(join(folder, each), { recursive: true });
-    for (const name of ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_node'])
-      copyFileSync(join(import.meta.dirname, 'cluster-commands.sh'), join(folder, 'commands', name));
-    writeFileSync(join(folder, 'cluster/members'), 'n1 n2\n');
-    sh(`install -d -o postgres ${folder}/socket ${n1.pgdata} ${n2.pgdata}`);
-    const initdb = `$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/initdb -D ${n1.pgdata} -A trust`;
-    sh(`cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${initdb} > /dev/null`);
-    const settings = `listen_addresses = '127.0.0.1'\nunix_socket_directories = '${folder}/socket'\n`;
-    sh(`printf "%s" "${settings}" >> ${n1.pgdata}/postgresql.conf`);
+    prepareMachines(folder, [n1, n2]);
   }, 60_000);
 
   afterAll(async () => {

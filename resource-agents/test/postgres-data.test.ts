@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import {
   appendFileSync,
   chmodSync,
@@ -135,17 +136,17 @@ test('a server is given time to end, however long ago the process began that end
   const pgdata = join(folder, 'main');
   makeData(pgdata);
   chmodSync(folder, 0o755);
-  copyFileSync('/bin/sleep', join(folder, 'postgres'));
-  const server = spawn(join(folder, 'postgres'), ['60'], { cwd: pgdata, stdio: 'ignore' });
+  copyFileSync('/bin/sh', join(folder, 'postgres'));
+  // Its fast shutdown takes longer than the second that is granted when no time is left.
+  const script = "trap 'sleep 1.5; exit 0' INT; trap 'exit 3' QUIT; echo; while :; do sleep 0.05; done";
+  const server = spawn(join(folder, 'postgres'), ['-c', script], { cwd: pgdata });
+  const exited = once(server, 'exit');
+  await once(server.stdout, 'data');
   writeFileSync(join(pgdata, 'postmaster.pid'), `${server.pid}\n`);
-  const said = join(folder, 'said');
-  writeFileSync(said, '');
-  chmodSync(said, 0o666);
-  writeFileSync(join(folder, 'pg_ctl'), `#!/bin/sh\necho "$*" >> ${said}\n`, { mode: 0o755 });
   const context = contextOf(pgdata, { bindir: folder });
   Object.defineProperty(context, 'remainingMs', { value: 0 });
   await endServer(context, 120_000);
-  expect(readFileSync(said, 'utf8')).toMatch(/^stop .* -m fast -w -t 1\d\d\n$/);
+  expect(await exited).toEqual([0, null]);
 });
 
 test('a database whose other disk is not there is no unfinished one, which would be deleted', () => {

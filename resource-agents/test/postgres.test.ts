@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { AgentContext, parameter } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { serverProcesses } from '../database/server-processes.ts';
-import { refusalOf } from '../postgres/data-care.ts';
 import { changeSettings } from '../postgres/own-settings.ts';
 import { PARAMETERS } from '../postgres/parameters.ts';
+import { refusalOf } from '../postgres/remote-primary.ts';
 import { writtenWithoutWait } from '../postgres/server-facts.ts';
 import {
   isOnOtherTimeline,

@@ -1,0 +1,54 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { postmasterPid, serverProcesses, signalAll } from './server-processes.ts';
+import { asServer, type ServerContext } from './server-programs.ts';
+
+/** An archiver that completes no WAL segment in this time no longer delays a shutdown. */
+const STALL_MS = 10_000;
+const POLL_MS = 500;
+
+/**
+ * Ends a fast shutdown that waits only for a hanging `archive_command`. The shutdown checkpoint is written and the
+ * standbys have it by then, so the shutdown is still a clean one. Returns when `signal` is aborted.
+ */
+export async function skipStuckArchiver(context: ServerContext, signal: AbortSignal): Promise<void> {
+  const { pgdata } = context.parameters;
+  let waiting = 0;
+  let progressMs = performance.now();
+  while (await sleep(POLL_MS, true, { signal }).catch(() => false)) {
+    const count = unarchivedSegments(pgdata);
+    if (count !== waiting) progressMs = performance.now();
+    waiting = count;
+    if (waiting === 0 || performance.now() - progressMs < STALL_MS) continue;
+    const pid = (await waitsOnlyForArchiver(context)) ? postmasterPid(pgdata) : undefined;
+    if (pid === undefined || signal.aborted) continue;
+    context.log('warn', `archive_command hangs: stopping ${pgdata} with ${waiting} WAL files not archived`);
+    signalAll([pid], 'SIGQUIT');
+    return;
+  }
+}
+
+async function waitsOnlyForArchiver(context: ServerContext): Promise<boolean> {
+  const { pgdata } = context.parameters;
+  const { stdout } = await asServer(context, 'pg_controldata', ['-D', pgdata]);
+  if (!/^Database cluster state:\s*shut down/m.test(stdout)) return false;
+  return !serverProcesses(pgdata).some((pid) => titleOf(pid).includes('walsender'));
+}
+
+function unarchivedSegments(pgdata: string): number {
+  try {
+    return readdirSync(join(pgdata, 'pg_wal/archive_status')).filter((name) => name.endsWith('.ready'))
+      .length;
+  } catch {
+    return 0;
+  }
+}
+
+function titleOf(pid: number): string {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,83 @@
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { AgentError } from '@holdfast/agent-sdk';
+import { makeDatabase } from '../database/new-database.ts';
+import { QUIETLY } from '../database/restore-command.ts';
+import { allGroups, asServer, identityOf, lastLine, programFolder } from '../database/server-programs.ts';
+import { COPY_MS, readControl } from './data-care.ts';
+import type { Context } from './parameters.ts';
+import { identifyPrimary, tablespacesOfPrimary } from './remote-primary.ts';
+import { forgetRestore, isRestorePending, markRestored } from './restored-replica.ts';
+import { becomeStandby } from './server-facts.ts';
+import { claimTablespaces, clearClaimedTablespaces, keepTablespaces } from './tablespaces.ts';
+
+/**
+ * Fills a data directory that has no database: with `create_replica_command` if there is one, and otherwise or after
+ * its failure with `pg_basebackup`. @throws AgentError
+ */
+export async function createReplica(context: Context, connection: string): Promise<void> {
+  clearClaimedTablespaces(context);
+  await makeDatabase(context, async (_context, folder) => {
+    // A base backup needs only the replication connection, and reports a problem with that by itself.
+    claimTablespaces(context, await tablespacesOfPrimary(context, connection).catch(() => []));
+    if (!(await tryCommand(context, connection, folder))) await takeBaseBackup(context, connection, folder);
+    // Before it is the data directory: a recovery without this would begin a history of its own.
+    becomeStandby(folder);
+    keepTablespaces(context);
+  });
+}
+
+/** Returns false, with the folder empty, if there is no command or it did not restore this database. */
+async function tryCommand(context: Context, connection: string, folder: string): Promise<boolean> {
+  const { create_replica_command: command } = context.parameters;
+  if (!command) return false;
+  try {
+    if (isRestorePending(context)) throw new AgentError('the replica that it restored last never caught up');
+    await restore(context, command, connection, folder);
+    return true;
+  } catch (error) {
+    context.log('warn', `create_replica_command: ${(error as Error).message}; using pg_basebackup instead`);
+    for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
+    clearClaimedTablespaces(context);
+    return false;
+  }
+}
+
+async function restore(context: Context, command: string, connection: string, folder: string): Promise<void> {
+  const primary = await identifyPrimary(context, connection);
+  const identity = { ...(await identityOf(context)), ...(await allGroups(context)) };
+  const env = {
+    PGDATA: folder,
+    HOLDFAST_PRIMARY_CONNINFO: connection,
+    PATH: `${programFolder(context)}:${context.environment.PATH ?? '/usr/bin:/bin'}`,
+    ...(identity.uid === undefined ? {} : { HOME: undefined }),
+  };
+  const result = await context.run('/bin/sh', ['-c', QUIETLY, 'sh', command], {
+    ...identity,
+    env,
+    cwd: '/',
+    timeoutMs: COPY_MS,
+  });
+  if (result.code !== 0) throw new AgentError(`it exited with status ${result.code}: ${lastLine(result)}`);
+  const { system } = await readControl(context, folder);
+  if (system !== primary.system)
+    throw new AgentError(`it restored the database ${system}, but the primary has ${primary.system}`);
+  // A backup may contain these; with recovery.signal, a later start as the primary would be an archive recovery.
+  for (const name of ['recovery.signal', 'postmaster.pid']) rmSync(join(folder, name), { force: true });
+  markRestored(context, primary.at);
+}
+
+async function takeBaseBackup(context: Context, connection: string, folder: string): Promise<void> {
+  const args = ['-D', folder, '-d', connection, '-X', 'stream', '-c', 'fast'];
+  let result = await asServer(context, 'pg_basebackup', args, COPY_MS);
+  // The server names the setting in every language.
+  if (result.code !== 0 && result.stderr.includes('max_replication_slots')) {
+    clearClaimedTablespaces(context);
+    result = await asServer(context, 'pg_basebackup', [...args, '--no-slot'], COPY_MS);
+  }
+  if (result.code !== 0) {
+    const [, reason = lastLine(result)] = /error: (.+)/.exec(result.stderr) ?? [];
+    throw new AgentError(`pg_basebackup failed: ${reason}`);
+  }
+  forgetRestore(context);
+}

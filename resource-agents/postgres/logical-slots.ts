@@ -1,0 +1,47 @@
+import type { Copies } from './copy-board.ts';
+import type { Context } from './parameters.ts';
+import { query, type ServerFacts } from './server-facts.ts';
+import { changeSettingsLocked } from './settings-locks.ts';
+import { isMemberSlot } from './slot-names.ts';
+
+/**
+ * Lets logical slots with `failover = true` survive a change of primary (PostgreSQL 17 and later; manual, "Logical
+ * Replication Failover"). It changes nothing until there is such a slot, since `hot_standby_feedback` delays vacuum.
+ */
+export async function maintainLogicalSlots(
+  context: Context,
+  copies: Copies,
+  facts: ServerFacts,
+): Promise<void> {
+  await holdBackConsumers(context, facts);
+  const wanted = copies.primary?.failoverSlots ?? [];
+  // Some releases of 17 shut a standby down that is to synchronize slots with a lower wal_level.
+  if (!facts.recovery || wanted.length === 0 || facts.slots.walLevel !== 'logical') return;
+  // A former primary still has the originals, and PostgreSQL synchronizes nothing while a name is taken.
+  const originals = facts.slots.all.filter(
+    ({ name, failover, synced, active }) => failover && !synced && !active && wanted.includes(name),
+  );
+  for (const { name } of originals) {
+    context.log('info', `dropping the logical slot ${name}, to synchronize it from the new primary`);
+    await query(context, `select pg_drop_replication_slot('${name}')`);
+  }
+  if (!facts.slots.synchronizes)
+    await changeSettingsLocked(context, facts, { sync_replication_slots: 'on', hot_standby_feedback: 'on' });
+}
+
+/**
+ * Keeps logical consumers from getting ahead of the standbys. PostgreSQL waits for every slot in the list, so only
+ * those of streaming standbys are in it.
+ */
+async function holdBackConsumers(context: Context, facts: ServerFacts): Promise<void> {
+  const { recovery, slots, standbys } = facts;
+  const { all, awaited } = slots;
+  const isOwnList = awaited?.split(',').every((name) => name === '' || isMemberSlot(name));
+  if (!isOwnList) return;
+  const streams = (slot: string) =>
+    standbys?.some((each) => each.slot === slot && each.state === 'streaming');
+  const names = all.map(({ name }) => name).filter((name) => isMemberSlot(name) && streams(name));
+  const wanted = !recovery && all.some(({ failover }) => failover) ? names.sort().join(',') : '';
+  if (wanted !== awaited)
+    await changeSettingsLocked(context, facts, { synchronized_standby_slots: wanted || undefined });
+}

@@ -1,0 +1,98 @@
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { replication } from '@holdfast/agent-sdk';
+import type { Copies } from './copy-board.ts';
+import type { Context } from './parameters.ts';
+import { positionOf, query, type ServerFacts } from './server-facts.ts';
+import type { Slot } from './slot-facts.ts';
+import { limitSlots } from './slot-limit.ts';
+import { isMemberSlot, slotName } from './slot-names.ts';
+import { walText } from './wal-position.ts';
+
+/*
+ * Every server keeps a physical slot for each other member. Standbys do so too, and advance theirs as the members
+ * report progress, so that after a failover the new primary still has the WAL that a lagging or absent member needs.
+ */
+
+/** The slot of a node that has not run the resource for this long is dropped: the node may have been removed. */
+const ABSENCE_MS = 30 * 60_000;
+/** Slots that the members leave unused, since `pg_basebackup` needs a temporary one. */
+const SPARE_SLOTS = 1;
+
+/** Creates, advances and drops the member slots of this server. It runs no query if nothing is to be done. */
+export async function maintainMemberSlots(
+  context: Context,
+  copies: Copies,
+  facts: ServerFacts,
+): Promise<void> {
+  const { all, capacity } = facts.slots;
+  const members = new Map(copies.reports.map((report) => [slotName(report.node), report]));
+  const limitBytes = await limitSlots(context, facts);
+  const own = all.filter(({ name, physical }) => physical && isMemberSlot(name));
+  const dropped = own.filter((slot) => {
+    const isExpired = absenceMs(context, slot.name, members.has(slot.name) || slot.active) > ABSENCE_MS;
+    const reason = isExpired ? 'its node has been absent for too long' : defectOf(slot, facts, limitBytes);
+    if (slot.active || reason === undefined) return false;
+    context.log('info', `dropping the replication slot ${slot.name}: ${reason}`);
+    return true;
+  });
+  const kept = all.filter((slot) => !dropped.includes(slot));
+  // A member that gets no slot streams without one.
+  const created = [...members.keys()]
+    .filter((name) => !kept.some((slot) => slot.name === name))
+    .slice(0, Math.max(0, capacity - SPARE_SLOTS - kept.filter(({ temporary }) => !temporary).length));
+  const advances = own.flatMap((slot) => {
+    const target = kept.includes(slot) && advanceTarget(context, slot, members.get(slot.name), facts);
+    return target ? `pg_replication_slot_advance('${slot.name}', '${walText(target)}')` : [];
+  });
+  const calls = [
+    ...dropped.map(({ name }) => `pg_drop_replication_slot('${name}')`),
+    ...advances,
+    ...created.map((name) => `pg_create_physical_replication_slot('${name}', true)`),
+  ];
+  if (calls.length > 0) await query(context, calls.map((call) => `select ${call}`).join('; '));
+  for (const { name } of dropped) rmSync(absenceFile(context, name), { force: true });
+}
+
+/** The reason to drop an inactive slot, if there is one. */
+function defectOf(slot: Slot, facts: ServerFacts, limitBytes: bigint | undefined): string | undefined {
+  if (slot.restart === null) return 'it was invalidated';
+  // Left from this server's time as the primary. With hot_standby_feedback it would stop vacuum on the new one.
+  if (facts.recovery && slot.holdsRows) return 'it holds back vacuum';
+  const restart = BigInt(slot.restart);
+  const isExcessive = limitBytes !== undefined && BigInt(facts.at) - restart > limitBytes;
+  return isExcessive && restart < BigInt(facts.slots.redo) ? 'it retains too much WAL' : undefined;
+}
+
+/** The position to which an unused slot can move. Undefined: that would free no WAL segment, or is not known. */
+function advanceTarget(
+  context: Context,
+  { active, restart }: Slot,
+  member: replication.CopyReport | undefined,
+  facts: ServerFacts,
+): bigint | undefined {
+  const reached = member?.position?.[facts.system]?.at;
+  if (active || restart === null || reached === undefined) return undefined;
+  // A former primary that is rewound replays from the last checkpoint before the failover.
+  const redo = BigInt(facts.slots.redo);
+  const target = reached < redo ? reached : redo;
+  const segment = BigInt(facts.segment);
+  if (target / segment <= BigInt(restart) / segment) return undefined;
+  const relation = replication.compareData(member?.position ?? {}, positionOf(context, facts) ?? {});
+  return relation === 'diverged' ? undefined : target;
+}
+
+/** How long this node has seen the member of a slot absent. */
+function absenceMs(context: Context, slot: string, isPresent: boolean): number {
+  const file = absenceFile(context, slot);
+  if (isPresent) {
+    rmSync(file, { force: true });
+    return 0;
+  }
+  if (!existsSync(file)) writeFileSync(file, '');
+  return Date.now() - statSync(file).mtimeMs;
+}
+
+function absenceFile({ runFolder, instance }: Context, slot: string): string {
+  return join(runFolder, `postgres-${instance}.absent-${slot}`);
+}

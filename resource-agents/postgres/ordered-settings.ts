@@ -1,0 +1,46 @@
+import { asServer } from '../database/server-programs.ts';
+import type { Context } from './parameters.ts';
+
+/**
+ * Settings that must be at least as high on a standby as on the primary that wrote the log, with their names in
+ * `pg_controldata` (PostgreSQL manual, "Hot Standby", "Administrator's Overview").
+ */
+export const ORDERED_SETTINGS = {
+  max_connections: 'max_connections',
+  max_worker_processes: 'max_worker_processes',
+  max_wal_senders: 'max_wal_senders',
+  max_prepared_transactions: 'max_prepared_xacts',
+  max_locks_per_transaction: 'max_locks_per_xact',
+} as const;
+
+type Values = Readonly<Record<string, number>>;
+
+/** The values that the log demands, as far as this server has replayed it, where they exceed the present ones. */
+export async function higherValuesNeeded(context: Context, present: Values): Promise<Values> {
+  const { stdout } = await asServer(context, 'pg_controldata', ['-D', context.parameters.pgdata]);
+  const needed = Object.entries(ORDERED_SETTINGS).map(([name, shown]) => {
+    return [name, Number(new RegExp(`^${shown} setting:\\s*(\\d+)`, 'm').exec(stdout)?.[1] ?? 0)] as const;
+  });
+  return Object.fromEntries(needed.filter(([name, value]) => value > (present[name] ?? 0)));
+}
+
+/**
+ * Arguments that start a standby with the values that its log demands. They are not written to a file: the configured
+ * value takes effect with the first start after the primary has lowered its own.
+ *
+ * @param settings arguments that name the configuration file
+ */
+export async function raisedSettings(context: Context, settings: readonly string[]): Promise<string[]> {
+  const asked = Object.keys(ORDERED_SETTINGS).map(async (name) => {
+    const { stdout } = await asServer(context, 'postgres', [
+      '-D',
+      context.parameters.pgdata,
+      ...settings,
+      '-C',
+      name,
+    ]);
+    return [name, Number(stdout.trim())] as const;
+  });
+  const needed = await higherValuesNeeded(context, Object.fromEntries(await Promise.all(asked)));
+  return Object.entries(needed).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+}

@@ -1,0 +1,66 @@
+import type { replication } from '@holdfast/agent-sdk';
+import { ORDERED_SETTINGS } from './ordered-settings.ts';
+
+/** A setting that only a restart can change, and whose running value may differ from the configured one. */
+export interface RestartSetting {
+  readonly name: string;
+  readonly running: string;
+  /** The value in the configuration files, or the default if they have none. */
+  readonly configured: string;
+  /** `pg_settings.source` of the running value. */
+  readonly source: string;
+  /** PostgreSQL found that the files ask for another value, in whatever unit they give it. */
+  readonly differs: boolean;
+}
+
+/**
+ * Selects the `RestartSetting`s as JSON, given `files` (`pg_file_settings`). Unlike `pg_settings.pending_restart`, that
+ * view does not depend on a reload. It lists a setting that was removed from the files as an error without a name.
+ */
+export const RESTART_SETTINGS = `with refused as (select coalesce(name, lower(split_part(error, '"', 2))) as name
+    from files where error is not null)
+  select json_agg(json_build_object('name', s.name, 'running', s.setting, 'source', s.source,
+    'configured', coalesce((select f.setting from files f where f.name = lower(s.name) order by seqno desc limit 1),
+      s.boot_val, ''),
+    'differs', lower(s.name) in (select name from refused)))
+  from pg_settings s
+  where s.context = 'postmaster' and (s.source = 'command line' or lower(s.name) in (select name from refused))`;
+
+/** Extensions may keep credentials in their settings, and every user of `db status` sees the report. */
+const SECRET = /password|passphrase|secret|token|key/i;
+
+/**
+ * The part of a report that says which settings wait for a restart.
+ *
+ * @param options the resource's `options` parameter, which overrides the files at every start
+ */
+export function pendingRestartOf(
+  settings: readonly RestartSetting[],
+  options: string,
+): Pick<replication.CopyReport, 'pendingRestart' | 'primaryFirst'> {
+  const pending = settings.filter((each) => isPending(each, options));
+  if (pending.length === 0) return {};
+  const texts = pending.map(({ name, configured }) => (SECRET.test(name) ? name : `${name}=${configured}`));
+  const isLowered = pending.some((each) => isOrdered(each) && Number(each.configured) < Number(each.running));
+  return { pendingRestart: texts.sort(), ...(isLowered ? { primaryFirst: true } : {}) };
+}
+
+function isPending(setting: RestartSetting, options: string): boolean {
+  const { name, running, configured, source, differs } = setting;
+  // The agent itself passes a value on the command line to raise it to that of the primary.
+  if (source === 'command line')
+    return isOrdered(setting) && !isInOptions(name, options) && Number(configured) !== Number(running);
+  // The server replaces "automatic" (0 or -1) and relative paths at its start, so they never equal the running value.
+  if (source === 'override' && !/^[/1-9]/.test(configured)) return false;
+  return differs;
+}
+
+function isOrdered({ name }: RestartSetting): boolean {
+  return Object.hasOwn(ORDERED_SETTINGS, name);
+}
+
+/** True if the resource's `options` parameter sets a setting. */
+export function isInOptions(name: string, options: string): boolean {
+  if (name === 'max_connections' && /(^|\s)-N/.test(options)) return true;
+  return options.toLowerCase().replaceAll('-', '_').includes(`${name}=`);
+}

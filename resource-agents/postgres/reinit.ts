@@ -1,0 +1,23 @@
+import { ReplicationBoard } from '@holdfast/agent-sdk';
+import { endServer } from '../database/end-server.ts';
+import { directoryState, isBeingMade } from '../database/new-database.ts';
+import { endBringUp } from './bring-up.ts';
+import type { Context } from './parameters.ts';
+import { dropCopy } from './rewind.ts';
+
+/**
+ * Sets the data aside if `holdfast db reinit` has asked for that. It reads nothing of them, since they may be damaged.
+ * @throws AgentError when they cannot be moved
+ */
+export async function honorReinitRequest(context: Context): Promise<void> {
+  const isRequested = await new ReplicationBoard(context).takeReinitRequest().catch((error: Error) => {
+    context.log('warn', `cannot check for a reinit request, so the data stay: ${error.message}`);
+    return false;
+  });
+  if (!isRequested) return;
+  await endBringUp(context);
+  await endServer(context);
+  const { pgdata } = context.parameters;
+  if (directoryState(pgdata) === 'empty' || isBeingMade(pgdata)) return;
+  context.log('info', `a new replica was requested; the old data are in ${dropCopy(context)}`);
+}

@@ -1,0 +1,102 @@
+import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
+import { asServer, lastLine } from '../database/server-programs.ts';
+import type { Context } from './parameters.ts';
+import type { ServerFacts } from './server-facts.ts';
+import { segmentName, walBytes } from './wal-position.ts';
+
+/* Questions to the primary, as `replication_user`. None of them needs a superuser. */
+
+/** The functions that a role without superuser rights must be able to execute (PostgreSQL manual, pg_rewind, "Notes"). */
+const REWIND_FUNCTIONS = [
+  'pg_ls_dir(text, boolean, boolean)',
+  'pg_stat_file(text, boolean)',
+  'pg_read_binary_file(text)',
+  'pg_read_binary_file(text, bigint, bigint, boolean)',
+];
+const CHECKPOINT_MS = 5 * 60_000;
+
+/** The database identifier, timeline and flushed WAL position of the primary. @throws AgentError */
+export async function identifyPrimary(
+  context: Context,
+  connection: string,
+): Promise<{ readonly system: string; readonly timeline: number; readonly at: bigint }> {
+  // With this database name the password comes from the same line of .pgpass as that of the WAL receiver.
+  const replicating = `${connection} dbname=replication replication=true`;
+  const asked = await asServer(context, 'psql', ['-XAtqc', 'IDENTIFY_SYSTEM', replicating]);
+  if (asked.code !== 0) throw new AgentError(`the primary does not let standbys in: ${lastLine(asked)}`);
+  const [system = '', timeline, at = ''] = asked.stdout.trim().split('|');
+  return { system, timeline: Number(timeline), at: walBytes(at) };
+}
+
+/** Reason why a server lets no standby stream, nor be made from it. Undefined: it does. */
+export function refusalOf(context: Context, connection: string): Promise<string | undefined> {
+  return identifyPrimary(context, connection).then(
+    () => undefined,
+    (error: Error) => error.message,
+  );
+}
+
+/**
+ * True if the primary says that it has removed the log from which a standby would have to continue. Silence alone
+ * proves nothing: a connection problem may have been mended a moment ago.
+ */
+export async function lacksLogFrom(
+  context: Context,
+  connection: string,
+  standby: ServerFacts,
+): Promise<boolean> {
+  const segment = segmentName(BigInt(standby.at), BigInt(standby.segment));
+  const oldest = `select min(substr(name, 9) collate "C") > '${segment}'
+    from pg_ls_dir('pg_wal', true, false) name where name ~ '^[0-9A-F]{24}$'`;
+  return (await ask(context, connection, oldest)).stdout.trim() === 't';
+}
+
+/**
+ * Returns when `pg_rewind` can use the primary. Before version 16 it takes the timeline from the last checkpoint, and
+ * would find nothing to rewind. @throws AgentError, so that no data are given up for a missing privilege
+ */
+export async function prepareForRewind(context: Context, connection: string): Promise<void> {
+  const { timeline } = await identifyPrimary(context, connection);
+  const functions = REWIND_FUNCTIONS.map((each) => `'${each}'`).join(', ');
+  const denied = await answerOf(
+    context,
+    connection,
+    `select string_agg(f, ', ') from unnest(array[${functions}]) f where not has_function_privilege(f, 'execute')`,
+  );
+  if (denied !== '')
+    throw new AgentError(
+      `pg_rewind needs privileges; in the database postgres, run: GRANT EXECUTE ON FUNCTION ${denied} ` +
+        `TO ${context.parameters.replication_user}`,
+    );
+  // If the role may not do this, the primary's monitor does: see `checkpointForRewind`.
+  await ask(context, connection, 'checkpoint', 60_000);
+  const hasCheckpoint = async () =>
+    Number(await answerOf(context, connection, 'select timeline_id from pg_control_checkpoint()')) >=
+    timeline;
+  if (!(await context.waitUntil(hasCheckpoint, CHECKPOINT_MS)))
+    throw new AgentError(
+      'the primary has not completed a checkpoint since its promotion, which pg_rewind needs',
+    );
+}
+
+/** The folders of the primary's tablespaces. @throws AgentError */
+export async function tablespacesOfPrimary(context: Context, connection: string): Promise<string[]> {
+  const statement = 'select json_agg(pg_tablespace_location(oid)) from pg_tablespace';
+  const locations = JSON.parse(await answerOf(context, connection, statement)) as string[];
+  return locations.filter((each) => each.startsWith('/'));
+}
+
+async function answerOf(context: Context, connection: string, statement: string): Promise<string> {
+  const asked = await ask(context, connection, statement);
+  if (asked.code !== 0) throw new AgentError(`the primary does not answer: ${lastLine(asked)}`);
+  return asked.stdout.trim();
+}
+
+function ask(
+  context: Context,
+  connection: string,
+  statement: string,
+  timeoutMs?: number,
+): Promise<CommandResult> {
+  return asServer(context, 'psql', ['-XAtqc', statement, `${connection} dbname=postgres`], timeoutMs);
+}

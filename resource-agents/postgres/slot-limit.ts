@@ -1,0 +1,36 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { freeBytes } from '../database/disk-space.ts';
+import type { Context } from './parameters.ts';
+import { isInOptions } from './pending-restart.ts';
+import type { ServerFacts } from './server-facts.ts';
+import { changeSettingsLocked } from './settings-locks.ts';
+import { OWN_LIMIT_SETTING } from './slot-facts.ts';
+import { isMemberSlot } from './slot-names.ts';
+
+const MEGABYTE = 1024 * 1024;
+
+/**
+ * Keeps `max_slot_wal_keep_size` at about half of the space that WAL can use, and returns that limit in bytes.
+ * Undefined: the DBA has set a limit, which alone applies.
+ *
+ * The setting would also invalidate the DBA's own slots, which cannot be undone. So while there are any, it is not set,
+ * and the caller applies the limit to the member slots.
+ */
+export async function limitSlots(context: Context, facts: ServerFacts): Promise<bigint | undefined> {
+  const { slots, segment } = facts;
+  const hasDbaLimit = slots.hasDbaLimit || isInOptions('max_slot_wal_keep_size', context.parameters.options);
+  const wal = join(context.parameters.pgdata, 'pg_wal');
+  const usedBytes = readdirSync(wal).filter((name) => name.length === 24).length * Number(segment);
+  const megabytes = Math.floor((freeBytes(wal) + usedBytes) / 2 / MEGABYTE);
+  const hasOtherSlots = slots.all.some(({ name, temporary }) => !temporary && !isMemberSlot(name));
+  const present = slots.ownLimit === null ? undefined : Number(slots.ownLimit);
+  const set = (value: string | undefined) =>
+    changeSettingsLocked(context, facts, { max_slot_wal_keep_size: value, [OWN_LIMIT_SETTING]: value });
+  // Each change reloads the configuration, so small ones are not followed.
+  const isClose = present !== undefined && present <= megabytes * 1.5 && present >= megabytes / 2;
+  if (hasDbaLimit || hasOtherSlots) {
+    if (present !== undefined) await set(undefined);
+  } else if (!isClose) await set(String(megabytes));
+  return hasDbaLimit ? undefined : BigInt(megabytes * MEGABYTE);
+}

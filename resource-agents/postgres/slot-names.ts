@@ -1,0 +1,36 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { replication } from '@holdfast/agent-sdk';
+import type { Context } from './parameters.ts';
+
+const PREFIX = 'holdfast_';
+/** Leaves room for the prefix and a hash within PostgreSQL's 63 characters. */
+const LONGEST_NODE = 45;
+
+/** Name of the physical replication slot of a node. PostgreSQL allows only lower-case letters, digits and `_`. */
+export function slotName(node: string): string {
+  const plain = node.toLowerCase().replace(/\W/g, '_').slice(0, LONGEST_NODE);
+  if (plain === node) return `${PREFIX}${plain}`;
+  // Loaded only here: it would add a tenth to the start of every action.
+  const { createHash } = process.getBuiltinModule('node:crypto');
+  return `${PREFIX}${plain}_${createHash('sha256').update(node).digest('hex').slice(0, 8)}`;
+}
+
+/** True for a name that the agent reserves for the slots of members. */
+export function isMemberSlot(name: string): boolean {
+  return name.startsWith(PREFIX);
+}
+
+/** The nodes for which one of these servers has a slot and which have not reported, as the slots spell them. */
+export function absentMembers(reports: readonly Pick<replication.CopyReport, 'node' | 'slots'>[]): string[] {
+  const present = reports.map(({ node }) => slotName(node));
+  const absent = reports.flatMap(({ slots = [] }) => slots).filter((slot) => !present.includes(slot));
+  return [...new Set(absent)].map((slot) => slot.slice(PREFIX.length)).sort();
+}
+
+/** The member slots in this data directory, whether or not its server runs. */
+export function memberSlotsOnDisk({ parameters }: Context): string[] {
+  const folder = join(parameters.pgdata, 'pg_replslot');
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  return names.filter((name) => isMemberSlot(name) && !name.endsWith('.tmp')).sort();
+}

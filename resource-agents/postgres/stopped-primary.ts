@@ -1,0 +1,126 @@
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AgentError, replication } from '@holdfast/agent-sdk';
+import { postmasterPid } from '../database/server-processes.ts';
+import { addressOf, type Copies, slotsOf } from './copy-board.ts';
+import { type ControlFacts, readControl, readLog } from './data-care.ts';
+import { changeSettings, RECOVERY_SETTINGS } from './own-settings.ts';
+import type { Context } from './parameters.ts';
+import { endOfServerLog, problemAround } from './server-log.ts';
+import { answers, logOf, startServer } from './start-server.ts';
+import { firstDemand } from './tend-primary.ts';
+import { SCORE, SCORE_DELAY_MS, scoreWithin } from './tend-standby.ts';
+import { newestStart, shownPosition, walPosition } from './wal-position.ts';
+
+/*
+ * A start as a standby empties unlogged tables, and cannot lower max_connections and its kin. So a primary that was
+ * shut down cleanly stays down until it is promoted, and then starts as a primary, on the timeline that it had. That is
+ * safe only for the very data that the last shutdown left, or for the only data there are: an older backup would write
+ * a second history onto that timeline.
+ */
+
+/** A server that has not written its lock file by then has exited. Milliseconds. */
+const LOCK_MS = 3000;
+
+/** The report of a primary that was shut down cleanly; undefined for any other data directory. */
+export async function cleanShutdownOf(
+  context: Context,
+): Promise<
+  { readonly control: ControlFacts; readonly report: Omit<replication.CopyReport, 'node'> } | undefined
+> {
+  const { pgdata } = context.parameters;
+  if (postmasterPid(pgdata) !== undefined) return undefined;
+  const control = await readControl(context);
+  if (control.state !== 'shut down') return undefined;
+  const { end } = await readLog(context, { ...control, from: control.checkpoint });
+  const position = walPosition(pgdata, control, end);
+  const shown = shownPosition(position);
+  const where = position && shown ? { position, shown } : {};
+  return { control, report: { role: 'replica', atMs: Date.now(), ...where, ...slotsOf(context) } };
+}
+
+/** Names one shutdown of one database, for the replication record. */
+export function shutdownName({ system, timeline, checkpoint }: ControlFacts): string {
+  return `${system}:${timeline}:${checkpoint}`;
+}
+
+/** `later`: not every instance has reported yet whether it has data. */
+function mayResume(context: Context, copies: Copies, control: ControlFacts): boolean | 'later' {
+  const { record, node, reports } = copies;
+  if (reports.some(({ role }) => role === 'primary')) return false;
+  if (record) return record.primary === node && record.shutdown === shutdownName(control);
+  if (reports.some(({ role }) => role !== 'empty')) return false;
+  return reports.length + 1 >= Number(context.meta('clone_max') ?? 1) || 'later';
+}
+
+/** Offers a stopped primary for promotion. Returns false if the server must start as a standby instead. */
+export async function offerStoppedPrimary(context: Context, copies: Copies): Promise<boolean> {
+  const { board, record, own, node } = copies;
+  if (existsSync(wakeFile(context)) || (record && (record.primary !== node || !record.shutdown)))
+    return false;
+  const stopped = await cleanShutdownOf(context);
+  const verdict = stopped !== undefined && mayResume(context, copies, stopped.control);
+  const score = scoreWithin(context, SCORE.stoppedPrimary);
+  if (!stopped || verdict === false || score === undefined) return false;
+  writeFileSync(waitingFile(context), '');
+  // After a demotion the cluster is in the middle of a transition, which a new score would abort.
+  if (verdict === true) await board.setPromotionScore(score, record && own ? SCORE_DELAY_MS : 0);
+  const cutAt = record?.revision ?? 0;
+  if (own?.cutAt !== cutAt) await board.report({ ...stopped.report, cutAt });
+  return true;
+}
+
+/** True while the server is kept down for a promotion. */
+export function isWaitingForPromotion(context: Context): boolean {
+  return existsSync(waitingFile(context));
+}
+
+/** Another node is being promoted, and may need the last of this one's log. quick.sh writes the same file. */
+export function wakeStoppedPrimary(context: Context): void {
+  writeFileSync(wakeFile(context), '');
+}
+
+export function endWaiting(context: Context): void {
+  for (const path of [waitingFile(context), wakeFile(context)]) rmSync(path, { force: true });
+}
+
+/** Starts a stopped primary as the primary. Returns false, having changed nothing, if that is not safe. */
+export async function resumePrimary(context: Context, copies: Copies): Promise<boolean> {
+  const { board, record, node } = copies;
+  const { pgdata } = context.parameters;
+  const stopped = await cleanShutdownOf(context);
+  if (!stopped || mayResume(context, copies, stopped.control) !== true) return false;
+  const since = record?.since ?? newestStart(pgdata, stopped.control.system);
+  const promoted = replication.promotedRecord(record, {
+    node,
+    atMs: Date.now(),
+    lost: 0n,
+    ...(since ? { since } : {}),
+  });
+  if (!(await board.writeRecord(record, promoted)))
+    throw new AgentError('another instance was promoted at the same time, or the record was changed');
+  const others = copies.reports.map((each) => each.node);
+  changeSettings(context, { ...RECOVERY_SETTINGS, synchronous_standby_names: firstDemand(context, others) });
+  for (const signal of ['standby.signal', 'recovery.signal']) rmSync(join(pgdata, signal), { force: true });
+  const logged = endOfServerLog(logOf(context));
+  await startServer(context);
+  const lockAtMs = performance.now() + LOCK_MS;
+  const isUp = await context.waitUntil(async () => {
+    if (postmasterPid(pgdata) !== undefined) return answers(context);
+    if (performance.now() < lockAtMs) return false;
+    throw new AgentError(
+      `the server does not start: ${problemAround(logOf(context), logged) ?? `see ${logOf(context)}`}`,
+    );
+  });
+  if (!isUp) throw new AgentError('the server did not start in time');
+  await board.report({ ...stopped.report, role: 'primary', address: addressOf(context, node) });
+  return true;
+}
+
+function waitingFile({ runFolder, instance }: Context): string {
+  return join(runFolder, `postgres-${instance}.waits`);
+}
+
+function wakeFile({ runFolder, instance }: Context): string {
+  return join(runFolder, `postgres-${instance}.wake`);
+}

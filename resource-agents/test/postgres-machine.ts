@@ -1,0 +1,124 @@
+import { execFile } from 'node:child_process';
+import {
+  appendFileSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { sh } from './built-agents.ts';
+
+/** The folder of the server's programs, as a word for the shell. */
+const PROGRAMS = process.env.HOLDFAST_POSTGRES || '$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)';
+
+/** One of several nodes, which share this host and the state of a small cluster. */
+export class Machine {
+  readonly folder: string;
+  readonly name: string;
+  readonly port: number;
+  readonly pgdata: string;
+  /** Further parameters of its agent. */
+  parameters: Readonly<Record<string, string>> = {};
+
+  constructor(folder: string, name: string, port: number) {
+    this.folder = folder;
+    this.name = name;
+    this.port = port;
+    this.pgdata = join(folder, name, 'data');
+  }
+
+  /** Exit code and last words of an action of the agent. */
+  run(action: string, intervalMs = 0, timeoutMs = 30_000): Promise<string> {
+    const { folder } = this;
+    const env = {
+      PATH: `${folder}/commands:${process.env.PATH}`,
+      HOLDFAST_NODE_BINARY: process.execPath,
+      FAKE_CLUSTER: `${folder}/cluster`,
+      FAKE_NODE: this.name,
+      HA_RSCTMP: `${folder}/${this.name}/run`,
+      OCF_RESOURCE_INSTANCE: 'pg',
+      OCF_RESKEY_pgdata: `${this.pgdata}/`,
+      OCF_RESKEY_hosts: 'n1=127.0.0.1 n2=127.0.0.1 n3=127.0.0.1',
+      OCF_RESKEY_bindir: process.env.HOLDFAST_POSTGRES,
+      OCF_RESKEY_options: `-p ${this.port}`,
+      ...Object.fromEntries(
+        Object.entries(this.parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]),
+      ),
+      OCF_RESKEY_CRM_meta_on_node: this.name,
+      OCF_RESKEY_CRM_meta_timeout: String(timeoutMs),
+      OCF_RESKEY_CRM_meta_interval: String(intervalMs),
+    };
+    return new Promise((resolve) => {
+      execFile(`${folder}/dist/ocf/holdfast/postgres`, [action], { env }, (error, _stdout, stderr) => {
+        // Code 8 is that of a primary in order.
+        const isGood = error === null || error.code === 8;
+        resolve(`${error?.code ?? 0}${isGood ? '' : `: ${stderr.trim().split('\n').at(-1)}`}`);
+      });
+    });
+  }
+
+  /** A transient attribute of this node, by default its report. */
+  attribute(name = 'replication-of-pg'): string {
+    const file = join(this.folder, 'cluster', name, this.name);
+    return existsSync(file) ? readFileSync(file, 'utf8') : '';
+  }
+
+  /** The replication record of the cluster. */
+  record(): string {
+    return readFileSync(join(this.folder, 'cluster/record'), 'utf8');
+  }
+
+  monitor(): Promise<string> {
+    return this.run('monitor', 2000);
+  }
+
+  /** Ends its server with all it has in memory. */
+  kill(): void {
+    sh(`kill -KILL $(head -n 1 ${this.pgdata}/postmaster.pid)`);
+  }
+
+  /**
+   * Starts its server as a system does that knows nothing of a cluster. Gives what it has said when it answers or has
+   * ended.
+   */
+  startByHand(): string {
+    const { folder } = this;
+    const start = `${PROGRAMS}/pg_ctl start -D ${this.pgdata} -o "-p ${this.port}"`;
+    sh(
+      `cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${start} > ${folder}/by-hand.log 2>&1 || true`,
+    );
+    return readFileSync(`${folder}/by-hand.log`, 'utf8');
+  }
+
+  /** The newest timeline that its files have. */
+  timeline(): number {
+    const names = readdirSync(join(this.pgdata, 'pg_wal')).filter((name) => name.endsWith('.history'));
+    return Number.parseInt(names.sort().at(-1) ?? '', 16);
+  }
+
+  ask(statement: string): string {
+    const psql = `psql -h ${this.folder}/socket -p ${this.port} -U postgres -Atqc`;
+    return sh(
+      `cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${psql} "${statement}"`,
+    ).trim();
+  }
+}
+
+/** Sets up the cluster's commands, a new database on the first node, and empty data directories on the others. */
+export function prepareMachines(folder: string, machines: readonly [Machine, ...Machine[]]): void {
+  const names = machines.map(({ name }) => name);
+  for (const each of ['cluster', 'commands', ...names.map((name) => `${name}/run`)])
+    mkdirSync(join(folder, each), { recursive: true });
+  for (const name of ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_node'])
+    copyFileSync(join(import.meta.dirname, 'cluster-commands.sh'), join(folder, 'commands', name));
+  writeFileSync(join(folder, 'cluster/members'), `${names.join(' ')}\n`);
+  sh(`install -d -o postgres ${folder}/socket ${machines.map(({ pgdata }) => pgdata).join(' ')}`);
+  const [{ pgdata }] = machines;
+  const initdb = `${PROGRAMS}/initdb -D ${pgdata} -A trust`;
+  sh(`cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${initdb} > /dev/null`);
+  const settings = `listen_addresses = '127.0.0.1'\nunix_socket_directories = '${folder}/socket'\n`;
+  appendFileSync(join(pgdata, 'postgresql.conf'), settings);
+}
