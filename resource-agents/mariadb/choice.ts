@@ -1,8 +1,8 @@
 import { replication } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
 
-/** Promotion scores: the promoted copy stays where it is while it can. */
-export const SCORE = { promoted: 1000, replica: 100 } as const;
+/** Promotion scores. The primary stays while it can; with a `full` disk it yields to a replica whose disk is not `tight`. */
+export const SCORE = { promoted: 1000, replica: 100, full: 10, tight: 5 } as const;
 
 /** Chooses the copy to promote; before there was any data, the first of those who could have some. */
 export function choose(
@@ -37,6 +37,8 @@ export function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { ki
     'primary-lives': `${names} still takes writes`,
     'too-few': `the newest commits may be on ${names} alone, which has to answer first`,
     diverged: `the copies of ${names} have different histories`,
+    stalled: `replication does not apply its changes on ${names}`,
+    lagging: `no replica is within the lag limit; waiting for ${names}`,
     'no-data': `no copy here has data; those of ${names} have to answer first`,
   };
   return texts[why];

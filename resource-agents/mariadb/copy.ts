@@ -1,31 +1,48 @@
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type AgentState, ReplicationBoard, replication } from '@holdfast/agent-sdk';
-import { lackOfSpace } from '../database/disk-space.ts';
+import { hasAmpleSpace, lackOfSpace } from '../database/disk-space.ts';
 import { setAside } from '../database/set-aside.ts';
 import { Addresses } from './addresses.ts';
-import { choose, SCORE } from './choice.ts';
-import { type CopyState, cutStream, follow, hasLostItsPlace, readCopy } from './copy-state.ts';
-import { beginCopy, endCopy, isCopying, isCopyOf } from './copying.ts';
+import { startSenders, stopSenders } from './backup-sender.ts';
+import { choose, refusalText, SCORE } from './choice.ts';
+import { hasProof, keepProofOverRestart, proofOf, takeProofOfLastStop } from './completeness.ts';
+import { type CopyState, cutStream, hasLostItsPlace, hasUnapplied, readCopy } from './copy-state.ts';
+import { continueCopy, copyFailure, endCopy, isCopying, isCopyOf } from './copying.ts';
+import { settleRestore } from './create-replica.ts';
 import { isEmpty, makeEmptyDatabase } from './data-directory.ts';
+import { mirrorEvents } from './events.ts';
+import { keepFollowing } from './following.ts';
 import { giveWay, isGivingWay, isLeftAlone, tookBack } from './giving-way.ts';
+import { rememberWritable, wasWritable } from './last-role.ts';
+import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
 import type { Context } from './parameters.ts';
+import { pendingOptions } from './pending-restart.ts';
 import { protect } from './protection.ts';
 import {
+  configured,
+  hasSpaceToStart,
   isRecovering,
   isServing,
+  killIfHung,
   OUTRUN,
   recovered,
+  refuseForeignServer,
   serverProcess,
   startServer,
   stopServer,
 } from './server.ts';
-import { Sql } from './sql.ts';
+import { Sql, TooManyConnectionsError } from './sql.ts';
 
 /** Whoever is promoted meanwhile is not held up by a new plan. */
 const STOP_DELAY_MS = 5000;
 
-/** Data that cannot follow the promoted copy: only a new start helps. */
+/** Time that a monitor waits for a replica to apply its relay log; the next one waits again. Milliseconds. */
+const MONITOR_APPLY_MS = 6000;
+/** Time that a stop keeps for the shutdown after the replica has applied its relay log. Milliseconds. */
+const SHUTDOWN_MS = 30_000;
+
+/** A state that only a new start ends, such as data that cannot follow the primary. */
 class StrayError extends AgentError {}
 
 /** The copy of this machine: its server, and its place among the other copies. */
@@ -50,8 +67,14 @@ export class Copy {
       if (isRecurring) await this.#return();
       return 'running';
     }
+    const isEnding = context.operation === 'demote' || context.operation === 'stop';
+    const mayHang = isEnding && !isRecovering(context) && serverProcess(context).find() !== undefined;
+    if (mayHang && (await killIfHung(context)) && context.operation === 'stop') await this.#withdraw();
     if (serverProcess(context).find() === undefined) {
-      if (!context.isProbe) await this.#inCluster(() => this.#tellEnd());
+      // Also after a probe: no further action need follow, and the last report of a primary blocks every promotion.
+      await this.#inCluster(() => this.#tellEnd());
+      // No stop is run for a dead server, and the next start deletes the folder that a restore writes to.
+      if (!context.isProbe) await Promise.all([endCopy(context), stopSenders(context)]);
       // A server that was killed takes no writes, which is all that a demotion is for; what follows is its stop.
       return context.operation === 'demote' ? 'running' : 'stopped';
     }
@@ -61,17 +84,53 @@ export class Copy {
       recovered(context);
       await this.#join();
     }
-    const state = await readCopy(this.sql);
+    let state: CopyState;
+    try {
+      state = await readCopy(this.sql);
+    } catch (error) {
+      const isFull = error instanceof TooManyConnectionsError;
+      const trouble = isFull
+        ? 'too many connections: the one reserved for administrators is in use too'
+        : 'its server does not answer';
+      // Also before a failure: the last report would count until the server has been stopped, which may take long.
+      if (isRecurring) await this.#inCluster(() => this.#reportNoConnection(trouble));
+      // A failover would only move the same clients to a server with the same limit.
+      if (!isFull) throw error;
+      return wasWritable(context) ? 'promoted' : 'running';
+    }
+    rememberWritable(context, state.isWritable);
     if (isRecurring)
       await this.#inCluster(() => (state.isWritable ? this.#lead(state) : this.#settle(state)));
     return state.isWritable ? 'promoted' : 'running';
   }
 
+  /** Repeats the last report with a warning. A replica that cannot be asked can neither vouch nor be promoted. */
+  async #reportNoConnection(trouble: string): Promise<void> {
+    const last = (await this.board.reports()).find(({ node }) => node === this.#context.nodeName);
+    if (!wasWritable(this.#context)) await this.board.setPromotionScore(undefined);
+    if (!last) return;
+    const { cutAt: _, ...known } = last;
+    const unfit = last.role === 'replica' ? ({ incomplete: true, stalled: true } as const) : {};
+    await this.board.report({ ...known, ...unfit, trouble });
+  }
+
   /** Starts it as a replica: of the promoted copy where there is one. */
   async start(): Promise<void> {
-    if (!(await this.#hasHeirs())) return this.#bringUp();
-    this.#context.log('info', 'another copy has every commit and is promoted meanwhile');
+    if (await this.board.takeReinitRequest()) this.#discard();
+    if (!hasSpaceToStart(this.#context)) this.#context.log('warn', 'the start waits for disk space');
+    else if (await this.#hasHeirs())
+      this.#context.log('info', 'another copy has every commit and is promoted meanwhile');
+    else return this.#bringUp();
     giveWay(this.#context);
+  }
+
+  /** Sets the data aside without reading them, since they may be too damaged for the server to start. */
+  #discard(): void {
+    const context = this.#context;
+    const { datadir } = context.parameters;
+    if (!existsSync(datadir) || readdirSync(datadir).length === 0) return;
+    refuseForeignServer(datadir);
+    context.log('warn', `the replica is built again; its old data are kept in ${setAside(datadir)}`);
   }
 
   async #bringUp(): Promise<void> {
@@ -94,14 +153,23 @@ export class Copy {
     if (!record || record.primary !== this.#context.nodeName || record.acknowledgement.count === 0)
       return false;
     const reports = await this.board.reports();
-    return record.acknowledgement.among.every((name) =>
-      reports.some(({ node, role }) => node === name && role === 'replica'),
+    const replicas = reports.flatMap((each) =>
+      each.node === record.primary ? [] : { ...each, cutAt: record.revision },
     );
+    return choose(this.#context, record, replicas).kind === 'chosen';
   }
 
   /** Starts the server that has given way: to follow the next one, or since there is none after all. */
   async #return(): Promise<void> {
+    if (!hasSpaceToStart(this.#context)) return this.#inCluster(() => this.#reportNoSpace());
     if ((await this.#source()) === undefined && !isLeftAlone(this.#context)) return;
+    tookBack(this.#context);
+    await this.#bringUp();
+  }
+
+  /** Starts a former primary that was waiting for a replica to take over: the cluster promotes this node after all. */
+  async startIfGivingWay(): Promise<void> {
+    if (!isGivingWay(this.#context)) return;
     tookBack(this.#context);
     await this.#bringUp();
   }
@@ -109,7 +177,26 @@ export class Copy {
   async stop(): Promise<void> {
     tookBack(this.#context);
     await endCopy(this.#context);
+    await stopSenders(this.#context);
+    await this.#inCluster(() => this.#applyRelayLog());
     await stopServer(this.#context);
+    await this.#withdraw();
+  }
+
+  /** The next start deletes the relay log. A running primary has those transactions, so the stop need not wait. */
+  async #applyRelayLog(): Promise<void> {
+    const context = this.#context;
+    if (isRecovering(context) || isEmpty(context) || !this.#hasRoom()) return;
+    if (serverProcess(context).find() === undefined) return;
+    const hasPrimary = (await this.#source().catch(() => undefined)) !== undefined;
+    const state = await cutStream(
+      this.sql,
+      hasPrimary ? MONITOR_APPLY_MS : context.remainingMs - SHUTDOWN_MS,
+    );
+    if (hasProof(context, state) && !hasUnapplied(state)) keepProofOverRestart(context, state);
+  }
+
+  async #withdraw(): Promise<void> {
     await this.#inCluster(async () => {
       await this.board.withdraw();
       await this.board.setPromotionScore(undefined, STOP_DELAY_MS);
@@ -119,6 +206,7 @@ export class Copy {
   /** The server serves: it finds its place among the others. */
   async #join(): Promise<void> {
     const context = this.#context;
+    takeProofOfLastStop(context, await readCopy(this.sql));
     await this.addresses.publish();
     const source = await this.#source();
     // Its data were moved away already, by an action that ended there.
@@ -132,14 +220,19 @@ export class Copy {
 
   /** The promoted copy tells where it is, and has as many others as possible keep its commits. */
   async #lead(state: CopyState): Promise<void> {
-    if ((await this.board.readRecord())?.primary !== this.#context.nodeName) {
+    const record = await this.board.readRecord();
+    // Replicas acknowledge only while the record names them, and only a promotion writes a new one.
+    if (!record) throw new StrayError('it takes writes, but there is no replication record');
+    if (record.primary !== this.#context.nodeName) {
       // The cluster sees two promoted copies now, and demotes this one.
       this.#context.log('warn', 'somebody has let this copy take writes, beside the cluster');
       return;
     }
     await this.#report(state, 'primary');
-    await this.board.setPromotionScore(SCORE.promoted);
+    // Before its clients hang: on a full disk the server waits for room.
+    await this.board.setPromotionScore(this.#hasRoom() ? SCORE.promoted : SCORE.full);
     await protect(this.#context, this, state);
+    await startSenders(this.#context);
   }
 
   /** Has the copy follow the promoted one, or get its data; without one it tells how far it is. */
@@ -150,13 +243,14 @@ export class Copy {
     const isOutdated = source !== undefined && term !== undefined && !isCopyOf(context, term);
     if (isOutdated && isCopying(context)) await endCopy(context);
     if (isCopying(context)) {
-      await this.board.report({ role: 'building', atMs: Date.now() });
+      await this.#reportBuilding();
     } else if (source === undefined) {
       await this.#wait();
     } else if (isEmpty(context)) {
       await this.board.setPromotionScore(undefined);
-      await this.board.report({ role: 'building', atMs: Date.now() });
-      await beginCopy(context, { address: source, term });
+      await this.#reportBuilding();
+      if (await continueCopy(context, { address: source, term }))
+        await this.#follow(await readCopy(this.sql), source);
     } else await this.#follow(state, source);
   }
 
@@ -165,18 +259,33 @@ export class Copy {
     const { upstream } = state;
     const record = await this.board.readRecord();
     const isNamed = record?.acknowledgement.among.includes(context.nodeName ?? '') ?? false;
-    const isSafe = context.parameters.synchronous === 'off' || isNamed;
-    if (upstream?.address === source && hasLostItsPlace(upstream)) {
+    if (upstream?.address === source && hasLostItsPlace(upstream) && this.#hasRoom()) {
+      const trouble = `${LOST_POSITION}: ${upstream.problem}`;
+      await this.#report(state, 'replica', { trouble });
+      await this.board.setPromotionScore(undefined);
+      const reports = await this.board.reports();
+      if (!(await retryOrGiveUp(context, this.sql, { state, source, term: record?.term, reports }))) return;
+      await this.#reportBuilding();
       writeFileSync(renewal(context), upstream.problem);
       throw new StrayError(`it cannot follow the promoted copy, and begins anew: ${upstream.problem}`);
     }
-    const acknowledges = isNamed && context.parameters.synchronous !== 'off';
-    const follows = upstream?.address === source && upstream.isActive && upstream.error === 0;
-    if (!follows || state.acknowledges !== acknowledges)
-      await follow(context, this.sql, { address: source, acknowledges });
-    else if (upstream.isConnected)
-      await this.board.setPromotionScore(isSafe && this.#hasRoom() ? SCORE.replica : undefined);
-    await this.#report(state, 'replica');
+    const isAsync = context.parameters.synchronous === 'off';
+    const now = await keepFollowing(context, this.sql, {
+      state,
+      source,
+      mayAcknowledge: isNamed && !isAsync,
+    });
+    // A rebuild that was called off must not strike a sound replica at some later start.
+    if (hasProof(context, now)) rmSync(renewal(context), { force: true });
+    await this.#report(now, 'replica');
+    if (!now.upstream?.isApplying) await this.board.setPromotionScore(undefined);
+    // Without a connection the primary may be lost, and the score is needed now.
+    else if (now.upstream.isConnected)
+      await this.board.setPromotionScore(
+        isAsync || (isNamed && hasProof(context, now)) ? this.#score() : undefined,
+      );
+    settleRestore(context, now.gtid);
+    if (now.hasEvents && now.upstream?.isConnected) await mirrorEvents(context, this.sql, source);
   }
 
   /** Nobody is promoted. Once nothing more can come in, the copy that has everything says so by its score. */
@@ -185,19 +294,42 @@ export class Copy {
     const { board } = this;
     const record = await board.readRecord();
     const cutAt = record?.revision ?? 0;
-    if (isEmpty(context)) await board.report({ role: 'empty', atMs: Date.now(), cutAt });
-    else await this.#report(await cutStream(this.sql), 'replica', cutAt);
-    const chosen = choose(context, record, await board.reports());
+    const state = isEmpty(context) ? undefined : await cutStream(this.sql, MONITOR_APPLY_MS);
+    if (state && hasUnapplied(state)) {
+      await this.#report(state, 'replica');
+      // A promotion would fail, and the restart after it would delete the relay log.
+      await board.setPromotionScore(undefined);
+      return;
+    }
+    if (state) await this.#report(state, 'replica', { cutAt });
+    else await board.report({ role: 'empty', atMs: Date.now(), cutAt });
+    const reports = await board.reports();
+    const chosen = choose(context, record, reports);
     // A score from before stays: whoever is promoted asks all the others once more.
-    if (chosen.kind === 'chosen' && chosen.node === context.nodeName && this.#hasRoom())
-      await board.setPromotionScore(SCORE.replica);
+    if (chosen.kind === 'chosen' && chosen.node === context.nodeName)
+      await board.setPromotionScore(this.#score());
+    const isFinal = reports.every((each) => each.role !== 'replica' || each.cutAt === cutAt || each.stalled);
+    if (chosen.kind === 'refused' && state && isFinal)
+      await this.#report(state, 'replica', {
+        cutAt,
+        trouble: `no replica is promoted: ${refusalText(chosen)}`,
+      });
   }
 
-  async #report(state: CopyState, role: 'primary' | 'replica', cutAt?: number): Promise<void> {
+  async #report(
+    state: CopyState,
+    role: 'primary' | 'replica',
+    more: Pick<replication.CopyReport, 'cutAt' | 'trouble'> = {},
+  ): Promise<void> {
+    const context = this.#context;
     const { upstream, position, gtid, acknowledges } = state;
-    const node = upstream && cutAt === undefined ? await this.addresses.nodeAt(upstream.address) : undefined;
+    const isCut = more.cutAt !== undefined;
+    const node = upstream && !isCut ? await this.addresses.nodeAt(upstream.address) : undefined;
     const trouble =
-      lackOfSpace(this.#context.parameters.datadir) ?? (upstream?.error ? upstream.problem : undefined);
+      lackOfSpace(context.parameters.datadir) ?? (upstream?.error ? upstream.problem : undefined);
+    const isStalled = upstream !== undefined && !upstream.isApplying && (!isCut || hasUnapplied(state));
+    const session = proofOf(context, state);
+    const pendingRestart = pendingOptions(context, await configured(context));
     await this.board.report({
       role,
       position,
@@ -207,9 +339,34 @@ export class Copy {
       ...(node === undefined ? {} : { upstream: node }),
       ...(upstream?.lagMs === undefined ? {} : { lagMs: upstream.lagMs }),
       ...(role === 'replica' ? { sync: acknowledges ? 'waits' : 'follows' } : {}),
-      ...(cutAt === undefined ? {} : { cutAt }),
+      ...(role === 'replica' && session !== undefined ? { session } : {}),
+      ...(role === 'replica' && (session === undefined || isStalled) ? { incomplete: true } : {}),
+      ...(role === 'replica' && isStalled ? { stalled: true } : {}),
+      ...(pendingRestart.length === 0 ? {} : { pendingRestart }),
+      ...(trouble === undefined ? {} : { trouble }),
+      ...more,
+    });
+  }
+
+  async #reportNoSpace(): Promise<void> {
+    const trouble = `its server is not started: ${lackOfSpace(this.#context.parameters.datadir)}`;
+    await this.board.setPromotionScore(undefined);
+    await this.board.report({ role: 'stopped', atMs: Date.now(), trouble });
+  }
+
+  async #reportBuilding(): Promise<void> {
+    const trouble = copyFailure(this.#context);
+    await this.board.report({
+      role: 'building',
+      atMs: Date.now(),
       ...(trouble === undefined ? {} : { trouble }),
     });
+  }
+
+  /** The score of a replica that may be promoted. A primary with a full disk hands over only to one with ample room. */
+  #score(): number | undefined {
+    if (!this.#hasRoom()) return undefined;
+    return hasAmpleSpace(this.#context.parameters.datadir) ? SCORE.replica : SCORE.tight;
   }
 
   /** On a full disk a server waits for room, and so do its clients. */
@@ -275,8 +432,10 @@ export class Copy {
     if (!record || !last || before?.node !== this.#context.nodeName || last.lost !== undefined) return;
     const note = { ...last, lost, ...(keptIn === undefined ? {} : { keptIn }) };
     const promotions = [...record.promotions.slice(0, -1), note];
-    // Somebody who writes at the same time has more important things to say.
-    await this.board.writeRecord(record, { ...record, revision: record.revision + 1, promotions });
+    // The note is only for display: neither a concurrent write nor a change of leader may fail the start.
+    await this.#inCluster(async () => {
+      await this.board.writeRecord(record, { ...record, revision: record.revision + 1, promotions });
+    });
   }
 }
 

@@ -5,7 +5,7 @@ import type { Context } from './parameters.ts';
 /** If nobody was promoted by then, this copy is needed. Milliseconds. */
 const PATIENCE_MS = 10_000;
 
-/** The server was killed while it was promoted, and is not started until another copy is. */
+/** Defers the start of the server: until another copy is promoted in its place, or until its disk has space. */
 export function giveWay(context: Context): void {
   mkdirSync(context.runFolder, { recursive: true });
   writeFileSync(mark(context), '');

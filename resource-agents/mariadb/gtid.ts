@@ -3,6 +3,13 @@ import type { replication } from '@holdfast/agent-sdk';
 type DataPosition = replication.DataPosition;
 type HistoryBranch = DataPosition[string]['branches'][number];
 
+/** The `server_id` of the first primary. Each later promotion has a higher one. */
+export const FIRST_SERVER_ID = 1_000_001;
+/** Server IDs from here on are not those of primaries, and leave room below those of the replicas. */
+const END_SERVER_ID = 2 ** 30;
+/** After the loss of the record, the next ID skips between this many and twice as many. */
+const SKIPPED_IDS = 500_000;
+
 /** One global transaction id, `DOMAIN-SERVER-NUMBER`. */
 interface Gtid {
   readonly domain: string;
@@ -36,6 +43,33 @@ export function newestOf(one: string, other: string): string {
   for (const each of [...readGtids(one), ...readGtids(other)])
     if (each.number > (newest.get(each.domain)?.number ?? -1n)) newest.set(each.domain, each);
   return toText([...newest.values()]);
+}
+
+/** True if a position is at or beyond another one in every domain. */
+export function includes(position: string, other: string): boolean {
+  const own = readGtids(position);
+  return readGtids(other).every(({ domain, number }) =>
+    own.some((each) => each.domain === domain && each.number >= number),
+  );
+}
+
+/**
+ * The `server_id` of the next primary. If an ID were used twice, different transactions would have the same GTID. Without
+ * the record an absent server may have used IDs that no position shows, so a random number of them is skipped.
+ *
+ * @param random between 0 and 1
+ */
+export function primaryServerId(
+  record: Pick<replication.ReplicationRecord, 'term' | 'since'> | undefined,
+  positions: readonly (DataPosition | undefined)[],
+  random: number,
+): number {
+  const used = [record?.since, ...positions]
+    .flatMap((position) => Object.values(position ?? {}))
+    .flatMap(({ branches }) => branches.map(({ name }) => Number(name)))
+    .filter((id) => id >= FIRST_SERVER_ID && id < END_SERVER_ID);
+  const skipped = record ? 0 : Math.floor(SKIPPED_IDS * (1 + random));
+  return Math.max(FIRST_SERVER_ID + (record?.term ?? 0), ...used.map((id) => id + 1 + skipped));
 }
 
 /** The position as soon as the first transaction under a new number is written, in the first domain. */

@@ -1,15 +1,24 @@
 import { executeAction, runAgent } from '@holdfast/agent-sdk';
+import { SEND_BACKUP, sendBackup } from './backup-sender.ts';
 import { COPY_DATA, copyData } from './copying.ts';
 import { mariadb } from './mariadb.ts';
 
-if (process.argv[2] === COPY_DATA) {
+const detached = new Map([
+  [COPY_DATA, copyData],
+  [SEND_BACKUP, sendBackup],
+]).get(process.argv[2] ?? '');
+if (detached) {
   // With the parameters of the action that began it.
   const log = (_level: string, message: string) => console.error(`holdfast: ${message}`);
   const { code, reason } = await executeAction(
-    { ...mariadb, notify: copyData },
+    { ...mariadb, notify: detached },
     { action: 'notify', environment: process.env, log },
   );
-  if (reason) log('error', `the copy of the data has failed: ${reason}`);
+  if (reason)
+    log(
+      'error',
+      `${detached === copyData ? 'the copy of the data' : 'sending a backup'} has failed: ${reason}`,
+    );
   process.exit(code);
 }
 await runAgent(mariadb);

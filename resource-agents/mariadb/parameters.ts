@@ -24,12 +24,35 @@ export const PARAMETERS = {
     default: 'on',
   }),
   port: parameter.integer({ text: 'Port', default: 3306, min: 1, max: 65_535 }),
+  backup_port: parameter.integer({
+    text: 'Port at which a new replica receives a backup',
+    longText:
+      'Where mariadb-backup is installed on both nodes, the primary connects to this port of a new replica and ' +
+      'sends a backup. If it cannot, a dump is used. 0: always use a dump.',
+    default: 4444,
+    min: 0,
+    max: 65_535,
+  }),
+  create_replica_command: parameter.string({
+    text: 'Command that creates a replica from a backup',
+    longText:
+      'A shell command, run as the system user, that restores a prepared backup of mariadb-backup into the empty ' +
+      'folder $HOLDFAST_DATADIR. If it fails, or its backup is refused, the data are copied from the primary.',
+  }),
   listen: parameter.string({ text: 'Address to listen on; the other copies have to reach it', default: '*' }),
   address: parameter.string({
     text: 'Network of the copies',
     longText:
       'Beginning of this machine’s address in the network that replication goes through, such as `10.0.1.`. Default: the ' +
       'first address of the machine that others can reach.',
+    default: '',
+  }),
+  tls_ca: parameter.string({
+    text: 'CA file for TLS between the servers',
+    longText:
+      'If set, replication and the agent connect to other servers with TLS, and verify their certificates against this file. ' +
+      'Each server needs ssl_cert and ssl_key in its configuration file, with its replication address as a subject ' +
+      'alternative name.',
     default: '',
   }),
   socket: parameter.string({ text: 'Unix socket', default: '/run/mysqld/mysqld.sock' }),

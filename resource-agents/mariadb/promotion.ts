@@ -1,22 +1,35 @@
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { lackOfSpace } from '../database/disk-space.ts';
+import { stopSenders } from './backup-sender.ts';
 import { choose, refusalText, SCORE } from './choice.ts';
+import { hasProof, holdsFor, recordProof } from './completeness.ts';
 import type { Copy } from './copy.ts';
-import { type CopyState, closeClients, cutStream, follow, reaches, readCopy } from './copy-state.ts';
+import {
+  type CopyState,
+  closeClients,
+  cutStream,
+  DiskExhaustedError,
+  follow,
+  hasUnapplied,
+  reaches,
+  readCopy,
+} from './copy-state.ts';
 import { emptied, filled, isEmpty } from './data-directory.ts';
-import { positionAfterPromotion } from './gtid.ts';
+import { startScheduler, stopScheduler } from './events.ts';
+import { FIRST_SERVER_ID, positionAfterPromotion, primaryServerId } from './gtid.ts';
+import { rememberWritable } from './last-role.ts';
 import type { Context } from './parameters.ts';
-import { replicaNumber } from './server.ts';
-import { quoted, Sql } from './sql.ts';
+import { killServer, replicaNumber } from './server.ts';
+import { quoted, RefusedError, Sql } from './sql.ts';
 
 type CopyReport = replication.CopyReport;
 
-/** Promoted copies write under these numbers, each promotion under its own. */
-const FIRST_NUMBER = 1_000_000;
 /** Time for a copy to get from another one what it lacks, or for replicas to get the last writes. Seconds. */
 const CATCH_UP_SECONDS = 10;
-/** Time that a demotion keeps for what comes after its wait for replicas. Milliseconds. */
+/** Time that a promotion or a demotion keeps for what comes after its wait for replicas. Milliseconds. */
 const REST_MS = 15_000;
+/** Time for the next monitor of a replica. Milliseconds. */
+const REPORT_MS = 15_000;
 /** For so long after a promotion the other copies may be as new as the database. Milliseconds. */
 const NEW_MS = 60_000;
 /** Rights for replication, for copies of everything, and to be led by the copy that is promoted. */
@@ -35,6 +48,7 @@ export async function promote(context: Context, copy: Copy): Promise<void> {
     await board.setPromotionScore(undefined);
     throw new AgentError(`this copy is not promoted: ${lack}`);
   }
+  await copy.startIfGivingWay();
   const before = await board.readRecord();
   const states = new Map<string, CopyState>();
   const reports = await askAll(context, copy, before?.revision ?? 0, states);
@@ -43,13 +57,17 @@ export async function promote(context: Context, copy: Copy): Promise<void> {
     await board.setPromotionScore(undefined);
     throw new AgentError(refusalText(chosen));
   }
+  if (chosen.node !== self && !chosen.followers.includes(self) && !isEmpty(context)) {
+    await board.setPromotionScore(undefined);
+    throw new AgentError(`this replica cannot apply its relay log, or has diverged from ${chosen.node}`);
+  }
   if (chosen.node !== self) await catchUp(context, copy, chosen.node, states);
   const followers = reports.flatMap(({ node, role }) => (role === 'replica' && node !== self ? [node] : []));
   const { position } = (chosen.node === self && states.get(self)) || (await readCopy(sql));
-  const term = (before?.term ?? 0) + 1;
-  const since = positionAfterPromotion(position, FIRST_NUMBER + term);
+  const number = primaryServerId(before, [position, ...reports.map((each) => each.position)], Math.random());
+  const since = positionAfterPromotion(position, number);
   // The primary before has demoted itself, or is this one: it has nothing else.
-  const isKnown = before === undefined || states.has(before.primary);
+  const isKnown = before === undefined ? number === FIRST_SERVER_ID : states.has(before.primary);
   const loss = isKnown ? { lost: 0n } : {};
   const record = replication.promotedRecord(before, { node: self, atMs: Date.now(), since, ...loss });
   const acknowledgement = { count: 0, among: synchronous === 'off' ? [] : followers };
@@ -60,12 +78,12 @@ export async function promote(context: Context, copy: Copy): Promise<void> {
     if (wasEmpty) emptied(context);
     throw new AgentError('another copy was promoted, or protected anew, at the same time');
   }
-  const number = FIRST_NUMBER + term;
   const alone = `stop slave; reset slave all; set global server_id=${number}; set session server_id=${number}`;
   await sql.ask(`${alone}; ${userStatements(context)}`);
   // A connection goes on writing under the number that the server had when it began.
   await closeClients(context, sql);
   const waits = synchronous === 'strict' || (synchronous === 'on' && followers.length > 0);
+  rememberWritable(context, true);
   await sql.ask(`set global rpl_semi_sync_master_enabled=${waits ? 'on' : 'off'}; set global read_only=off`);
   const own = await addresses.of(self);
   const lead = async (node: string) => {
@@ -79,11 +97,54 @@ export async function promote(context: Context, copy: Copy): Promise<void> {
     board.setPromotionScore(SCORE.promoted),
     ...followers.map((node) => lead(node).catch(() => undefined)),
   ]);
+  await startScheduler(context, sql);
 }
 
 /** Ends all writing here, and lets replicas get the last of it. */
 export async function demote(context: Context, copy: Copy): Promise<void> {
   const { board, sql } = copy;
+  await stopSenders(context);
+  try {
+    await endWrites(context, sql);
+  } catch (error) {
+    if (!(error instanceof DiskExhaustedError)) throw error;
+    // Crash recovery rolls the unfinished transactions back, and leaves a position that replicas can reach.
+    context.log('warn', `${error.message}, and is killed`);
+    await context.waitUntil(() => hasSentAll(sql).catch(() => true), CATCH_UP_SECONDS * 1000);
+    await killServer(context);
+    await board.setPromotionScore(undefined);
+    await board.withdraw();
+    return;
+  }
+  rememberWritable(context, false);
+  const state = await readCopy(sql);
+  const { gtid, position } = state;
+  // What somebody wrote here beside the cluster, nobody else gets.
+  const before = await board.readRecord();
+  const isOwn = before !== undefined && before.primary === context.nodeName;
+  const record = isOwn ? await nameHeirs(context, copy, before, state) : before;
+  const number = replicaNumber(context.nodeName ?? '');
+  await sql.ask(`set global rpl_semi_sync_master_enabled=off; set global server_id=${number}`);
+  const cutAt = record?.revision ?? 0;
+  // A former primary has every commit.
+  const session = isOwn ? { session: recordProof(context, state) } : {};
+  await board.report({
+    role: 'replica',
+    ...session,
+    position,
+    shown: gtid,
+    unit: 'transactions',
+    atMs: Date.now(),
+    cutAt,
+  });
+  await board.setPromotionScore(SCORE.replica);
+}
+
+/** Makes the server read-only and closes its clients. @throws DiskExhaustedError */
+async function endWrites(context: Context, sql: Sql): Promise<void> {
+  await stopScheduler(sql);
+  // The next step needs two connections, and the server reserves only one.
+  if (await isAtConnectionLimit(sql)) await closeClients(context, sql);
   let isOver = false;
   const closing = sql.ask('set global read_only=on', context.remainingMs).finally(() => {
     isOver = true;
@@ -94,24 +155,19 @@ export async function demote(context: Context, copy: Copy): Promise<void> {
   };
   await Promise.all([closing, clearing()]);
   await closeClients(context, sql);
-  const state = await readCopy(sql);
-  const { gtid, position } = state;
-  // What somebody wrote here beside the cluster, nobody else gets.
-  const before = await board.readRecord();
-  const isOwn = before !== undefined && before.primary === context.nodeName;
-  const record = isOwn ? await nameHeirs(context, copy, before, state) : before;
-  const number = replicaNumber(context.nodeName ?? '');
-  await sql.ask(`set global rpl_semi_sync_master_enabled=off; set global server_id=${number}`);
-  const cutAt = record?.revision ?? 0;
-  await board.report({
-    role: 'replica',
-    position,
-    shown: gtid,
-    unit: 'transactions',
-    atMs: Date.now(),
-    cutAt,
-  });
-  await board.setPromotionScore(SCORE.replica);
+}
+
+async function isAtConnectionLimit(sql: Sql): Promise<boolean> {
+  const { is_full } = await sql.ask(`select variable_value > @@global.max_connections as is_full
+    from information_schema.global_status where variable_name = 'THREADS_CONNECTED'`);
+  return is_full === '1';
+}
+
+/** True if the server has sent its whole binary log to every replica that is connected. */
+async function hasSentAll(sql: Sql): Promise<boolean> {
+  const { sending } = await sql.ask(`select count(*) as sending from information_schema.processlist
+    where command like 'Binlog Dump%' and state not like '%has sent all binlog%'`);
+  return sending === '0';
 }
 
 /**
@@ -152,8 +208,8 @@ async function serveRest(
 }
 
 /**
- * Lets replicas get everything. Where this copy alone had every commit for certain until now, the record then says that
- * any of them may be promoted without it. Returns the record that counts.
+ * Lets replicas get everything. The record then says that any of those that have it may be promoted, even if this node
+ * and the other replicas stop at the same time. Returns the record that counts.
  */
 async function nameHeirs(
   context: Context,
@@ -162,7 +218,8 @@ async function nameHeirs(
   own: CopyState,
 ): Promise<replication.ReplicationRecord | undefined> {
   const heirs = await serveRest(context, copy, own, record);
-  const isKnown = context.parameters.synchronous === 'off' || record.acknowledgement.count > 0;
+  const { count, among } = record.acknowledgement;
+  const isKnown = context.parameters.synchronous === 'off' || (count > 0 && count === among.length);
   if (isKnown || heirs.length === 0) return record;
   const acknowledgement = { count: heirs.length, among: heirs };
   const named = { ...record, revision: record.revision + 1, acknowledgement };
@@ -185,16 +242,52 @@ async function askAll(
     try {
       // What it told earlier does not count: it may have received more since.
       if (!isOwn && address === undefined) throw new AgentError('it has not told its address');
-      const state = await cutStream(isOwn ? sql : new Sql(context, address));
+      const state = await cutStream(isOwn ? sql : new Sql(context, address), context.remainingMs - REST_MS);
+      if (hasUnapplied(state))
+        throw new AgentError(`it has not applied its relay log: ${state.upstream?.problem}`);
       states.set(node, state);
-      return { node, role: 'replica', position: state.position, atMs: Date.now(), cutAt };
+      const isComplete = isOwn ? hasProof(context, state) : holdsFor(report.session, state);
+      const { position } = state;
+      return {
+        node,
+        role: 'replica',
+        position,
+        atMs: Date.now(),
+        cutAt,
+        ...(isComplete ? {} : { incomplete: true }),
+      };
     } catch (error) {
+      const own = !isOwn && error instanceof RefusedError && (await nextReport(context, board, node, cutAt));
+      if (own) return own;
       // Without an answer it does not count.
       context.log('warn', `${node} does not say how far it is: ${(error as Error).message}`);
       return { node, role, atMs: report.atMs };
     }
   });
   return Promise.all(answers);
+}
+
+/**
+ * The next report of a replica whose monitor has stopped its replication. That monitor connects as the administrator,
+ * so it needs neither a free connection nor the replication password. Undefined if none arrives in time.
+ */
+async function nextReport(
+  context: Context,
+  board: Copy['board'],
+  node: string,
+  cutAt: number,
+): Promise<CopyReport | undefined> {
+  const read = async () => (await board.reports()).find((each) => each.node === node);
+  const before = await read();
+  let report: CopyReport | undefined;
+  const hasArrived = await context.waitUntil(
+    async () => {
+      report = await read();
+      return report?.cutAt === cutAt && report.atMs !== before?.atMs;
+    },
+    Math.min(REPORT_MS, context.remainingMs - REST_MS),
+  );
+  return hasArrived ? report : undefined;
 }
 
 /** Gets what another copy has and this one lacks. */
@@ -209,7 +302,10 @@ async function catchUp(
   const address = await addresses.of(node);
   const state = states.get(node);
   if (address && state) {
+    const before = await readCopy(sql);
+    const wasComplete = hasProof(context, before) && !hasUnapplied(before);
     await follow(context, sql, { address, acknowledges: false });
+    if (wasComplete) recordProof(context, await readCopy(sql));
     if (await reaches(sql, state.gtid, CATCH_UP_SECONDS)) return;
   }
   throw new AgentError(`${node} has commits that this copy lacks and cannot get from it`);

@@ -27,11 +27,16 @@ export async function protect(context: Context, parts: PrimaryParts, own: CopySt
   const { board, sql } = parts;
   const self = context.nodeName;
   const reports = await board.reports();
-  const running = reports.filter(({ node, role }) => role === 'replica' && node !== self);
+  // A replica that cannot vouch for its commits would block every failover while the record names it.
+  const running = reports.filter(
+    ({ node, role, incomplete, sync }) =>
+      role === 'replica' && node !== self && (!incomplete || sync === 'waits'),
+  );
   const replicas = running.map(({ node }) => node).sort();
   const mode = context.parameters.synchronous;
   let state = own;
-  const following = (await isAlone(context, sql, state)) ? [] : replicas;
+  const isUnserved = (await isAlone(context, sql, state)) || (await isStuck(parts, context, state, running));
+  const following = isUnserved ? [] : replicas;
   for (let step = 0; step < MOST_STEPS; step++) {
     const record = await board.readRecord();
     if (!record || record.primary !== self) return;
@@ -48,7 +53,7 @@ export async function protect(context: Context, parts: PrimaryParts, own: CopySt
     const wanted = replication.wantedAcknowledgement({ mode, count: 1, following, present: database });
     const situation = { record: recorded, database, wanted };
     let next = replication.nextAcknowledgementStep({ ...situation, isSettled: false });
-    if (next.kind === 'wait' && (await isSettled(parts, context, state.gtid, wanted.among)))
+    if (next.kind === 'wait' && (await isSettled(parts, context, wanted.among)))
       next = replication.nextAcknowledgementStep({ ...situation, isSettled: true });
     if (next.kind === 'done' || next.kind === 'wait') return;
     if (next.kind === 'record') {
@@ -64,13 +69,36 @@ async function isAlone(context: Context, sql: Sql, { acknowledging, waits }: Cop
   return !(await context.waitUntil(async () => (await readCopy(sql)).acknowledging > 0, RETURN_MS));
 }
 
-/** True if one of these replicas has everything up to a position. */
-async function isSettled(
-  { addresses }: PrimaryParts,
+/**
+ * True if a commit keeps waiting although a replica has it. A replica never acknowledges what it received before it
+ * reconnected, and all later commits queue up behind that one. Only ending the wait releases them.
+ */
+async function isStuck(
+  parts: PrimaryParts,
   context: Context,
-  gtid: string,
+  { waiting, gtid, position }: CopyState,
+  replicas: readonly replication.CopyReport[],
+): Promise<boolean> {
+  const hasMoved = async () => {
+    const now = await readCopy(parts.sql);
+    return now.waiting === 0 || now.gtid !== gtid;
+  };
+  if (waiting === 0 || (await context.waitUntil(hasMoved, RETURN_MS))) return false;
+  // A replica that has no free connection can still report its position.
+  const isReported = replicas.some(
+    (each) => replication.compareData(each.position ?? {}, position) === 'same',
+  );
+  const names = replicas.map(({ node }) => node);
+  return (isReported || (await isSettled(parts, context, names))) && !(await hasMoved());
+}
+
+/** True if one of these replicas gets everything that has been written by now. */
+async function isSettled(
+  { addresses, sql }: PrimaryParts,
+  context: Context,
   replicas: readonly string[],
 ): Promise<boolean> {
+  const { gtid } = await readCopy(sql);
   const asked = replicas.map(async (node) => {
     const address = await addresses.of(node);
     return address !== undefined && (await reaches(new Sql(context, address), gtid, SETTLE_SECONDS));

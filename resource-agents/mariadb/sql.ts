@@ -5,6 +5,20 @@ import type { Context } from './parameters.ts';
 const CONNECT_SECONDS = 2;
 /** Programs of 11.4 and later refuse servers without a certificate that they can verify: all of before, as a rule. */
 const WITHOUT_CERTIFICATE = '--skip-ssl-verify-server-cert';
+/** `NO_BACKSLASH_ESCAPES` and its kin would change what the statements, and the passwords in them, mean. */
+const PLAIN_MODE = "set session sql_mode=''";
+
+/** Time for which a statement waits for a free connection. Milliseconds. */
+const FREE_CONNECTION_MS = 1500;
+/** The client prints the server's error in another form if it arrives in place of the greeting. */
+const TOO_MANY_CONNECTIONS = /^ERROR (1040 |\d+ \(\w+\): Received error packet .* 1040 - )/;
+const ACCESS_DENIED = /^ERROR (1045|1698) /;
+
+/** The server has refused the connection. It is therefore alive, and has run none of the statements. */
+export class RefusedError extends AgentError {}
+
+/** All connections are in use, including the one that the server reserves for administrators. */
+export class TooManyConnectionsError extends RefusedError {}
 
 /** A server that statements are sent to: the one of this machine by its socket, another one by its address. */
 export class Sql {
@@ -18,7 +32,7 @@ export class Sql {
 
   /** Arguments and environment for the client programs. */
   get connection(): { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> } {
-    const { socket, port, admin_user, admin_password, replication_user, replication_password } =
+    const { socket, port, admin_user, admin_password, replication_user, replication_password, tls_ca } =
       this.#context.parameters;
     if (this.#address === undefined)
       return {
@@ -27,22 +41,41 @@ export class Sql {
       };
     const place = [`-h${this.#address}`, `-P${port}`, '--protocol=tcp', `-u${replication_user}`];
     return {
-      args: ['--no-defaults', ...place, WITHOUT_CERTIFICATE],
+      args: [
+        '--no-defaults',
+        ...place,
+        ...(tls_ca ? [`--ssl-ca=${tls_ca}`, '--ssl-verify-server-cert'] : [WITHOUT_CERTIFICATE]),
+      ],
       env: { MYSQL_PWD: replication_password },
     };
   }
 
   /** Runs statements one after the other and gives all columns by their names. @throws AgentError */
   async ask(statements: string, timeoutMs = 10_000): Promise<Readonly<Record<string, string>>> {
+    const endMs = performance.now() + FREE_CONNECTION_MS;
+    for (;;) {
+      try {
+        return await this.#askOnce(statements, timeoutMs);
+      } catch (error) {
+        // Every client that is being turned away occupies the reserved connection for a moment.
+        if (!(error instanceof TooManyConnectionsError) || performance.now() > endMs) throw error;
+        await new Promise((resolve) => setTimeout(resolve, 50));
+      }
+    }
+  }
+
+  async #askOnce(statements: string, timeoutMs: number): Promise<Readonly<Record<string, string>>> {
     const { args, env } = this.connection;
     const options = ['-E', '--unbuffered', `--connect-timeout=${CONNECT_SECONDS}`];
     // Some have a password in them, and every user of a machine sees the arguments of its programs.
-    const more = { timeoutMs, env, input: `${statements}\n` };
+    const more = { timeoutMs, env, input: `${PLAIN_MODE};\n${statements}\n` };
     const client = program(this.#context, 'mariadb');
     const { code, stdout, stderr } = await this.#context.run(client, [...args, ...options], more);
     if (code !== 0) {
       const said = stderr.trim().split('\n').at(-1) || `no answer within ${timeoutMs} ms`;
-      throw new AgentError(`${this.#address ?? 'the server'} refuses: ${said}`);
+      const message = `${this.#address ?? 'the server'} refuses: ${said}`;
+      if (TOO_MANY_CONNECTIONS.test(said)) throw new TooManyConnectionsError(message);
+      throw ACCESS_DENIED.test(said) ? new RefusedError(message) : new AgentError(message);
     }
     const columns = stdout.split('\n').map((line) => /^ *(\w+): (.*)$/.exec(line));
     return Object.fromEntries(columns.flatMap((column) => (column ? [[column[1], column[2]]] : [])));

@@ -7,9 +7,16 @@ import { basename, join } from 'node:path';
 import { AgentContext, replication } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { choose } from '../mariadb/choice.ts';
-import { closeClients, hasLostItsPlace } from '../mariadb/copy-state.ts';
+import { holdsFor } from '../mariadb/completeness.ts';
+import { type CopyState, closeClients, hasLostItsPlace } from '../mariadb/copy-state.ts';
 import { program } from '../mariadb/data-directory.ts';
-import { newestOf, positionAfterPromotion, positionOf, stateOfCopy } from '../mariadb/gtid.ts';
+import {
+  newestOf,
+  positionAfterPromotion,
+  positionOf,
+  primaryServerId,
+  stateOfCopy,
+} from '../mariadb/gtid.ts';
 import type { Context } from '../mariadb/parameters.ts';
 import { serverOn } from '../mariadb/server.ts';
 import { quoted, Sql } from '../mariadb/sql.ts';
@@ -41,12 +48,12 @@ test('a server that was promoted has its newest transactions in its binary log, 
   expect(newestOf('0-1-90,1-1-4', '0-2-100')).toBe('0-2-100,1-1-4');
 });
 
-test('a replica begins anew only where its place in the log is gone, not for a trouble of its source', () => {
+test('a replica has lost its position in a purged or damaged log, but not for a passing problem', () => {
   const read = 'Got fatal error 1236 from master when reading data from binary log:';
   const isLost = (problem: string) => hasLostItsPlace({ error: 1236, problem: `${read} '${problem}'` });
   expect(isLost('Could not find GTID state requested by slave in any binlog files.')).toBe(true);
-  expect(isLost('binlog truncated in the middle of event; consider out of disk space on master')).toBe(false);
-  expect(isLost('log event entry exceeded max_allowed_packet; Increase it on master')).toBe(false);
+  expect(isLost('binlog truncated in the middle of event; consider out of disk space on master')).toBe(true);
+  expect(isLost('memory allocation failed reading log event')).toBe(false);
 });
 
 test('a new copy knows the history before the position it was made at', () => {
@@ -183,7 +190,8 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('statements for a serve
 
   test('close the connections that there are, also while others come all the time', async () => {
     const client = `mariadb --no-defaults -S ${socket} -uroot -e`;
-    const parameters = { socket, admin_user: 'root', admin_password: '' } as Context['parameters'];
+    const datadir = join(folder, 'data');
+    const parameters = { socket, datadir, admin_user: 'root', admin_password: '' } as Context['parameters'];
     const environment = { PATH: process.env.PATH };
     const context: Context = new AgentContext({
       parameters,
@@ -204,4 +212,32 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('statements for a serve
       for (const { pid } of others) process.kill(-pid!, 'SIGKILL');
     }
   }, 20_000);
+});
+
+describe('the proof that a replica has kept its relay log', () => {
+  const withThreads = (threads: CopyState['threads']) => ({ threads }) as CopyState;
+
+  test('holds while one of its replication threads still runs', () => {
+    for (const threads of [{ io: '7', sql: '8' }, { sql: '8' }, { io: '7', sql: '21' }])
+      expect(holdsFor('7,8', withThreads(threads))).toBe(true);
+  });
+
+  test('is void once both were stopped, and for a report without one', () => {
+    for (const threads of [{}, { io: '20', sql: '21' }])
+      expect(holdsFor('7,8', withThreads(threads))).toBe(false);
+    expect(holdsFor('idle', withThreads({ io: '7', sql: '8' }))).toBe(false);
+    expect(holdsFor(undefined, withThreads({}))).toBe(false);
+  });
+});
+
+test('a primary never gets a server ID that was used before, even without the replication record', () => {
+  const adopted = positionOf('0-1-9', '0-1-9');
+  const used = positionOf('0-1-9,0-1000001-20,0-1000002-30', '0-1000002-30');
+  expect(primaryServerId(undefined, [adopted, undefined], 0.5)).toBe(1_000_001);
+  expect(primaryServerId({ term: 2, since: used }, [used], 0.5)).toBe(1_000_003);
+  const first = primaryServerId(undefined, [used], 0.25);
+  expect(first).toBeGreaterThan(1_500_000);
+  expect(primaryServerId(undefined, [used], 0.75)).not.toBe(first);
+  // The new record begins again with term 1.
+  expect(primaryServerId({ term: 1, since: positionAfterPromotion(used, first) }, [used], 0)).toBe(first + 1);
 });

@@ -1,0 +1,58 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AgentError, replication } from '@holdfast/agent-sdk';
+import { readCopy } from './copy-state.ts';
+import { includes, positionOf, stateOfCopy } from './gtid.ts';
+import { quoted, type Sql } from './sql.ts';
+
+/** The files in which mariadb-backup describes a backup have one of these prefixes; the second since MariaDB 11.1. */
+export const INFO_PREFIXES = ['xtrabackup_', 'mariadb_backup_'];
+
+/** Where the binary log of the source ended when a backup was taken. */
+export interface BackupInfo {
+  readonly file: string;
+  readonly offset: bigint;
+  readonly gtid: string;
+}
+
+/** @throws AgentError unless the folder has a full, prepared backup with a position */
+export function readBackupInfo(folder: string): BackupInfo {
+  const read = (name: string) => {
+    const path = INFO_PREFIXES.map((prefix) => join(folder, `${prefix}${name}`)).find(existsSync);
+    return path === undefined ? '' : readFileSync(path, 'utf8');
+  };
+  if (!existsSync(join(folder, 'mysql'))) throw new AgentError('the result is not a data directory');
+  if (/^backup_type = (full-backuped|incremental)/m.test(read('checkpoints')))
+    throw new AgentError('the backup is not prepared; run mariadb-backup --prepare on it');
+  if (/^partial = Y/m.test(read('info'))) throw new AgentError('the backup is partial');
+  // The option --copy-back restores only the second of these files.
+  const [, file, offset, gtid] =
+    /^(\S+)\s+(\d+)\s+(\d+-\d+-\d+\S*)/.exec(read('binlog_info')) ??
+    /^binlog_pos = filename '(.+)', position '(\d+)', GTID of the last change '(\d.*)'/m.exec(read('info')) ??
+    [];
+  if (!file || !offset || !gtid) throw new AgentError('the backup has no GTID position');
+  return { file, offset: BigInt(offset), gtid };
+}
+
+/**
+ * Returns the `gtid_binlog_state` for a replica that starts at a position, and the position of the primary.
+ * @throws AgentError unless the primary has passed through that position, and still has every later transaction
+ */
+export async function placeInHistory(
+  primary: Sql,
+  gtid: string,
+): Promise<{ binlogState: string; primaryPosition: string }> {
+  const now = await readCopy(primary);
+  const state = stateOfCopy(now.binlogState, gtid);
+  if (state === '') throw new AgentError('the backup has no GTID position');
+  const relation = replication.compareData(positionOf(state, gtid), now.position);
+  if (relation !== 'same' && relation !== 'behind')
+    throw new AgentError(
+      `the backup is at ${gtid}, which is not in the history of the primary (${now.binlogState})`,
+    );
+  const { Log_name: oldest = '' } = await primary.ask('show binlog events limit 1');
+  const { start = '' } = await primary.ask(`select binlog_gtid_pos(${quoted(oldest)}, 4) as start`);
+  if (!includes(gtid, start))
+    throw new AgentError(`the backup is at ${gtid}, but the binary log of the primary starts after ${start}`);
+  return { binlogState: state, primaryPosition: now.gtid };
+}

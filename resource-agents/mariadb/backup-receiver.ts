@@ -1,0 +1,71 @@
+import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import type { Socket } from 'node:net';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AgentError } from '@holdfast/agent-sdk';
+import { Addresses } from './addresses.ts';
+import { acceptPrimary, receiveFrames } from './backup-channel.ts';
+import { readBackupInfo } from './backup-position.ts';
+import { publishRequest, withdrawRequest } from './backup-requests.ts';
+import { exitOf, TRANSFER_MS } from './child-exit.ts';
+import { readCopy } from './copy-state.ts';
+import { identityOf, program } from './data-directory.ts';
+import type { Context } from './parameters.ts';
+import { quoted, Sql } from './sql.ts';
+
+/** The time for the primary's next monitor to see the request and connect. Milliseconds. */
+const ANSWER_MS = 20_000;
+const CHECK_MS = 2000;
+/** The server reads a binary log file from its start to find a position. Milliseconds. */
+const SCAN_MS = 300_000;
+/** Data files can be moved only between servers that agree in these. */
+const FORMAT = `
+select concat('version ', substring_index(@@version, '.', 2), ', innodb_page_size ', @@innodb_page_size,
+  ', lower_case_table_names ', @@lower_case_table_names) as format`;
+
+/** Fills a folder with a prepared backup of the primary, and returns its GTID position. @throws Error */
+export async function receiveBackup(context: Context, primary: Sql, folder: string): Promise<string> {
+  const [tool, mbstream] = [program(context, 'mariadb-backup'), program(context, 'mbstream')];
+  const [own, other] = await Promise.all([new Sql(context).ask(FORMAT), primary.ask(FORMAT)]);
+  if (own.format !== other.format)
+    throw new AgentError(`the primary has ${other.format}, but this node has ${own.format}`);
+  const options = { ...(await identityOf(context)), cwd: folder, timeout: TRANSFER_MS };
+  const socket = await requestBackup(context, primary);
+  const extract = spawn(mbstream, ['-x'], { ...options, stdio: ['pipe', 'ignore', 'pipe'] });
+  // The write that failed reports it.
+  extract.stdin.on('error', () => undefined);
+  const extracted = exitOf('mbstream', extract);
+  try {
+    await Promise.all([extracted, receiveFrames(socket, extract.stdin).then(() => extract.stdin.end())]);
+  } finally {
+    socket.destroy();
+    extract.kill('SIGKILL');
+  }
+  const prepare = [`--defaults-file=${join(folder, 'backup-my.cnf')}`, '--prepare', `--target-dir=${folder}`];
+  await exitOf('mariadb-backup', spawn(tool, prepare, { ...options, stdio: ['ignore', 'ignore', 'pipe'] }));
+  // The tool records gtid_current_pos, which omits what the primary wrote in other domains under an earlier server ID.
+  const { file, offset } = readBackupInfo(folder);
+  const lookup = `select coalesce(binlog_gtid_pos(${quoted(file)}, ${offset}), '') as position`;
+  return (await primary.ask(lookup, SCAN_MS)).position ?? '';
+}
+
+async function requestBackup(context: Context, primary: Sql): Promise<Socket> {
+  const address = await new Addresses(context).of(context.nodeName ?? '');
+  if (address === undefined) throw new AgentError('the address of this node is unknown');
+  const request = { address, token: randomBytes(32).toString('hex') };
+  try {
+    return await acceptPrimary(context, request, async (signal) => {
+      await publishRequest(context, request);
+      for (const endMs = performance.now() + ANSWER_MS; performance.now() < endMs; ) {
+        await sleep(CHECK_MS, undefined, { signal });
+        // No monitor runs during a demotion, which may be waiting for this very replica.
+        if (!(await readCopy(primary)).isWritable) throw new AgentError('the primary is being demoted');
+      }
+      const place = `${address} port ${context.parameters.backup_port}`;
+      throw new AgentError(`the primary did not connect to ${place} within ${ANSWER_MS / 1000} s`);
+    });
+  } finally {
+    await withdrawRequest(context);
+  }
+}

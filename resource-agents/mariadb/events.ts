@@ -1,0 +1,79 @@
+import { AgentError } from '@holdfast/agent-sdk';
+import type { Context } from './parameters.ts';
+import { wantsEvents } from './server.ts';
+import { quoted, Sql } from './sql.ts';
+
+/*
+ * Replication marks every event as SLAVESIDE_DISABLED on a replica, also one that the DBA has disabled. Enabling them
+ * all at a promotion would run those too. So each replica copies the status of the events from the primary, and keeps
+ * its scheduler off until it is promoted.
+ */
+
+interface ScheduledEvent {
+  readonly schema: string;
+  readonly name: string;
+  readonly definer: string;
+  readonly isEnabled: boolean;
+}
+
+/** As hexadecimal, since names may hold any character. */
+const EVENTS = `
+  set session group_concat_max_len = 1 << 30;
+  select coalesce(group_concat(concat_ws(' ', hex(db), hex(name), hex(definer), status)), '') as events from mysql.event`;
+
+/** Gives the events of a replica the status that they have on the primary. */
+export async function mirrorEvents(context: Context, sql: Sql, source: string): Promise<void> {
+  await stopScheduler(sql);
+  const own = await readEvents(sql);
+  const primary = await readEvents(new Sql(context, source));
+  const statements = own.flatMap(({ schema, name, definer, isEnabled }) => {
+    const wanted = primary.some((each) => each.schema === schema && each.name === name && each.isEnabled);
+    if (wanted === isEnabled) return [];
+    // Without the clause the agent's own user would become the definer.
+    const event = `${identifier(schema)}.${identifier(name)}`;
+    return `alter definer=${account(definer)} event ${event} ${wanted ? 'enable' : 'disable'}`;
+  });
+  if (statements.length > 0)
+    await sql.ask(`set names utf8mb4; set session sql_log_bin=0; ${statements.join('; ')}`);
+}
+
+/** Starts the scheduler on a new primary, if it is configured. A failure here does not undo the promotion. */
+export async function startScheduler(context: Context, sql: Sql): Promise<void> {
+  try {
+    if (await wantsEvents(context)) await sql.ask('set global event_scheduler=on');
+  } catch (error) {
+    if (!(error instanceof AgentError)) throw error;
+    context.log('error', `scheduled events do not run on this primary: ${error.message}`);
+  }
+}
+
+/** An event whose definer may write on a read-only server would make a replica diverge. */
+export async function stopScheduler(sql: Sql): Promise<void> {
+  const { scheduler } = await sql.ask('select @@global.event_scheduler as scheduler');
+  if (scheduler === 'ON') await sql.ask('set global event_scheduler=off');
+}
+
+async function readEvents(sql: Sql): Promise<ScheduledEvent[]> {
+  const { events = '' } = await sql.ask(EVENTS);
+  const text = (hex = '') => Buffer.from(hex, 'hex').toString('utf8');
+  return (events === '' ? [] : events.split(',')).map((each) => {
+    const [schema, name, definer, status] = each.split(' ');
+    return {
+      schema: text(schema),
+      name: text(name),
+      definer: text(definer),
+      isEnabled: status === 'ENABLED',
+    };
+  });
+}
+
+function identifier(name: string): string {
+  return `\`${name.replaceAll('`', '``')}\``;
+}
+
+/** `user@host`, or `role@` for a role. */
+function account(definer: string): string {
+  const at = definer.lastIndexOf('@');
+  const host = definer.slice(at + 1);
+  return `${quoted(definer.slice(0, at))}${host === '' ? '' : `@${quoted(host)}`}`;
+}

@@ -1,0 +1,74 @@
+import { hasProof, recordProof } from './completeness.ts';
+import { type CopyState, follow, hasUnapplied, readCopy, reconnect } from './copy-state.ts';
+import { includes, newestOf } from './gtid.ts';
+import type { Context } from './parameters.ts';
+import { Sql } from './sql.ts';
+
+/** Time in one monitor for a replica to receive what the primary has. Milliseconds. */
+const RECEIVE_MS = 2000;
+/** Time after which an SQL thread that was restarted has met its error again. Milliseconds. */
+const RETRY_MS = 300;
+
+/** A replica and the primary that it is to follow. */
+export interface Following {
+  readonly state: CopyState;
+  /** Address of the primary. */
+  readonly source: string;
+  /** The replication record names this replica. */
+  readonly mayAcknowledge: boolean;
+}
+
+/**
+ * Keeps a replica following the primary, and returns its new state. The relay log is deleted only for a new primary,
+ * which has every acknowledged commit, or when the primary has just shown that it can send all of it again.
+ */
+export async function keepFollowing(context: Context, sql: Sql, following: Following): Promise<CopyState> {
+  const { source, mayAcknowledge } = following;
+  let { state } = following;
+  // One thread that still runs carries the proof over to the other one.
+  if (hasProof(context, state)) recordProof(context, state);
+  const { upstream } = state;
+  if (upstream?.address !== source) await follow(context, sql, { address: source, acknowledges: false });
+  else if (!upstream.isApplying) await resumeApplying(context, sql, following);
+  else if (!upstream.isReceiving) await reconnect(sql, false);
+  if (upstream?.address !== source || !upstream.isApplying || !upstream.isReceiving)
+    state = await readCopy(sql);
+  if (!state.upstream?.isApplying) return state;
+  if (!hasProof(context, state)) state = await prove(context, sql, source);
+  if (!state.upstream?.isApplying) return state;
+  const acknowledges = mayAcknowledge && (state.acknowledges || hasProof(context, state));
+  if (state.acknowledges === acknowledges) return state;
+  await reconnect(sql, acknowledges);
+  return readCopy(sql);
+}
+
+/** Restarts an SQL thread that has stopped. A replica that still cannot apply stops acknowledging. */
+async function resumeApplying(context: Context, sql: Sql, { state, source }: Following): Promise<void> {
+  let now = state;
+  if (state.upstream?.isReceiving) {
+    await sql.ask('start slave sql_thread');
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    now = await readCopy(sql);
+    if (now.upstream?.isApplying || !now.acknowledges) return;
+  }
+  if (hasUnapplied(now)) {
+    const primary = await readCopy(new Sql(context, source)).catch(() => undefined);
+    if (!primary?.isWritable || !includes(primary.gtid, now.upstream?.received ?? '')) return;
+  }
+  await follow(context, sql, { address: source, acknowledges: false });
+  await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+}
+
+/** Every commit that the replica acknowledged before is in the primary's log, up to the position that it has now. */
+async function prove(context: Context, sql: Sql, source: string): Promise<CopyState> {
+  const primary = await readCopy(new Sql(context, source)).catch(() => undefined);
+  let state = await readCopy(sql);
+  if (!primary?.isWritable) return state;
+  const hasAll = () => includes(newestOf(state.gtid, state.upstream?.received ?? ''), primary.gtid);
+  await context.waitUntil(async () => {
+    if (!hasAll()) state = await readCopy(sql);
+    return hasAll();
+  }, RECEIVE_MS);
+  if (hasAll() && state.upstream?.isApplying) recordProof(context, state);
+  return state;
+}

@@ -1,0 +1,123 @@
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, join } from 'node:path';
+import { AgentError } from '@holdfast/agent-sdk';
+import { INFO_PREFIXES } from './backup-position.ts';
+import { TRANSFER_MS } from './child-exit.ts';
+import { emptyMark, identityOf, makeFolder } from './data-directory.ts';
+import type { Context } from './parameters.ts';
+import { serverProcess, startServer } from './server.ts';
+import { quoted, Sql } from './sql.ts';
+
+/*
+ * A backup is restored into a folder inside the data directory, while the empty server keeps running. The data
+ * directory stays marked as empty and unfinished until a server runs on the backup and has its position, so a start
+ * after any interruption deletes all of it.
+ */
+
+/** No database has a directory of this name, because the server encodes a hyphen. */
+const FOLDER = 'holdfast-backup';
+const DESCRIPTION = `${FOLDER}.json`;
+/** The time for the empty server to shut down. Milliseconds. */
+const SHUTDOWN_MS = 5000;
+const LOCATIONS = `
+select coalesce(@@innodb_data_home_dir, '') as innodb_data_home_dir,
+  coalesce(@@innodb_log_group_home_dir, '') as innodb_log_group_home_dir,
+  coalesce(@@innodb_undo_directory, '') as innodb_undo_directory,
+  coalesce(@@aria_log_dir_path, '') as aria_log_dir_path,
+  if(@@innodb_data_file_path like '%/%', @@innodb_data_file_path, '') as innodb_data_file_path`;
+
+/** A backup that is complete, checked and on disk. */
+export interface StagedBackup {
+  readonly method: 'create_replica_command' | 'mariadb-backup';
+  readonly position: string;
+  readonly binlogState: string;
+  /** The position of the primary when the restore ended. */
+  readonly primaryPosition: string;
+}
+
+/** Returns an empty folder for a backup. @throws AgentError if the server would look for its files elsewhere */
+export async function makeStagingFolder(context: Context): Promise<string> {
+  const locations = Object.entries(await new Sql(context).ask(LOCATIONS));
+  const inside = ['', '.', context.parameters.datadir.replace(/\/+$/, '')];
+  const [outside] = locations.find(([, path]) => !inside.includes(path.replace(/(?<=.)\/+$/, ''))) ?? [];
+  if (outside) throw new AgentError(`${outside} is not the data directory`);
+  const folder = pathOf(context, FOLDER);
+  makeFolder(folder, await identityOf(context));
+  return folder;
+}
+
+/** Declares the folder complete. */
+export async function stageBackup(context: Context, backup: StagedBackup): Promise<void> {
+  const folder = pathOf(context, FOLDER);
+  // These describe the source at the time of the backup, and would be wrong from the first transaction on.
+  const isInfo = (name: string) => INFO_PREFIXES.some((each) => name.startsWith(each));
+  for (const each of readdirSync(folder, { withFileTypes: true }))
+    if (each.name.startsWith('holdfast-') || (each.isFile() && isInfo(each.name)))
+      rmSync(join(folder, each.name), { recursive: true });
+  await context.runChecked('sync', ['-f', folder], { timeoutMs: TRANSFER_MS });
+  writeFileSync(pathOf(context, `${DESCRIPTION}.new`), JSON.stringify(backup));
+  renameSync(pathOf(context, `${DESCRIPTION}.new`), pathOf(context, DESCRIPTION));
+}
+
+export function stagedBackup(context: Context): StagedBackup | undefined {
+  const path = pathOf(context, DESCRIPTION);
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
+}
+
+/** From here on, whatever the folder has does not count as a backup. */
+export function unstageBackup(context: Context): void {
+  rmSync(pathOf(context, DESCRIPTION), { force: true });
+}
+
+/** This may take long, so it is not for a monitor. */
+export function removeStagingFolder(context: Context): void {
+  rmSync(pathOf(context, FOLDER), { recursive: true, force: true, maxRetries: 3 });
+}
+
+/**
+ * Restarts the server on the backup and sets its position. Returns false while the server is still starting; call it
+ * again once the server answers. @throws Error
+ */
+export async function installBackup(context: Context, backup: StagedBackup): Promise<boolean> {
+  if (existsSync(pathOf(context, FOLDER))) {
+    await serverProcess(context).stop({ graceMs: SHUTDOWN_MS });
+    replaceFiles(context);
+    if (!(await startServer(context))) return false;
+  }
+  const statements = [
+    'reset slave all',
+    'reset master',
+    `set global gtid_slave_pos=${quoted(backup.position)}`,
+    `set global gtid_binlog_state=${quoted(backup.binlogState)}`,
+  ];
+  await new Sql(context).ask(statements.join('; '));
+  unstageBackup(context);
+  return true;
+}
+
+function replaceFiles(context: Context): void {
+  const { datadir } = context.parameters;
+  const folder = pathOf(context, FOLDER);
+  const kept = [FOLDER, basename(emptyMark(context))];
+  for (const name of readdirSync(datadir))
+    if (!kept.some((each) => name.startsWith(each))) rmSync(join(datadir, name), { recursive: true });
+  for (const name of readdirSync(folder)) renameSync(join(folder, name), join(datadir, name));
+  removeStagingFolder(context);
+  const directory = openSync(datadir, 'r');
+  fsyncSync(directory);
+  closeSync(directory);
+}
+
+function pathOf({ parameters }: Context, name: string): string {
+  return join(parameters.datadir, name);
+}
