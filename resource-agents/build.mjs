@@ -40,6 +40,8 @@ export async function buildAgents(dist = join(HERE, 'dist')) {
     target: 'node24',
     format: 'esm',
     conditions: ['source'],
+    // The MongoDB driver is CommonJS, and loads Node's own modules with `require`.
+    banner: { js: "import{createRequire}from'node:module';const require=createRequire(import.meta.url);" },
     minify: true,
     keepNames: true,
     legalComments: 'none',
@@ -81,6 +83,7 @@ ${first}# Runs the agent on the daemon's own Node, else on the one it was built 
 if [ -L "$0" ]; then here=$(dirname "$(readlink -f "$0")"); else here=$(cd -P "\${0%/*}" && pwd); fi
 ${metadata}node=\${HOLDFAST_NODE_BINARY:-$here/${pinned}}
 [ -x "$node" ] || node=node
+[ -z "$behind" ] || [ -z "$HOLDFAST_BACKGROUND_EXIT" ] || exit "$HOLDFAST_BACKGROUND_EXIT"
 [ -z "$behind" ] || { "$node" ${NODE_FLAGS} "$here/${lib}/${name}.mjs" "$@" </dev/null >/dev/null 2>&1 & exit 0; }
 exec "$node" ${NODE_FLAGS} "$here/${lib}/${name}.mjs" "$@"
 `;

@@ -16,6 +16,7 @@ const NAMES = [
   'endpoint',
   'filesystem',
   'mariadb',
+  'mongodb',
   'pool',
   'pool-member',
   'postgres',

@@ -1,0 +1,74 @@
+import { readFileSync } from 'node:fs';
+import { type Db, MongoClient, type MongoClientOptions } from 'mongodb';
+import { type Context, NO_KEYFILE } from './parameters.ts';
+
+/** The server is not listening, or has not answered in time. Any other error shows that it is alive. */
+export class NoAnswerError extends Error {
+  readonly timedOut: boolean;
+
+  constructor(timeoutMs?: number) {
+    super(
+      timeoutMs === undefined
+        ? 'it refuses connections'
+        : `it has not answered for ${Math.round(timeoutMs / 1000)} s`,
+    );
+    this.timedOut = timeoutMs !== undefined;
+  }
+}
+
+/**
+ * Runs commands on the `admin` database of this node's server, and closes the connection.
+ * @throws NoAnswerError, or the driver's error
+ */
+export async function withServer<T>(
+  context: Context,
+  timeoutMs: number,
+  use: (admin: Db) => Promise<T>,
+): Promise<T> {
+  const client = new MongoClient(`mongodb://127.0.0.1:${context.parameters.port}`, clientOptions(context));
+  const { promise: failure, reject } = Promise.withResolvers<never>();
+  const timer = setTimeout(() => reject(new NoAnswerError(timeoutMs)), timeoutMs);
+  // The driver would retry until its own timeout, and so make a refused connection look like a hung server.
+  client.on('serverHeartbeatFailed', ({ failure: error }) =>
+    reject(/ECONNREFUSED/.test(error.message) ? new NoAnswerError() : error),
+  );
+  try {
+    return await Promise.race([failure, client.connect().then(() => use(client.db('admin')))]);
+  } finally {
+    clearTimeout(timer);
+    // Closing talks to the server, which may be hung.
+    void client.close().catch(() => undefined);
+  }
+}
+
+function clientOptions({ parameters }: Context): MongoClientOptions {
+  const { keyfile, tls_certificate, tls_ca } = parameters;
+  const options: MongoClientOptions = {
+    appName: 'holdfast',
+    directConnection: true,
+    serverMonitoringMode: 'poll',
+    // The one timeout is that of `withServer`.
+    connectTimeoutMS: 0,
+    serverSelectionTimeoutMS: 0,
+  };
+  if (keyfile !== NO_KEYFILE) {
+    // The members' internal user exists before the set does, and on a member whose data were wiped; no other user does.
+    options.auth = { username: '__system', password: firstKey(readFileSync(keyfile, 'utf8')) };
+    options.authSource = 'local';
+    options.authMechanism = 'SCRAM-SHA-256';
+  }
+  if (tls_certificate !== undefined && tls_ca !== undefined) {
+    options.tls = true;
+    options.tlsCAFile = tls_ca;
+    options.tlsCertificateKeyFile = tls_certificate;
+    // The certificate is verified against the CA, but it names the member's host and not the loopback address.
+    options.tlsAllowInvalidHostnames = true;
+  }
+  return options;
+}
+
+/** A key file is YAML: one key, or a list of keys during a rotation. White space in a key is ignored. */
+function firstKey(text: string): string {
+  const keys = text.replace(/#.*|^---/gm, '').split(/[-,]/);
+  return keys.map((key) => key.replace(/[^A-Za-z0-9+/=]/g, '')).find((key) => key !== '') ?? '';
+}

@@ -1,0 +1,75 @@
+import { AgentError, type AgentState, ReplicationBoard, SupervisedProcess } from '@holdfast/agent-sdk';
+import type { CopyReport } from '@holdfast/model';
+import { NoAnswerError, withServer } from './connection.ts';
+import { initiateIfSafe } from './initiate.ts';
+import { InitiationRecord } from './initiation-record.ts';
+import { type MemberReport, outsiderReport, readMember, UNINITIATED } from './member-report.ts';
+import type { Context } from './parameters.ts';
+
+/**
+ * Checks the server and publishes its report. Only a server that is gone or hung has failed. A restart would not
+ * repair a member that lags, lacks a majority or rejects the agent, so those are warnings.
+ */
+export async function monitor(context: Context): Promise<AgentState> {
+  const board = new ReplicationBoard(context);
+  if (new SupervisedProcess(context).find() === undefined) {
+    if (context.operation !== 'start') await withCluster(context, () => board.withdraw());
+    return 'stopped';
+  }
+  if (context.operation === 'stop') return 'running';
+  const reports = (await withCluster(context, () => board.reports())) ?? [];
+  let report: MemberReport;
+  try {
+    report = await withServer(context, answerTimeoutMs(context), (admin) =>
+      readMember(context, admin, reports),
+    );
+  } catch (error) {
+    const { message } = error as Error;
+    report = outsiderReport(context, 'unknown', `the agent cannot query mongod: ${message}`);
+    await withCluster(context, () => board.report(report));
+    if (error instanceof NoAnswerError) throw new AgentError(`mongod runs, but ${message}`);
+    return 'running';
+  }
+  if (report.replicaSet?.state === UNINITIATED)
+    report = { ...report, trouble: await initiationOutcome(context, report, reports) };
+  await withCluster(context, () => board.report(report));
+  if (report.replicaSet?.state !== UNINITIATED && !context.isProbe)
+    await withCluster(context, () => new InitiationRecord(context).markInitiated());
+  return 'running';
+}
+
+/**
+ * Runs cluster commands, and returns undefined if they fail or take too long. The replica set works without the
+ * cluster, so a daemon that is restarting or has no quorum must not fail a monitor or a stop.
+ */
+export async function withCluster<T>(context: Context, use: () => Promise<T>): Promise<T | undefined> {
+  const { promise: timeout, reject } = Promise.withResolvers<never>();
+  const timer = setTimeout(() => reject(new Error('it did not answer in time')), context.remainingMs / 4);
+  try {
+    return await Promise.race([timeout, use()]);
+  } catch (error) {
+    context.log('warn', `a request to the cluster failed: ${(error as Error).message}`);
+    return undefined;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** A server is hung after half of the monitor's timeout, which leaves time to report it. */
+function answerTimeoutMs(context: Context): number {
+  return Math.min(context.timeoutMs / 2, context.remainingMs);
+}
+
+async function initiationOutcome(
+  context: Context,
+  own: MemberReport,
+  reports: readonly CopyReport[],
+): Promise<string> {
+  const node = context.nodeName ?? '';
+  const current = [{ ...own, node }, ...reports.filter((each) => each.node !== node)];
+  try {
+    return await initiateIfSafe(context, current);
+  } catch (error) {
+    return `the replica set could not be initiated: ${(error as Error).message}`;
+  }
+}

@@ -1,0 +1,104 @@
+import { accessSync, constants } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
+import { ArgumentError, NotConfiguredError, NotInstalledError } from '@holdfast/agent-sdk';
+import { isTrue } from '@holdfast/model';
+import { NOT_FOUND } from './initiation-record.ts';
+import { type Context, NO_KEYFILE, resourceId } from './parameters.ts';
+
+/** Refuses parameters that cannot work on any node. @throws NotConfiguredError */
+export function validateParameters({ parameters }: Context): void {
+  const { keyfile, dbpath, tls_certificate, tls_ca, config, logfile, replica_set, domain } = parameters;
+  const paths = {
+    dbpath,
+    tls_certificate,
+    tls_ca,
+    config,
+    logfile,
+    ...(keyfile === NO_KEYFILE ? {} : { keyfile }),
+  };
+  for (const [name, path] of Object.entries(paths)) {
+    if (path !== undefined && !isAbsolute(path))
+      throw new NotConfiguredError(`parameter ${name}: "${path}" is not an absolute path`);
+  }
+  for (const [name, value] of Object.entries({ replica_set, domain })) {
+    if (value !== undefined && !/^\w[\w.-]*$/.test(value))
+      throw new NotConfiguredError(
+        `parameter ${name}: "${value}" may contain only letters, digits, ".", "-" and "_"`,
+      );
+  }
+  if ((tls_certificate === undefined) !== (tls_ca === undefined))
+    throw new NotConfiguredError('the parameters tls_certificate and tls_ca must be set together');
+}
+
+/**
+ * Refuses a resource that is not an ordered clone. A `NotConfiguredError` would also stop the members that run.
+ * @throws ArgumentError
+ */
+export async function validateClone(context: Context): Promise<void> {
+  const isPlain =
+    context.meta('clone_max') !== undefined &&
+    context.meta('promoted_max') === undefined &&
+    !isTrue(context.meta('globally_unique'));
+  if (!isPlain)
+    throw new ArgumentError('the resource must be in a clone that is neither promotable nor globally unique');
+  if (await isUnordered(context))
+    throw new ArgumentError('the clone needs "meta ordered=true", so that its members stop one at a time');
+}
+
+/** Agents do not get `ordered` in their environment. If the cluster cannot be queried, the start goes ahead. */
+async function isUnordered(context: Context): Promise<boolean> {
+  const clone = `//clone[.//primitive[@id="${resourceId(context)}"]]`;
+  const xpath = `${clone}/meta_attributes/nvpair[@name="ordered"]`;
+  const { code, stdout } = await context.run('cibadmin', ['--query', '--xpath', xpath]);
+  return code === NOT_FOUND || (code === 0 && !isTrue(/ value="([^"]*)"/.exec(stdout)?.[1]));
+}
+
+/** Refuses settings in the configuration file with which the agent could not watch the server. @throws ArgumentError */
+export async function validateConfigFile(context: Context): Promise<void> {
+  const { config, keyfile, tls_certificate } = context.parameters;
+  if (config === undefined) return;
+  // The server parses the file, and prints its settings in one canonical form.
+  const { code, stdout, stderr } = await context.run(mongodPath(context), [
+    '--config',
+    config,
+    '--outputConfig',
+  ]);
+  if (code !== 0)
+    throw new ArgumentError(`mongod rejects ${config}: ${(stderr || stdout).trim().split('\n')[0]}`);
+  const refusals: readonly (readonly [RegExp, boolean, string])[] = [
+    [/^ +fork: true/m, true, 'remove processManagement.fork'],
+    [/^ +clusterAuthMode: (?!keyFile)/m, true, 'only keyFile is supported as security.clusterAuthMode'],
+    [/^ +clusterRole:/m, true, 'sharded clusters are not supported'],
+    [
+      /^ +(keyFile:|authorization: enabled)/m,
+      keyfile === NO_KEYFILE,
+      'access control needs the parameter keyfile',
+    ],
+    [
+      /^ +mode: \w+(TLS|SSL)/m,
+      tls_certificate === undefined,
+      'TLS needs the parameters tls_certificate and tls_ca',
+    ],
+    [/^ +(certificateKeyFilePassword|PEMKeyPassword):/m, true, 'an encrypted TLS key is not supported'],
+  ];
+  const refusal = refusals.find(([setting, applies]) => applies && setting.test(stdout));
+  if (refusal) throw new ArgumentError(`${config}: ${refusal[2]}`);
+}
+
+/** Path of the server program. @throws NotInstalledError */
+export function mongodPath({ parameters: { bindir }, environment }: Context): string {
+  const directories = bindir === undefined ? (environment.PATH ?? '').split(':') : [bindir];
+  const found = directories.map((directory) => join(directory, 'mongod')).find(isExecutable);
+  if (found === undefined)
+    throw new NotInstalledError(`there is no mongod in ${bindir ?? 'PATH: set bindir'}`);
+  return found;
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return isAbsolute(path);
+  } catch {
+    return false;
+  }
+}
