@@ -1,6 +1,7 @@
 import { type FixedDesign, runSeed } from '@holdfast/simulator';
 import { describe, expect, it } from 'vitest';
 import { computePolicy } from './compute-policy.ts';
+import { operatorSeed } from './operator-seed.ts';
 
 interface Regression {
   readonly seed: number;
@@ -253,4 +254,15 @@ describe('seeds that once showed a bug', () => {
       ).toEqual([]);
     });
   }
+});
+
+describe('seeds with an operator that once showed a bug', () => {
+  it.each([
+    [22042, 'in maintenance, the status recommended a cleanup that cannot clear a failed migration'],
+    [25766, 'a leader left with its vote while its only peer had just reconnected'],
+    [41905, 'an instance of a deleted clone kept running on a node that was fenced without a reboot'],
+    [51581, 'a leader exited before its peer had learned that its removal was committed, and was fenced'],
+  ])('%i: %s', (seed) => {
+    expect(operatorSeed(seed).findings).toEqual([]);
+  });
 });

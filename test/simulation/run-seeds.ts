@@ -3,13 +3,14 @@
  *
  *   node --conditions=source test/simulation/run-seeds.ts [--seeds N] [--first SEED] [--minutes M] [--all]
  *     [--wide] [--by-hand] [--changing] [--hanging] [--aimed] [--shape pair|witness|...] [--trace LINES]
+ *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--trace LINES]
  *
  * Exits 1 when a checker fired. One seed alone (`--seeds 1 --first N --trace 400`) prints its story.
  */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import type { ClusterShape, SeedResult } from '@holdfast/simulator';
+import { type ClusterShape, coverageReport, type SeedResult } from '@holdfast/simulator';
 
 const { values } = parseArgs({
   options: {
@@ -22,6 +23,7 @@ const { values } = parseArgs({
     changing: { type: 'boolean', default: false },
     hanging: { type: 'boolean', default: false },
     aimed: { type: 'boolean', default: false },
+    operator: { type: 'boolean', default: false },
     shape: { type: 'string' },
     trace: { type: 'string', default: '0' },
     workers: { type: 'string', default: String(availableParallelism()) },
@@ -36,10 +38,12 @@ const cpuBefore = process.cpuUsage();
 let next = first;
 let finished = 0;
 const failed: SeedResult[] = [];
+const coverage: (readonly string[])[] = [];
 const sums = { events: 0, computations: 0, elections: 0, fencings: 0, acknowledgedWrites: 0 };
 
 function take(result: SeedResult): void {
   finished++;
+  if (result.coverage) coverage.push(result.coverage);
   for (const key of Object.keys(sums) as (keyof typeof sums)[]) sums[key] += result[key];
   if (result.findings.length > 0) {
     failed.push(result);
@@ -50,7 +54,7 @@ function take(result: SeedResult): void {
     );
   } else if (total === 1) {
     for (const line of result.trace) console.log(line);
-    console.log(JSON.stringify({ ...result, trace: undefined }));
+    console.log(JSON.stringify({ ...result, trace: undefined, coverage: undefined }));
   } else if (finished % 50 === 0) {
     console.log(`${finished} of ${total} seeds, ${failed.length} failed, ${rate()} seeds/s`);
   }
@@ -81,6 +85,7 @@ function runWorker(): Promise<void> {
         changing: values.changing,
         hanging: values.hanging,
         aimed: values.aimed,
+        operator: values.operator,
         shape: values.shape as ClusterShape | undefined,
         traceLines: Number(values.trace),
       });
@@ -100,8 +105,16 @@ const perCore = finished / seconds / workerCount;
 // On a machine shared with others this tells more than the clock on the wall.
 const { user, system } = process.cpuUsage(cpuBefore);
 const cpuSeconds = (user + system) / 1e6;
+if (coverage.length > 1) {
+  const { lines, holes } = coverageReport(coverage);
+  console.log(`Number of seeds that exercised each pair ("-": impossible):${lines.join('\n')}`);
+  console.log(
+    `${holes.length} pairs were not exercised${holes.length > 0 && holes.length <= 20 ? `: ${holes.join(', ')}` : ''}`,
+  );
+}
+const kind = values.operator ? 'with an operator' : `of ${values.minutes} virtual minutes`;
 console.log(
-  `${finished} seeds of ${values.minutes} virtual minutes in ${seconds.toFixed(1)} s: ` +
+  `${finished} seeds ${kind} in ${seconds.toFixed(1)} s: ` +
     `${perCore.toFixed(2)} seeds/s per core (${(finished / cpuSeconds).toFixed(2)} per CPU second), ` +
     `${failed.length} failed`,
 );

@@ -1,6 +1,7 @@
 import { parentPort } from 'node:worker_threads';
 import { type ClusterShape, runSeed } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
+import { operatorSeed } from './operator-seed.ts';
 
 parentPort?.on(
   'message',
@@ -13,11 +14,14 @@ parentPort?.on(
     changing: boolean;
     hanging: boolean;
     aimed: boolean;
+    operator: boolean;
     shape: ClusterShape | undefined;
     traceLines: number;
   }) => {
-    const { shape, ...options } = task;
+    const { shape, operator, ...options } = task;
     const design = shape === undefined ? {} : { design: { shape } };
-    parentPort?.postMessage(runSeed({ ...options, ...design, computePolicy }));
+    parentPort?.postMessage(
+      operator ? operatorSeed(task.seed, task.traceLines) : runSeed({ ...options, ...design, computePolicy }),
+    );
   },
 );

@@ -5,6 +5,9 @@ import { describe, expect, it } from 'vitest';
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 const SEEDS = process.env['HOLDFAST_SEEDS'] ?? (process.env['CI'] ? '130' : '30');
+// A seed with an operator takes about half as long as a plain one.
+const PLAIN_SEEDS = Math.ceil(Number(SEEDS) * 0.4);
+const OPERATOR_SEEDS = Number(SEEDS);
 const WIDE_SEEDS = Math.ceil(Number(SEEDS) / 5);
 const OBJECT_SEEDS = Math.ceil(Number(SEEDS) / 10);
 
@@ -20,8 +23,14 @@ function runSeeds(...more: readonly string[]): void {
 }
 
 describe('simulated clusters', () => {
-  it(`${SEEDS} seeds of ten virtual minutes end without a finding`, { timeout: 1_500_000 }, () => {
-    runSeeds('--seeds', SEEDS, '--first', '1');
+  it(`${PLAIN_SEEDS} seeds of ten virtual minutes end without a finding`, { timeout: 1_500_000 }, () => {
+    runSeeds('--seeds', String(PLAIN_SEEDS), '--first', '1');
+  });
+
+  it(`${OPERATOR_SEEDS} seeds in which an operator works during the faults do`, {
+    timeout: 1_500_000,
+  }, () => {
+    runSeeds('--seeds', String(OPERATOR_SEEDS), '--first', '1', '--operator');
   });
 
   it(`${WIDE_SEEDS} seeds in which clients hang do`, { timeout: 600_000 }, () => {

@@ -1,6 +1,8 @@
 /** @holdfast/simulator: a seeded world for the node core. See README.md. */
 export type { Finding } from './checkers/finding.ts';
 export type { FaultKind } from './faults/fault-set.ts';
+export { coverageReport } from './operator/coverage.ts';
+export { type OperatorSeedOptions, runOperatorSeed } from './operator/run-operator-seed.ts';
 export { runSeed, type SeedOptions, type SeedResult } from './run-seed.ts';
 export { Scenario, type ScenarioOptions } from './scenario.ts';
 export type { ClusterDesign, FixedDesign } from './workload/cluster-design.ts';

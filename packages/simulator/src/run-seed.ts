@@ -63,6 +63,8 @@ export interface SeedResult {
   /** Equal for two runs of the same seed and code. */
   readonly digest: number;
   readonly trace: readonly string[];
+  /** Pairs of feature and event that the run has exercised. Only operator runs record them. */
+  readonly coverage?: readonly string[];
 }
 
 const QUIET_MS = 120_000;

@@ -1,6 +1,7 @@
 import type { AgentRun } from '@holdfast/ports';
 import type { Barrier, Command } from '@holdfast/protocol';
 import type { SimulatedHost } from '../world/host.ts';
+import { serviceOf } from '../world/service-name.ts';
 import type { Report } from './finding.ts';
 
 /** The transition an order belongs to. */
@@ -42,7 +43,7 @@ export class ObedienceChecker {
     if (token.incarnation !== node?.inspect().incarnation) return;
     const obeyed = this.#obey(name, life, token);
     if (!isOlder(token, obeyed.newest))
-      obeyed.commands.set(`${action.resource?.id}_${action.operation}`, token);
+      obeyed.commands.set(`${serviceOf(action.resource?.id ?? '')}_${action.operation}`, token);
   }
 
   /** The newest order by which a host may execute something. */

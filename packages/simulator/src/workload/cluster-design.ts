@@ -2,6 +2,7 @@ import type {
   AttributeBlock,
   ConfiguredNode,
   Constraint,
+  FencingLevel,
   OperationDefinition,
   Primitive,
   Resource,
@@ -21,6 +22,10 @@ export interface ClusterDesign {
   readonly constraints: readonly Constraint[];
   /** Nodes that the configuration says something about. Default: none. */
   readonly nodes?: readonly ConfiguredNode[];
+  /** Default: none. */
+  readonly resourceDefaults?: readonly AttributeBlock[];
+  /** Default: none. */
+  readonly fencingTopology?: readonly FencingLevel[];
   /** Every primitive that may be active once only. */
   readonly exclusive: readonly string[];
   /** dependent -> what must be active before it starts */
@@ -177,6 +182,14 @@ export function designChange(design: ClusterDesign): unknown {
       ...(design.nodes ?? []).map((value) => ({ kind: 'put', entity: { kind: 'node', value } })),
       ...design.resources.map((value) => ({ kind: 'put', entity: { kind: 'resource', value } })),
       ...design.constraints.map((value) => ({ kind: 'put', entity: { kind: 'constraint', value } })),
+      ...(design.resourceDefaults ?? []).map((value) => ({
+        kind: 'put',
+        entity: { kind: 'resource-defaults', value },
+      })),
+      ...(design.fencingTopology ?? []).map((value) => ({
+        kind: 'put',
+        entity: { kind: 'fencing-level', value },
+      })),
     ],
   };
 }

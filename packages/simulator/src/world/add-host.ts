@@ -7,7 +7,8 @@ import { SimulatedWatchdog } from './simulated-watchdog.ts';
 import type { World } from './world.ts';
 
 /** Things that the hosts of a world have in common. */
-export interface SharedParts extends Pick<HostSurroundings, 'codec' | 'carryOut' | 'daemonEnded'> {
+export interface SharedParts
+  extends Pick<HostSurroundings, 'codec' | 'flushesOnCleanExit' | 'carryOut' | 'daemonEnded'> {
   readonly clusterUuid: string;
   /** Services between the two halves of a live migration. */
   readonly migrating: Set<string>;
@@ -27,6 +28,7 @@ export function addHost(world: World, name: string, shared: SharedParts): void {
   });
   world.services.set(name, services);
   const watchdog = new SimulatedWatchdog(world.queue, () => {
+    world.resetObserver?.watchdogExpired(name);
     world.powerOff(name, 'its watchdog was not fed');
     world.scheduleBoot(name, 'reboot');
   });
@@ -106,6 +108,7 @@ function surroundingsOf(
     random: world.random.fork(),
     services,
     codec: shared.codec,
+    flushesOnCleanExit: shared.flushesOnCleanExit,
     carryOut: shared.carryOut,
     daemonEnds: () => world.observeQuorum(),
     daemonEnded: shared.daemonEnded,

@@ -1,5 +1,6 @@
 import type { FenceResult, FenceRun } from '@holdfast/ports';
 import type { EventQueue } from './event-queue.ts';
+import { PowerSupplies } from './power-supplies.ts';
 import type { SeededRandom } from './random.ts';
 
 /** Faults of a fence device; probabilities per request. */
@@ -38,6 +39,8 @@ export class FenceDevice {
   faults: FenceFaults;
   /** Requests that really took a host's power, for the checkers. */
   executed = 0;
+  /** Devices with the parameter `supply` switch one of the two power supplies of a host. */
+  readonly supplies = new PowerSupplies();
   readonly #queue: EventQueue;
   readonly #random: SeededRandom;
   readonly #power: PowerSwitch;
@@ -66,6 +69,15 @@ export class FenceDevice {
       this.#queue.after(delayMs, () => finish(1));
       return;
     }
+    const { supply } = run.parameters;
+    if (supply !== undefined && ['off', 'on', 'reboot'].includes(run.action)) {
+      const fails = this.#random.chance(this.faults.failure);
+      this.#queue.after(delayMs, () => {
+        if (!fails) this.#switchSupply(run.target ?? '', supply, run.action);
+        finish(fails ? 1 : 0);
+      });
+      return;
+    }
     if (run.action !== 'off' && run.action !== 'reboot') {
       this.#queue.after(delayMs, () => finish(this.#answer(run)));
       return;
@@ -89,6 +101,16 @@ export class FenceDevice {
         );
       }
     }
+  }
+
+  #switchSupply(target: string, supply: string, action: string): void {
+    if (action !== 'on') {
+      this.supplies.switchOff(target, supply);
+      if (this.supplies.areAllOff(target)) this.cut(target, 'reboot');
+    }
+    if (action === 'off') return;
+    if (this.supplies.areAllOff(target)) this.#power.scheduleBoot(target, 'reboot');
+    this.supplies.switchOn(target, supply);
   }
 
   #answer(run: FenceRun): number {

@@ -14,6 +14,8 @@ export interface HostSurroundings {
   readonly random: SeededRandom;
   /** Disks hold what JSON can say, and nothing else. */
   readonly codec: boolean;
+  /** Pending writes reach the disk before a clean exit. */
+  readonly flushesOnCleanExit: boolean;
   readonly services: HostServices;
   /** Carries out everything but timers, persistence and agents. */
   carryOut(host: SimulatedHost, output: NodeOutput): void;
@@ -145,7 +147,8 @@ export class SimulatedHost {
   endDaemon(reason: string, clean: boolean): void {
     if (!this.node) return;
     this.#surroundings.daemonEnds(this);
-    this.#writes.crash();
+    if (clean && this.#surroundings.flushesOnCleanExit) this.#writes.sync();
+    else this.#writes.crash();
     this.node = null;
     this.life++;
     this.version++;

@@ -95,11 +95,24 @@ export class NodeEffects {
     // Forked late: worlds without a store stay what they were.
     world.objects ??= new ObjectStore(world.queue, world.random.fork());
     const { action, object } = question;
+    const { life } = host;
     this.#feedBack(host, (deliver) =>
-      world.objects?.ask(host.name, question, (answer) => {
-        world.note(`${host.name}: ${action} ${object.name}: ${answer.owner ?? answer.problem ?? 'nobody'}`);
-        deliver((nowMs) => ({ kind: 'witnessObject', nowMs, wallMs: host.wallMs(), action, object, answer }));
-      }),
+      world.objects?.ask(
+        host.name,
+        question,
+        () => host.life === life,
+        (answer) => {
+          world.note(`${host.name}: ${action} ${object.name}: ${answer.owner ?? answer.problem ?? 'nobody'}`);
+          deliver((nowMs) => ({
+            kind: 'witnessObject',
+            nowMs,
+            wallMs: host.wallMs(),
+            action,
+            object,
+            answer,
+          }));
+        },
+      ),
     );
   }
 
@@ -107,6 +120,7 @@ export class NodeEffects {
     if (run.action === 'off' || run.action === 'reboot') {
       this.#world.note(`${host.name}: fence ${run.action} ${run.target ?? '?'}`);
       this.#world.moments?.fences(run.target ?? '?');
+      this.#world.resetObserver?.fencing(host.name, run.target ?? '?');
       this.#world.observeQuorum();
       // Rule 9: of two voters each may fence the other.
       const voters = host.node?.inspect().voters ?? [];

@@ -1,42 +1,93 @@
-import type { ObjectAnswer, ObjectQuestion } from '@holdfast/node';
+import {
+  type ObjectAnswer,
+  type ObjectQuestion,
+  type StoreReply,
+  type StoreRequest,
+  witnessExchange,
+} from '@holdfast/node';
 import type { EventQueue } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
 
 /** A store gives up after so long. Milliseconds. */
 const TIMEOUT_MS = 5000;
 
-/** Chances per request of a store behind the internet. */
-const FAULTS = { unreachable: 0.1, answerLost: 0.05, late: 0.05 };
+/** Time between the check and the write of a conditional PUT that is not atomic. Milliseconds. */
+const WRITE_MS = 10;
 
-/** The store of witness objects, outside of the cluster: what was created stays, and belongs to who created it. */
+/** Chances per step of an exchange with a store behind the internet. */
+const FAULTS = { unreachable: 0.025, answerLost: 0.0125, late: 0.0125 };
+const NO_ANSWER: StoreReply = { status: 'failed', problem: 'no answer in 5 s' };
+
+/** The store of witness objects, outside of the cluster: it serves the requests of the nodes' own protocol. */
 export class ObjectStore {
   readonly #queue: EventQueue;
   readonly #random: SeededRandom;
-  readonly #owners = new Map<string, string>();
+  readonly #objects = new Map<string, string>();
+  #questions = 0;
   /** Every request is answered, and at once. */
   isWell = false;
+  /** False: a conditional PUT checks first and writes afterwards, so concurrent creates all succeed. */
+  isAtomic = true;
+  /** Until this time the store queues requests, and then handles them concurrently. */
+  stalledUntilMs = 0;
 
   constructor(queue: EventQueue, random: SeededRandom) {
     this.#queue = queue;
     this.#random = random;
   }
 
-  ask(from: string, { action, object }: ObjectQuestion, answer: (answer: ObjectAnswer) => void): void {
+  /** Deletes every object, as a lifecycle rule of the bucket does. */
+  deleteAll(): void {
+    this.#objects.clear();
+  }
+
+  /** @param isAlive false once the daemon that asks has exited: it sends no further request */
+  ask(
+    from: string,
+    question: ObjectQuestion,
+    isAlive: () => boolean,
+    answer: (answer: ObjectAnswer) => void,
+  ): void {
+    const exchange = witnessExchange(question, { self: from, at: '', nonce: String(this.#questions++) });
+    const deadlineMs = this.#queue.nowMs + TIMEOUT_MS;
+    const resume = (replies: readonly StoreReply[]): void => {
+      if (!isAlive()) return;
+      const step = exchange.next(replies);
+      if (step.done) answer(step.value);
+      else if (this.#queue.nowMs >= deadlineMs) resume(step.value.map(() => NO_ANSWER));
+      else this.#send(step.value, deadlineMs - this.#queue.nowMs, resume);
+    };
+    resume([]);
+  }
+
+  #send(
+    requests: readonly StoreRequest[],
+    leftMs: number,
+    resume: (replies: readonly StoreReply[]) => void,
+  ): void {
     const fate = this.isWell ? 1 : this.#random.unit();
     const { unreachable, answerLost, late } = FAULTS;
-    const fail = () => this.#queue.after(TIMEOUT_MS, () => answer({ problem: 'no answer in 5 s' }));
-    if (fate < unreachable) {
-      fail();
-      return;
-    }
     const isLate = fate >= unreachable + answerLost && fate < unreachable + answerLost + late;
-    const delayMs = 20 + this.#random.exponential(isLate ? 4000 : 60);
-    const isHeard = fate >= unreachable + answerLost && delayMs < TIMEOUT_MS;
-    if (!isHeard) fail();
+    const stalledMs = this.stalledUntilMs - this.#queue.nowMs;
+    const delayMs = stalledMs > 0 ? stalledMs : 10 + this.#random.exponential(isLate ? 4000 : 20);
+    const isAnswered = fate >= unreachable + answerLost && delayMs + WRITE_MS < leftMs;
+    if (!isAnswered) this.#queue.after(leftMs + 1, () => resume(requests.map(() => NO_ANSWER)));
+    if (fate < unreachable) return;
     this.#queue.after(delayMs, () => {
-      if (action === 'create' && !this.#owners.has(object.name)) this.#owners.set(object.name, from);
-      const owner = this.#owners.get(object.name);
-      if (isHeard) answer(owner === undefined ? {} : { owner });
+      const replies = requests.map((request) => this.#serve(request));
+      if (isAnswered) this.#queue.after(WRITE_MS, () => resume(replies));
     });
+  }
+
+  #serve(request: StoreRequest): StoreReply {
+    const { method, name } = request;
+    const stored = this.#objects.get(name);
+    if (method === 'get')
+      return stored === undefined ? { status: 'missing' } : { status: 'done', body: stored };
+    if (method === 'create' && stored !== undefined) return { status: 'exists' };
+    if (!('body' in request)) this.#objects.delete(name);
+    else if (this.isAtomic || method === 'put') this.#objects.set(name, request.body);
+    else this.#queue.after(WRITE_MS, () => this.#objects.set(name, request.body));
+    return { status: 'done' };
   }
 }

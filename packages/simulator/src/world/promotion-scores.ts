@@ -5,6 +5,8 @@ import { DATABASE } from '../workload/extras.ts';
 export class PromotionScores {
   /** Score by which each host wants the database promoted. */
   readonly #scores = new Map<string, number>();
+  /** Id under which each host last ran the agent of a database that was renamed. */
+  readonly ids = new Map<string, string>();
   readonly #ask: (host: string, request: ApiRequest) => void;
 
   constructor(ask: (host: string, request: ApiRequest) => void) {
@@ -18,7 +20,8 @@ export class PromotionScores {
 
   tell(node: string): void {
     const value = String(this.#scores.get(node) ?? 10);
-    const attribute = { node, name: `master-${DATABASE}`, value, lifetime: 'reboot' } as const;
+    const name = `master-${this.ids.get(node) ?? DATABASE}`;
+    const attribute = { node, name, value, lifetime: 'reboot' } as const;
     this.#ask(node, { kind: 'attribute', ...attribute, origin: 'agent' });
   }
 }

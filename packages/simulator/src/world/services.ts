@@ -2,6 +2,7 @@ import type { AgentResult, AgentRun } from '@holdfast/ports';
 import { DATABASE, type Extras, PROMOTED_DATABASE } from '../workload/extras.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
+import { serviceOf } from './service-name.ts';
 import { isThing, THING_METADATA, Things } from './things.ts';
 
 /** Faults of the agents of one world; probabilities per run. */
@@ -79,6 +80,15 @@ export interface ServiceObserver {
   answered(host: string, run: AgentRun, rcCode: number): void;
 }
 
+/** Behavior of particular agents on one host. Each method returns undefined to keep the common behavior. */
+export interface AgentBehavior {
+  /** Called with every run as the member issued it. Returns its duration in milliseconds. */
+  begin(run: AgentRun): number | undefined;
+  /** Called when a run takes effect, with the name of the service as `resource`. Returns the exit code. */
+  execute(run: AgentRun): number | undefined;
+  powerLost(): void;
+}
+
 interface HostServicesOptions {
   host: string;
   queue: EventQueue;
@@ -97,6 +107,7 @@ export class HostServices {
   faults: AgentFaults;
   /** Resources whose agents are not there. */
   readonly uninstalled = new Set<string>();
+  behavior: AgentBehavior | undefined;
   readonly #active = new Set<string>();
   /** Copies that go on although a stop said they had ended, until an honest answer finds them. */
   readonly #hidden = new Set<string>();
@@ -137,7 +148,10 @@ export class HostServices {
     return this.#active.has(resource);
   }
 
-  run(run: AgentRun, onResult: (result: AgentResult) => void): void {
+  run(issued: AgentRun, onResult: (result: AgentResult) => void): void {
+    const service = serviceOf(issued.resource);
+    const run = service === issued.resource ? issued : { ...issued, resource: service };
+    const durationMs = this.behavior?.begin(issued);
     const { queue, random, host, observer } = this.#options;
     if (COMMANDED.has(run.operation)) observer.commanded(host, run);
     if (run.operation === 'monitor' && run.intervalMs > 0) this.watchedAtMs.set(run.resource, queue.nowMs);
@@ -186,7 +200,7 @@ export class HostServices {
       return;
     }
     const meanMs = random.chance(this.slow) ? SLOW_MS : this.faults.meanDelayMs;
-    const delayMs = Math.min(1 + random.exponential(meanMs), run.timeoutMs - 1);
+    const delayMs = Math.min(durationMs ?? 1 + random.exponential(meanMs), run.timeoutMs - 1);
     this.#later(life, delayMs, () => {
       if (ended) return;
       const rcCode = this.#execute(run);
@@ -217,6 +231,7 @@ export class HostServices {
   powerLost(): void {
     this.daemonDied();
     this.things.powerLost();
+    this.behavior?.powerLost();
     for (const resource of [...this.#active]) this.#deactivate(resource);
   }
 
@@ -236,6 +251,8 @@ export class HostServices {
   #execute(run: AgentRun): number {
     const { random } = this.#options;
     if (isThing(run)) return this.#executeThing(run);
+    const rcCode = this.behavior?.execute(run);
+    if (rcCode !== undefined) return rcCode;
     switch (run.operation) {
       case 'start':
         if (random.chance(this.faults.startFailure)) return 1;

@@ -34,6 +34,16 @@ export interface WorldOptions {
   readonly traceLines: number;
   /** Parts beside a plain world. Default: none. */
   readonly extras?: Extras;
+  /** A daemon that exits cleanly flushes its store and stays down, as under systemd. Default false. */
+  readonly keepsCleanExits?: boolean;
+}
+
+/** Is notified of events that end a daemon or reset a machine. */
+export interface ResetObserver {
+  /** A fence agent on `from` is about to switch `target` off. */
+  fencing(from: string, target: string): void;
+  watchdogExpired(host: string): void;
+  daemonExited(host: string, reason: string, clean: boolean): void;
 }
 
 /** Hosts, links, disks, services and a power switch under one virtual clock. What happens is drawn from one seed. */
@@ -61,6 +71,10 @@ export class World implements PowerSwitch {
   objects: ObjectStore | undefined;
   /** Machines that do not come up, whoever switches them on. */
   readonly broken = new Set<string>();
+  /** Hosts whose daemon an operator has stopped. It starts again with the next boot. */
+  readonly stopped = new Set<string>();
+  resetObserver: ResetObserver | undefined;
+  readonly #keepsCleanExits: boolean;
   readonly #effects: NodeEffects;
   #majoritiesWatched = false;
   readonly #aliveSinceMs = new Map<string, number>();
@@ -70,6 +84,7 @@ export class World implements PowerSwitch {
   constructor(options: WorldOptions) {
     this.random = options.random;
     this.design = options.design;
+    this.#keepsCleanExits = options.keepsCleanExits ?? false;
     this.extras = options.extras ?? NO_EXTRAS;
     this.#links = Array.from({ length: this.design.linkCount }, (_, link) => link);
     this.trace = new Trace(options.traceLines);
@@ -93,6 +108,7 @@ export class World implements PowerSwitch {
     const shared: SharedParts = {
       clusterUuid: CLUSTER_UUID,
       codec,
+      flushesOnCleanExit: this.#keepsCleanExits,
       migrating: new Set(),
       carryOut: (host, output) => this.#effects.carryOut(host, output),
       daemonEnded: (host, reason, clean) => this.#daemonEnded(host, reason, clean),
@@ -181,14 +197,16 @@ export class World implements PowerSwitch {
   }
 
   boot(name: string): void {
-    if (this.broken.has(name)) return;
+    if (this.broken.has(name) || this.fencing.supplies.areAllOff(name)) return;
     const host = this.host(name);
+    if (!host.powered) this.stopped.delete(name);
     host.switchOn();
     this.startDaemon(name);
   }
 
   startDaemon(name: string): void {
     const host = this.host(name);
+    if (this.stopped.has(name)) return;
     // A daemon without a member's store waits for its operator to let it join.
     if (host.node || !host.powered || !host.disk.has(FIRST_RECORD_KEY) || this.isOutdated(name)) return;
     this.note(`${name} starts its daemon`);
@@ -203,6 +221,8 @@ export class World implements PowerSwitch {
 
   #daemonEnded(host: SimulatedHost, reason: string, clean: boolean): void {
     this.note(`${host.name}: daemon ended (${clean ? 'clean' : 'not clean'}): ${reason}`);
+    this.resetObserver?.daemonExited(host.name, reason, clean);
+    if (clean && this.#keepsCleanExits) this.stopped.add(host.name);
     // A majority that is away between two looks is away all the same.
     if (this.#majoritiesWatched) this.#observeMajorities();
     // A supervisor starts a daemon again that ended by itself.

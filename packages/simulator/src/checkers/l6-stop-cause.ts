@@ -1,0 +1,105 @@
+import type { Configuration } from '@holdfast/model';
+import type { AgentRun } from '@holdfast/ports';
+import { isUnmanaged, primitiveIds } from '../operator/configured-services.ts';
+import type { Site } from '../operator/site.ts';
+import type { AgentObserver } from '../operator/site-agents.ts';
+import { DEPENDENCIES, TICKET_SERVICE } from '../operator/site-design.ts';
+import { PROMOTED_DATABASE } from '../workload/extras.ts';
+import { serviceOf } from '../world/service-name.ts';
+
+/** Time within which a healthy cluster moves a group after the start of a member has failed. Milliseconds. */
+const REACTION_MS = 5000;
+/** Number of observations after which a node must obey a configuration that it has applied. */
+const OBSERVATIONS_KEPT = 3;
+
+/**
+ * L6, second half: a healthy service is stopped or demoted only for a cause (see `Causes`) that concerns the service,
+ * its node or what it depends on, and never while it is unmanaged. S1 across sites is judged here too, from the same
+ * agent runs: a service does not start without its ticket.
+ */
+export class StopCauseChecker implements AgentObserver {
+  readonly #site: Site;
+  /** The configurations that each node had applied at the last observations. */
+  readonly #recent = new Map<string, readonly (Configuration | undefined)[]>();
+  /** Nodes on which the last member of the group has failed to start. Another failure there is no new cause. */
+  readonly #failedOn = new Set<string>();
+  #groupMayMoveUntilMs = 0;
+
+  constructor(site: Site) {
+    this.#site = site;
+  }
+
+  observe(): void {
+    const site = this.#site;
+    for (const host of site.hosts) {
+      const before = this.#recent.get(host) ?? [];
+      this.#recent.set(host, [site.configurationOf(host), ...before.slice(0, OBSERVATIONS_KEPT - 1)]);
+    }
+  }
+
+  /** The cluster has settled, and all failures have been cleaned up. */
+  settled(): void {
+    this.#failedOn.clear();
+  }
+
+  startFailed(host: string): void {
+    if (!this.#failedOn.has(host)) this.#groupMayMoveUntilMs = this.#site.nowMs + REACTION_MS;
+    this.#failedOn.add(host);
+  }
+
+  issued(host: string, { operation, resource }: AgentRun): void {
+    const site = this.#site;
+    const { checkers } = site.world;
+    const service = serviceOf(resource);
+    if (operation === 'start' && service === TICKET_SERVICE && site.ticket === 'revoked')
+      checkers.report(
+        'S1-ticket',
+        `${host} starts ${resource} although the ticket may be granted to another site`,
+      );
+    if (operation !== 'stop' && operation !== 'demote') return;
+    if (!site.servicesOn(host).includes(operation === 'stop' ? service : PROMOTED_DATABASE)) return;
+    site.observe();
+    const deed = `${host} runs ${operation} of ${resource}`;
+    if (this.#isUnmanaged(host, resource)) checkers.report('L6-stop-cause', `${deed}, which is unmanaged`);
+    else if (!this.#hasCause(host, service)) checkers.report('L6-stop-cause', `${deed} without a cause`);
+  }
+
+  #isUnmanaged(host: string, resource: string): boolean {
+    return [this.#site.configurationOf(host), ...(this.#recent.get(host) ?? [])].every(
+      (configuration) => configuration !== undefined && isUnmanaged(configuration, resource, host),
+    );
+  }
+
+  #hasCause(host: string, service: string): boolean {
+    const { causes } = this.#site;
+    if (causes.affectsAll || causes.evacuated.has(host) || this.#isDisturbed(service)) return true;
+    if (service === 'vip' && this.#mayMoveGroup()) return true;
+    const needed = DEPENDENCIES.get(service);
+    if (needed === undefined) return false;
+    return causes.interrupted.has(needed) || this.#isDisturbed(needed) || this.#isBeingEvacuated(needed);
+  }
+
+  /** Maintenance that ends after the shutdown of a node has begun lets the cluster move its services. */
+  #isBeingEvacuated(service: string): boolean {
+    const site = this.#site;
+    const configuration = site.configuration();
+    const id = configuration && primitiveIds(configuration).find((each) => serviceOf(each) === service);
+    if (!configuration || id === undefined) return false;
+    return site
+      .hostsRunning(service)
+      .some((host) => site.shutdowns.has(host) && !isUnmanaged(configuration, id, host));
+  }
+
+  #isDisturbed(service: string): boolean {
+    const { causes } = this.#site;
+    const isTroubled = (host: string) => causes.troubleSinceMs(host) !== undefined;
+    return causes.services.has(service) || this.#site.hostsRunning(service).some(isTroubled);
+  }
+
+  /** Trouble delays the reaction to a failed start, and a restarted daemon forgets its failures. */
+  #mayMoveGroup(): boolean {
+    const { causes, nowMs } = this.#site;
+    if (this.#failedOn.size === 0) return false;
+    return nowMs < this.#groupMayMoveUntilMs || causes.hasTrouble || causes.evacuated.size > 0;
+  }
+}

@@ -1,0 +1,144 @@
+import { problemsOf } from '@holdfast/client';
+import { setManaged, setNodeSwitch, setResourceMaintenance } from '@holdfast/formats';
+import type { ApiResponse, StatusReport } from '@holdfast/protocol';
+import { ask, concerns, edit, load, ORIGIN, setTicket, switchOff, terminal } from '../operator/commands.ts';
+import { type Script, waitFor } from '../operator/script.ts';
+import type { Site } from '../operator/site.ts';
+import { serviceOf } from '../world/service-name.ts';
+
+/** Time after which an accepted command must have had its effect, or a refused one must be accepted. Milliseconds. */
+const EFFECT_MS = 8000;
+/** Commands that only explain, or that the status recommends as a test. */
+const NO_REMEDY = /^holdfast (resource why|history|node fence|cluster recover --help|status)/;
+
+/** Throws the error with which a daemon would refuse `cluster recover`, given its own status. */
+export type RecoveryGuard = (host: string, status: StatusReport) => void;
+
+function commandsIn(status: StatusReport | undefined): string[] {
+  const named = (status ? problemsOf(status) : []).flatMap(
+    ({ help = '' }) => /(?<!once there is quorum: )holdfast .*/.exec(help) ?? [],
+  );
+  return [...new Set(named)].filter((command) => !NO_REMEDY.test(command));
+}
+
+/**
+ * L8: a command that the status names is accepted, and the problem for which it was named ends. The checker is the
+ * operator: it types each command on the node that named it, after the faults are over.
+ */
+export class AdviceChecker {
+  readonly #site: Site;
+  readonly #guardRecovery: RecoveryGuard;
+
+  constructor(site: Site, guardRecovery: RecoveryGuard) {
+    this.#site = site;
+    this.#guardRecovery = guardRecovery;
+  }
+
+  /** Runs the commands that the status of one node names. Returns true if one of them has changed anything. */
+  *follow(): Script<boolean> {
+    const site = this.#site;
+    const host = terminal(site);
+    if (host === undefined) return false;
+    let hasActed = false;
+    for (const command of commandsIn(site.statusOf(host))) {
+      const isNamed = () => commandsIn(site.statusOf(host)).includes(command);
+      if (!isNamed() || !this.#applies(command)) continue;
+      // The cluster may be changing, so only a command that fails twice in the same way is a finding.
+      const first = yield* this.#attempt(host, command, isNamed);
+      const second =
+        first === undefined || !this.#applies(command)
+          ? undefined
+          : yield* this.#attempt(host, command, isNamed);
+      if (second !== undefined && second === first)
+        site.world.checkers.report('L8-advice', `the status of ${host} names "${command}", which ${second}`);
+      hasActed ||= !command.includes('cluster recover');
+    }
+    return hasActed;
+  }
+
+  /** An operator confirms only a machine whose daemon is down, and forces a recovery only while one is. */
+  #applies(command: string): boolean {
+    const site = this.#site;
+    const [, noun, verb, subject = ''] = command.split(' ');
+    if (noun === 'node' && verb === 'confirm') return !site.isUp(subject) && !site.joining.has(subject);
+    return verb !== 'recover' || site.hosts.some((host) => !site.isUp(host));
+  }
+
+  /** Returns what is wrong with a command, or undefined if it has helped or is not named any more. */
+  *#attempt(host: string, command: string, isNamed: () => boolean): Script<string | undefined> {
+    this.#site.world.note(`operator on ${host}: ${command}`);
+    let problem: string;
+    if (command.includes('cluster recover')) {
+      const refusal = this.#refusalOfRecovery(host);
+      if (refusal === undefined) return undefined;
+      problem = `is refused: ${refusal}`;
+    } else {
+      const response = yield* this.#run(host, command);
+      problem = !response
+        ? 'gets no answer'
+        : response.ok
+          ? 'does not help'
+          : `is refused: ${response.error.message}`;
+    }
+    return (yield* waitFor(() => !isNamed(), EFFECT_MS, 250)) ? undefined : problem;
+  }
+
+  /** A forced recovery is not carried out: the machines that are down come back later in the run. */
+  #refusalOfRecovery(host: string): string | undefined {
+    const status = this.#site.statusOf(host);
+    try {
+      if (status) this.#guardRecovery(host, status);
+      return undefined;
+    } catch (error) {
+      return error instanceof Error ? error.message : String(error);
+    }
+  }
+
+  *#run(host: string, command: string): Script<ApiResponse | undefined> {
+    const site = this.#site;
+    const [, noun, verb, subject] = command.split(' ');
+    const name = subject ?? '';
+    const change = (how: Parameters<typeof edit>[2]) => edit(site, command, how, host);
+    switch (`${noun} ${verb}`) {
+      case 'node confirm':
+        switchOff(site, name, 'the operator pulls its plug');
+        return yield* ask(
+          site,
+          { kind: 'confirmFenced', node: name, operator: ORIGIN, reason: 'seen off' },
+          host,
+        );
+      case 'resource cleanup':
+        if (subject !== undefined) concerns(site, serviceOf(subject));
+        return yield* ask(
+          site,
+          { kind: 'cleanup', ...(subject ? { resource: subject } : {}), origin: ORIGIN },
+          host,
+        );
+      case 'ticket grant':
+        // The status of another node may not show yet a grant that was made a moment ago.
+        if (
+          site.ticket === 'granted' &&
+          !site.causes.hasTrouble &&
+          commandsIn(site.statusOf(site.leader())).includes(command)
+        )
+          site.world.checkers.report(
+            'L6-stop-cause',
+            'the ticket has lapsed although the site was in service all the time',
+          );
+        return yield* setTicket(site, true, host);
+      case 'node online':
+        return yield* change((draft) => setNodeSwitch(draft, name, 'standby', false));
+      case 'node ready':
+        return yield* change((draft) => setNodeSwitch(draft, name, 'maintenance', false));
+      case 'maintenance off':
+        return yield* change(load('property maintenance-mode=false'));
+      case 'resource manage':
+        return yield* change((draft) => setManaged(draft, name, true));
+      case 'resource maintenance':
+        return yield* change((draft) => setResourceMaintenance(draft, name, false));
+      default:
+        site.world.checkers.report('L8-advice', `the simulated operator does not know "${command}"`);
+        return undefined;
+    }
+  }
+}

@@ -1,0 +1,43 @@
+import { type AttributeBlock, type Configuration, isTrue, primitivesOf } from '@holdfast/model';
+import { DATABASE, PROMOTED_DATABASE } from '../workload/extras.ts';
+import { serviceOf } from '../world/service-name.ts';
+
+// The checkers read the configuration themselves: they must not share a mistake with the code that they check.
+
+function attributeOf(blocks: readonly AttributeBlock[], name: string): string | undefined {
+  return blocks.flatMap(({ pairs }) => pairs).find((pair) => pair.name === name)?.value;
+}
+
+/** Returns the ids of the primitives that are services, as opposed to fence devices. */
+export function primitiveIds({ resources }: Configuration): string[] {
+  return resources
+    .flatMap(primitivesOf)
+    .flatMap(({ id, type }) => (type === 'Dummy' || type === 'Stateful' ? id : []));
+}
+
+/** Returns the names under which the hosts run a primitive: its instances and its promoted role. */
+export function servicesOfPrimitive(id: string): string[] {
+  const service = serviceOf(id);
+  if (service === DATABASE) return [DATABASE, PROMOTED_DATABASE];
+  return service === 'worker' ? ['worker:0', 'worker:1'] : [service];
+}
+
+export function isClusterInMaintenance({ options }: Configuration): boolean {
+  return isTrue(attributeOf(options, 'maintenance-mode'));
+}
+
+function isNodeInMaintenance({ nodes }: Configuration, host: string): boolean {
+  return isTrue(attributeOf(nodes.find(({ name }) => name === host)?.attributes ?? [], 'maintenance'));
+}
+
+/** Returns true if the cluster has to leave a resource instance on a host alone. */
+export function isUnmanaged(configuration: Configuration, instance: string, host: string): boolean {
+  if (isClusterInMaintenance(configuration) || isNodeInMaintenance(configuration, host)) return true;
+  const id = instance.replace(/:\d+$/, '');
+  return configuration.resources.some((resource) => {
+    const primitive = primitivesOf(resource).find((each) => each.id === id);
+    if (!primitive) return false;
+    const meta = [...primitive.meta, ...resource.meta];
+    return isTrue(attributeOf(meta, 'maintenance')) || attributeOf(meta, 'is-managed') === 'false';
+  });
+}

@@ -1,0 +1,113 @@
+import type { Configuration } from '@holdfast/model';
+import { serviceOf } from '../world/service-name.ts';
+import { concerns, edit } from './commands.ts';
+import { primitiveIds } from './configured-services.ts';
+import { type EventOdds, type EventPair, FAULT_ODDS, PROCEDURE_ODDS } from './events.ts';
+import { FAULTS, type FaultName } from './faults.ts';
+import { PROCEDURES, type ProcedureName } from './procedures.ts';
+import { type Script, spawn, waitFor } from './script.ts';
+import type { Site } from './site.ts';
+
+/** No procedure and no fault takes this long. Milliseconds. */
+const LONGEST_MS = 900_000;
+
+function draw<Name extends string>(site: Site, odds: Readonly<Record<Name, EventOdds>>): Name {
+  const lots = (Object.keys(odds) as Name[]).flatMap((name) => {
+    const { needs, worstFeature } = odds[name];
+    const weight =
+      odds[name].weight * (worstFeature !== undefined && site.features.has(worstFeature) ? 3 : 1);
+    return needs === undefined || site.features.has(needs) ? Array.from({ length: weight }, () => name) : [];
+  });
+  return site.random.pick(lots);
+}
+
+/** One or two procedures of an operator on a settled cluster, and usually a fault that is aimed at them. */
+export class Episode {
+  /** The configurations with which this and the earlier episodes began. */
+  readonly versions: readonly Configuration[];
+  readonly #site: Site;
+  /** The procedures in progress. */
+  readonly #active: ProcedureName[] = [];
+  #pendingFault: FaultName | undefined;
+  /** The fault was chosen for the first procedure, and strikes at its first opportunity. */
+  #isAimed = false;
+  #fault: { readonly isDone: () => boolean } | undefined;
+
+  constructor(site: Site, versions: readonly Configuration[]) {
+    this.#site = site;
+    this.versions = versions;
+  }
+
+  get hasFault(): boolean {
+    return this.#pendingFault !== undefined || this.#fault !== undefined;
+  }
+
+  /** @param pair the procedure and the fault, if they are not to be drawn */
+  *run(pair?: EventPair): Script {
+    const site = this.#site;
+    const first = pair?.procedure ?? draw(site, PROCEDURE_ODDS);
+    const names = [first];
+    const aimed = pair?.fault ?? (site.random.chance(0.5) ? PROCEDURE_ODDS[first].worstFault : undefined);
+    this.#isAimed = aimed !== undefined;
+    this.#pendingFault = aimed ?? (site.random.chance(0.7) ? draw(site, FAULT_ODDS) : undefined);
+    if (site.random.chance(0.2)) names.push(draw(site, PROCEDURE_ODDS));
+    const running = [];
+    for (const name of new Set(names)) {
+      site.world.note(`procedure: ${name}`);
+      running.push(spawn(site.world.queue, this.perform(name, PROCEDURES[name](site, this))));
+      yield site.random.integer(0, 2000);
+    }
+    for (const { isDone } of running) yield* waitFor(isDone, LONGEST_MS);
+    yield* this.awaitFault(site.random.pick(site.hosts));
+  }
+
+  /** Runs a procedure, or a step of one that is a procedure of its own, and records it. */
+  *perform(name: ProcedureName, steps: Script): Script {
+    this.#site.coverage.record(name);
+    this.#active.push(name);
+    yield* steps;
+    this.#active.splice(this.#active.indexOf(name), 1);
+  }
+
+  /** Marks a moment at which a fault of this node, or of the leader, would hurt. The fault usually strikes. */
+  *exposes(host: string): Script {
+    if (this.#isAimed || this.#site.random.chance(0.7)) yield* this.#strike(host);
+  }
+
+  /** Lets the fault strike if it has not yet, and waits until it is over. */
+  *awaitFault(host: string): Script {
+    yield* this.#strike(host);
+    if (this.#fault) yield* waitFor(this.#fault.isDone, LONGEST_MS);
+  }
+
+  /** Restores a configuration as `configure restore` does. The counters of the write workload stay. */
+  *restore(version: Configuration): Script {
+    const site = this.#site;
+    yield* edit(site, 'restore an earlier configuration', (draft) => {
+      const present = draft.configuration();
+      const restored = primitiveIds(version);
+      for (const id of primitiveIds(present)) if (!restored.includes(id)) concerns(site, serviceOf(id));
+      // A member that returns to a group may have to move the group.
+      if (restored.length !== primitiveIds(present).length) concerns(site, 'vip');
+      draft.become({ ...version, resourceDefaults: present.resourceDefaults });
+    });
+  }
+
+  *#strike(exposed: string): Script {
+    const site = this.#site;
+    const name = this.#pendingFault;
+    if (name === undefined) return;
+    this.#pendingFault = undefined;
+    const host = site.random.pick([
+      exposed,
+      exposed,
+      exposed,
+      site.leader() ?? exposed,
+      site.random.pick(site.hosts),
+    ]);
+    yield site.random.pick([0, 5, 30, 200]);
+    site.world.note(`fault: ${name} at ${host}`);
+    site.coverage.record(name, this.#active);
+    this.#fault = spawn(site.world.queue, FAULTS[name](site, host));
+  }
+}

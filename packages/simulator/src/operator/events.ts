@@ -1,0 +1,69 @@
+import type { FaultName } from './faults.ts';
+import type { ProcedureName } from './procedures.ts';
+import type { Feature } from './site-design.ts';
+
+/** How often an event is drawn in relation to the others, and the feature without which it cannot happen. */
+export interface EventOdds {
+  readonly weight: number;
+  readonly needs?: Feature;
+  /** The feature with which the event is most dangerous. It triples the weight. */
+  readonly worstFeature?: Feature;
+  /** The fault that hurts this procedure most. It is drawn more often than its weight says. */
+  readonly worstFault?: FaultName;
+}
+
+export const PROCEDURE_ODDS: Readonly<Record<ProcedureName, EventOdds>> = {
+  'cluster maintenance': { weight: 5 },
+  'node maintenance': { weight: 3, worstFeature: 'promotable' },
+  'resource maintenance': { weight: 1 },
+  unmanage: { weight: 1 },
+  shutdown: { weight: 2, worstFeature: '2 nodes', worstFault: 'link cut' },
+  'rolling restart': { weight: 1 },
+  rename: { weight: 1 },
+  delete: { weight: 1 },
+  restore: { weight: 1 },
+  standby: { weight: 1 },
+  move: { weight: 1 },
+  'live migration': { weight: 4, needs: 'migratable', worstFault: 'power loss' },
+  'remove and rejoin': { weight: 1 },
+  'ticket revocation': { weight: 2, needs: 'ticket' },
+  'stop --all': { weight: 2, worstFeature: '3 nodes', worstFault: 'switch restart' },
+  'stop one by one': { weight: 2 },
+  'node fence': { weight: 1, needs: 'power fencing' },
+  'bad deployment': { weight: 2, needs: 'group' },
+  'remote node': { weight: 1 },
+};
+
+export const FAULT_ODDS: Readonly<Record<FaultName, EventOdds>> = {
+  'link cut': { weight: 6 },
+  'switch restart': { weight: 2 },
+  'power loss': { weight: 3 },
+  'daemon crash': { weight: 2 },
+  'daemon pause': { weight: 2 },
+  blackout: { weight: 1, worstFeature: 'ticket' },
+  'service crash': { weight: 1 },
+  'fencing outage': { weight: 1 },
+  'store stall': { weight: 8, needs: 'witness object' },
+  'object deletion': { weight: 4, needs: 'witness object' },
+};
+
+/** A procedure and the fault that strikes during it. */
+export interface EventPair {
+  readonly procedure: ProcedureName;
+  readonly fault: FaultName;
+  /** The features that the cluster must have for both. */
+  readonly needs: readonly Feature[];
+}
+
+/** Returns the pair that the last episode of a seed exercises. Consecutive seeds go through all pairs, however rare. */
+export function assignedPair(seed: number): EventPair {
+  const procedures = Object.keys(PROCEDURE_ODDS) as ProcedureName[];
+  const faults = Object.keys(FAULT_ODDS) as FaultName[];
+  const procedure = procedures[seed % procedures.length]!;
+  const fault = faults[Math.floor(seed / procedures.length) % faults.length]!;
+  return {
+    procedure,
+    fault,
+    needs: [PROCEDURE_ODDS[procedure], FAULT_ODDS[fault]].flatMap(({ needs }) => needs ?? []),
+  };
+}

@@ -1,0 +1,308 @@
+import {
+  type ConfigurationDraft,
+  clearMoves,
+  commandTarget,
+  preferNode,
+  setManaged,
+  setNodeSwitch,
+  setResourceMaintenance,
+} from '@holdfast/formats';
+import type { RemoveMemberAnswer } from '@holdfast/protocol';
+import { DATABASE } from '../workload/extras.ts';
+import { renamedId, serviceOf } from '../world/service-name.ts';
+import {
+  ask,
+  concerns,
+  edit,
+  evacuates,
+  forceSnapshot,
+  idOf,
+  load,
+  ORIGIN,
+  rejoin,
+  setTicket,
+  signalStop,
+  startAndWait,
+  startNode,
+  stopDaemon,
+  switchOff,
+} from './commands.ts';
+import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
+import type { Episode } from './episode.ts';
+import { type Script, waitFor } from './script.ts';
+import type { Site } from './site.ts';
+import { FOREIGN_MACHINE } from './site-design.ts';
+
+/** Something that an operator does. It calls `episode.exposes` at the moments at which a fault hurts most. */
+type Procedure = (site: Site, episode: Episode) => Script;
+
+/** A service, and a node that runs it or its promoted instance. */
+interface Placement {
+  readonly service: string;
+  readonly host: string;
+}
+
+function drawPlacement(site: Site, except: readonly string[] = []): Placement {
+  const configuration = site.configuration();
+  const services = configuration ? primitiveIds(configuration).map(serviceOf) : [];
+  // The promoted role has the most ways to go wrong.
+  const lots = services
+    .filter((each) => !except.includes(each))
+    .flatMap((each) => (each === DATABASE ? [each, each, each] : each));
+  const service = lots.length > 0 ? site.random.pick(lots) : 'store';
+  const hosts = site.hostsRunning(servicesOfPrimitive(service).at(-1) ?? service);
+  return { service, host: site.random.pick(hosts.length > 0 ? hosts : site.hosts) };
+}
+
+function* editService(
+  site: Site,
+  description: string,
+  service: string,
+  change: (draft: ConfigurationDraft, id: string) => void,
+): Script {
+  yield* edit(site, `${description} ${service}`, (draft) => {
+    const id = idOf(draft, service);
+    if (id !== undefined) change(draft, id);
+  });
+}
+
+function* rename(site: Site, episode: Episode, { service, host } = drawPlacement(site)): Script {
+  concerns(site, service);
+  const version = site.random.integer(1, 1_000_000);
+  yield* editService(site, 'rename', service, (draft, id) => draft.rename(id, renamedId(id, version)));
+  yield* episode.exposes(host);
+}
+
+function* remove(site: Site, episode: Episode, { service, host } = drawPlacement(site)): Script {
+  concerns(site, service);
+  yield* editService(site, 'delete', service, (draft, id) =>
+    draft.delete([...new Set([commandTarget(draft, id), id])]),
+  );
+  yield* episode.exposes(host);
+}
+
+function* restore(site: Site, episode: Episode): Script {
+  yield* episode.restore(site.random.pick(episode.versions));
+  yield* episode.exposes(site.random.pick(site.hosts));
+}
+
+function* restartDaemons(site: Site, episode: Episode, hosts = site.random.shuffled(site.hosts)): Script {
+  if (site.random.chance(0.7)) yield* forceSnapshot(site);
+  for (const host of hosts) {
+    yield* stopDaemon(site, host);
+    yield site.random.integer(100, 1000);
+    startNode(site, host);
+    yield* episode.exposes(host);
+    yield* startAndWait(site, host);
+  }
+}
+
+function* shutdown(site: Site, episode: Episode): Script {
+  const { host } = drawPlacement(site);
+  site.stopMs.set(host, site.random.pick([300, 3000, 8000, 8000]));
+  signalStop(site, host);
+  yield site.random.pick([0, 200, 700, 700, 1200]);
+  yield* episode.exposes(host);
+  yield* stopDaemon(site, host);
+  site.stopMs.delete(host);
+  if (site.random.chance(0.5)) yield* startAndWait(site, host);
+}
+
+/** Work on a node whose services keep running without their daemon. */
+function* workWithoutDaemon(site: Site, episode: Episode, placement: Placement, end: () => Script): Script {
+  const { random } = site;
+  const { host } = placement;
+  yield* stopDaemon(site, host);
+  yield* episode.exposes(host);
+  yield random.pick([500, 4000]);
+  const change = random.pick(['rename', 'rename', 'delete', 'delete', 'none'] as const);
+  if (random.chance(change === 'delete' ? 0.85 : 0.15) && !site.isUp(host)) switchOff(site, host, 'repair');
+  if (change !== 'none')
+    yield* episode.perform(change, (change === 'rename' ? rename : remove)(site, episode, placement));
+  if (random.chance(change === 'delete' ? 0.9 : 0.6)) {
+    const others = site.hosts.filter((each) => each !== host);
+    yield* episode.perform('rolling restart', restartDaemons(site, episode, others));
+  }
+  if (random.chance(0.5)) {
+    yield* end();
+    yield 2000;
+  }
+  // Otherwise the node stays down, and the status has to say what to do about its services.
+  if (random.chance(change === 'delete' ? 0.05 : 0.2)) return;
+  yield* startAndWait(site, host);
+  if (change !== 'delete') return;
+  yield* end();
+  yield 1000;
+  yield* episode.perform('rolling restart', restartDaemons(site, episode, [host]));
+}
+
+function maintenance(set: (site: Site, placement: Placement, on: boolean) => Script): Procedure {
+  return function* (site, episode) {
+    const placement = drawPlacement(site);
+    const end = () => set(site, placement, false);
+    yield* set(site, placement, true);
+    yield 1000;
+    if (site.random.chance(episode.hasFault ? 0.4 : 1))
+      yield* workWithoutDaemon(site, episode, placement, end);
+    yield* episode.awaitFault(placement.host);
+    // Otherwise the operator ends the maintenance with the command that the status names.
+    if (site.random.chance(0.6)) yield* end();
+  };
+}
+
+function* standby(site: Site, episode: Episode): Script {
+  const { host } = drawPlacement(site);
+  evacuates(site, host);
+  yield* edit(site, `standby ${host}`, (draft) => setNodeSwitch(draft, host, 'standby', true));
+  yield* episode.exposes(host);
+  yield 2000;
+}
+
+function* move(
+  site: Site,
+  episode: Episode,
+  { service, host } = drawPlacement(site, [DATABASE, 'worker']),
+): Script {
+  const node = site.random.pick(site.hosts.filter((each) => each !== host));
+  concerns(site, service);
+  const top = (draft: ConfigurationDraft, id: string) => commandTarget(draft, id);
+  yield* editService(site, `move to ${node}:`, service, (draft, id) =>
+    preferNode(draft, top(draft, id), { node }),
+  );
+  if (service === 'vm') yield* waitFor(() => site.migration !== undefined, 1000);
+  yield* episode.exposes(site.random.pick([host, host, node]));
+  yield 3000;
+  yield* editService(site, 'clear', service, (draft, id) => clearMoves(draft, top(draft, id)));
+}
+
+function* migrate(site: Site, episode: Episode): Script {
+  const [host] = site.hostsRunning('vm');
+  site.refusesMigration = site.random.chance(0.2);
+  if (host !== undefined) yield* move(site, episode, { service: 'vm', host });
+  site.refusesMigration = false;
+}
+
+function* removeAndRejoin(site: Site, episode: Episode): Script {
+  const { host: node } = drawPlacement(site);
+  site.world.note(`operator: remove ${node}`);
+  evacuates(site, node);
+  for (let attempt = 0; attempt < 20; attempt++) {
+    const via = site.random.pick(site.hosts.filter((host) => host !== node));
+    const response = yield* ask(site, { kind: 'removeMember', node, origin: ORIGIN }, via);
+    if (!response?.ok) return;
+    if ((response.value as RemoveMemberAnswer).state === 'removed') {
+      rejoin(site, node);
+      yield* episode.exposes(via);
+      return;
+    }
+    if (attempt === 0) yield* episode.exposes(node);
+    yield 500;
+  }
+}
+
+function* revokeTicket(site: Site, episode: Episode): Script {
+  const { host } = drawPlacement(site);
+  yield* setTicket(site, false);
+  yield* episode.awaitFault(host);
+}
+
+function* stopAll(site: Site, episode: Episode): Script {
+  site.world.note('operator: cluster stop --all');
+  site.causes.affectsAll = true;
+  const leader = site.leader();
+  const slowMs = site.random.pick([300, 9000, 9000]);
+  for (const host of site.hosts)
+    site.stopMs.set(host, host === leader && site.random.chance(0.7) ? 30 : slowMs);
+  const response = yield* ask(site, { kind: 'stopAll', origin: ORIGIN });
+  yield site.random.integer(0, 1500);
+  yield* episode.exposes(leader ?? site.random.pick(site.hosts));
+  if (response?.ok) yield* waitFor(() => !site.hosts.some((host) => site.isUp(host)), 30_000);
+  site.stopMs.clear();
+  yield 1000;
+  for (const host of site.random.shuffled(site.hosts)) {
+    startNode(site, host);
+    yield site.random.integer(0, 1500);
+  }
+}
+
+/** Stops every node in turn, and starts only some of them again. */
+function* stopOneByOne(site: Site, episode: Episode): Script {
+  for (const host of site.random.shuffled(site.hosts)) {
+    signalStop(site, host);
+    yield* episode.exposes(host);
+    yield* stopDaemon(site, host);
+    yield site.random.pick([0, 1000]);
+  }
+  const count = site.random.integer(1, site.hosts.length);
+  for (const host of site.random.shuffled(site.hosts).slice(0, count)) startNode(site, host);
+}
+
+function* fenceNode(site: Site, episode: Episode): Script {
+  const { host: node } = drawPlacement(site);
+  site.world.note(`operator: fence ${node}`);
+  site.causes.fenceRequests.add(node);
+  site.noteFailure(node);
+  yield* episode.exposes(site.random.pick(site.hosts));
+  yield* ask(site, { kind: 'fence', node, action: 'reboot', origin: ORIGIN });
+}
+
+/** A release of the last member of the group cannot start anywhere, for longer than the first retry interval. */
+function* badDeployment(site: Site, episode: Episode): Script {
+  const [host] = site.hostsRunning('app');
+  if (host === undefined) return;
+  site.world.note('operator: deploy a release of app that cannot start');
+  site.unstartable.add('app');
+  site.causes.services.add('app');
+  site.world.services.get(host)?.crash('app');
+  yield 6000;
+  yield* episode.exposes(host);
+  yield 14_000;
+  site.unstartable.delete('app');
+}
+
+/** The cluster may refuse the resource. If it accepts it, it must not fence the machine. */
+function* addRemoteNode(site: Site, episode: Episode): Script {
+  const text = `primitive ${FOREIGN_MACHINE} ocf:pacemaker:remote params server=192.0.2.1`;
+  yield* edit(site, 'configure a remote node', load(text));
+  yield* episode.exposes(site.random.pick(site.hosts));
+  yield 1000;
+  yield* edit(site, 'delete the remote node', (draft) => {
+    if (draft.find(FOREIGN_MACHINE)) draft.delete([FOREIGN_MACHINE]);
+  });
+}
+
+export const PROCEDURES = {
+  'cluster maintenance': maintenance(function* (site, _placement, on) {
+    yield* edit(site, `maintenance ${on ? 'on' : 'off'}`, load(`property maintenance-mode=${on}`));
+  }),
+  'node maintenance': maintenance(function* (site, { host }, on) {
+    yield* edit(site, `node ${on ? 'maintenance' : 'ready'} ${host}`, (draft) =>
+      setNodeSwitch(draft, host, 'maintenance', on),
+    );
+  }),
+  'resource maintenance': maintenance((site, { service }, on) =>
+    editService(site, `maintenance ${on ? 'on' : 'off'} for`, service, (draft, id) =>
+      setResourceMaintenance(draft, id, on),
+    ),
+  ),
+  unmanage: maintenance((site, { service }, on) =>
+    editService(site, on ? 'unmanage' : 'manage', service, (draft, id) => setManaged(draft, id, !on)),
+  ),
+  shutdown,
+  'rolling restart': restartDaemons,
+  rename,
+  delete: remove,
+  restore,
+  standby,
+  move,
+  'live migration': migrate,
+  'remove and rejoin': removeAndRejoin,
+  'ticket revocation': revokeTicket,
+  'stop --all': stopAll,
+  'stop one by one': stopOneByOne,
+  'node fence': fenceNode,
+  'bad deployment': badDeployment,
+  'remote node': addRemoteNode,
+} as const satisfies Record<string, Procedure>;
+
+export type ProcedureName = keyof typeof PROCEDURES;

@@ -1,0 +1,158 @@
+import type { ClusterInformation, Configuration } from '@holdfast/model';
+import type { PolicyAnswer } from '@holdfast/node';
+import { ResetCauseChecker } from '../checkers/l6-reset-cause.ts';
+import { StopCauseChecker } from '../checkers/l6-stop-cause.ts';
+import { StatusTruthChecker } from '../checkers/l7-status-truth.ts';
+import { AdviceChecker, type RecoveryGuard } from '../checkers/l8-advice.ts';
+import type { SeedResult } from '../run-seed.ts';
+import { Bootstrap } from '../workload/bootstrap.ts';
+import { NO_EXTRAS } from '../workload/extras.ts';
+import { FinalReads } from '../workload/final-reads.ts';
+import { Operator } from '../workload/operator.ts';
+import { ObjectStore } from '../world/object-store.ts';
+import { SeededRandom } from '../world/random.ts';
+import { World } from '../world/world.ts';
+import { concerns } from './commands.ts';
+import { Episode } from './episode.ts';
+import { assignedPair } from './events.ts';
+import { recover, tidyUp } from './recovery.ts';
+import { type Script, spawn, waitFor } from './script.ts';
+import { Site } from './site.ts';
+import { SiteAgents } from './site-agents.ts';
+import { drawSiteDesign, FOREIGN_MACHINE, TICKET_SERVICE, WATCHDOG_MS } from './site-design.ts';
+
+/** Options for one operator run. */
+export interface OperatorSeedOptions {
+  readonly seed: number;
+  readonly computePolicy: (input: ClusterInformation) => PolicyAnswer;
+  readonly guardRecovery: RecoveryGuard;
+  /** Lines of the trace that are kept. Default 0. */
+  readonly traceLines?: number;
+}
+
+const STREAM = 0x6f706572;
+const EPISODES = 4;
+const OBSERVATION_MS = 250;
+/** No run takes this long. Milliseconds. */
+const LONGEST_RUN_MS = 3_600_000;
+
+function createSite({ seed, computePolicy, traceLines = 0 }: OperatorSeedOptions): Site {
+  const random = new SeededRandom(seed ^ STREAM);
+  const { features, cluster } = drawSiteDesign(random.fork(), assignedPair(seed).needs);
+  const watchdogMs = features.has('watchdog') ? WATCHDOG_MS : 0;
+  const world = new World({
+    random: random.fork(),
+    design: cluster,
+    computePolicy,
+    codec: random.chance(0.1),
+    traceLines,
+    extras: { ...NO_EXTRAS, lifelike: true, watchdogMs },
+    keepsCleanExits: true,
+  });
+  world.objects = new ObjectStore(world.queue, random.fork());
+  world.objects.isWell = true;
+  // Most such stores pass the trial, and show their race only when they stall.
+  world.objects.isAtomic = !(features.has('non-atomic store') && random.chance(0.3));
+  world.note(`features: ${[...features].join(', ')}`);
+  return new Site(world, features, random.fork());
+}
+
+/** A grant ends with a power loss of the whole site. It has to last as long as one admitted daemon runs. */
+function observeTicket(site: Site, resets: ResetCauseChecker): void {
+  if (resets.hasAdmittedDaemon) return;
+  if (!site.hosts.some((host) => site.world.isOn(host))) site.ticket = 'revoked';
+  else if (site.ticket === 'granted') site.ticket = 'unknown';
+  concerns(site, TICKET_SERVICE);
+}
+
+/** Connects the checkers to the world and lets them observe it for the rest of the run. */
+function* observe(site: Site, stops: StopCauseChecker): Script {
+  const resets = new ResetCauseChecker(site);
+  const status = new StatusTruthChecker(site);
+  site.world.resetObserver = resets;
+  const incoming = new Set<string>();
+  for (const [host, services] of site.world.services) {
+    services.behavior = new SiteAgents(site, host, { observer: stops, incoming });
+    services.uninstalled.add(FOREIGN_MACHINE);
+  }
+  for (let round = 0; ; round++) {
+    for (const each of [site, resets, stops]) each.observe();
+    observeTicket(site, resets);
+    if (round % 4 === 0) status.observe();
+    yield OBSERVATION_MS;
+  }
+}
+
+function startWrites({ world, random, hosts }: Site): Operator {
+  const writer = new Operator({
+    name: 'a',
+    access: {
+      hostNames: hosts,
+      after: (delayMs, action) => world.queue.after(delayMs, action),
+      nowMs: () => world.queue.nowMs,
+      request: (host, request, onAnswer) => world.request(host, request, onAnswer),
+    },
+    random: random.fork(),
+    writes: world.checkers.writes,
+    meanPauseMs: 8000,
+  });
+  writer.start();
+  return writer;
+}
+
+function* operate(site: Site, { seed, guardRecovery }: OperatorSeedOptions): Script {
+  const { world } = site;
+  const stops = new StopCauseChecker(site);
+  const advice = new AdviceChecker(site, guardRecovery);
+  const bootstrap = new Bootstrap(world);
+  bootstrap.start();
+  if (!(yield* waitFor(() => bootstrap.done, 60_000))) {
+    world.checkers.report('L1-settles', 'the cluster did not come up in a minute');
+    return;
+  }
+  site.causes.affectsAll = true;
+  spawn(world.queue, observe(site, stops));
+  const writer = startWrites(site);
+  const versions: Configuration[] = [];
+  yield* recover(site, advice);
+  for (let count = 0; count < EPISODES; count++) {
+    yield* tidyUp(site);
+    yield* recover(site, advice);
+    site.causes.clear();
+    stops.settled();
+    const configuration = site.configuration();
+    if (configuration) versions.push(configuration);
+    yield* new Episode(site, versions).run(count === EPISODES - 1 ? assignedPair(seed) : undefined);
+    yield* recover(site, advice);
+  }
+  writer.stop();
+  const reads = new FinalReads(world);
+  reads.start();
+  yield 1000;
+  reads.check();
+}
+
+/** Runs one seed in which an operator works on the cluster while faults are aimed at that work. */
+export function runOperatorSeed(options: OperatorSeedOptions): SeedResult {
+  const site = createSite(options);
+  const { world } = site;
+  const { checkers } = world;
+  const run = spawn(world.queue, operate(site, options));
+  const isOver = () => checkers.findings.length > 0 || run.isDone();
+  world.queue.runUntil(LONGEST_RUN_MS, isOver);
+  if (!isOver()) checkers.report('L4-answers', 'the run did not end within an hour');
+  return {
+    seed: options.seed,
+    findings: checkers.findings,
+    shape: world.design.shape,
+    faults: [],
+    events: world.queue.executed,
+    computations: world.computations,
+    elections: checkers.leaders.elections,
+    fencings: world.fencing.executed,
+    acknowledgedWrites: checkers.writes.acknowledgements,
+    digest: world.trace.digest,
+    trace: world.trace.lines(),
+    coverage: [...site.coverage.pairs],
+  };
+}

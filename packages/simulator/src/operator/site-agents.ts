@@ -1,0 +1,68 @@
+import type { AgentRun } from '@holdfast/ports';
+import { DATABASE } from '../workload/extras.ts';
+import { serviceOf } from '../world/service-name.ts';
+import type { AgentBehavior } from '../world/services.ts';
+import type { Site } from './site.ts';
+
+const MIGRATION_MS = 2000;
+
+/** Is notified of agent runs that the checkers judge. */
+export interface AgentObserver {
+  issued(host: string, run: AgentRun): void;
+  startFailed(host: string, service: string): void;
+}
+
+/**
+ * The agents of one host in an operator run. A live migration creates a paused guest on the target first. As with
+ * libvirt, the agent reports that guest as running, and only a completed migration or a stop removes it.
+ */
+export class SiteAgents implements AgentBehavior {
+  readonly #site: Site;
+  readonly #host: string;
+  readonly #observer: AgentObserver;
+  /** Hosts that have a paused incoming guest. The agents of all hosts share the set. */
+  readonly #incoming: Set<string>;
+
+  constructor(site: Site, host: string, shared: { observer: AgentObserver; incoming: Set<string> }) {
+    this.#site = site;
+    this.#host = host;
+    this.#observer = shared.observer;
+    this.#incoming = shared.incoming;
+  }
+
+  begin(run: AgentRun): number | undefined {
+    const site = this.#site;
+    this.#observer.issued(this.#host, run);
+    if (serviceOf(run.resource) === DATABASE) site.world.scores.ids.set(this.#host, run.resource);
+    const isActive = site.servicesOn(this.#host).includes(serviceOf(run.resource));
+    if (run.operation === 'stop' && isActive) return site.stopMs.get(this.#host);
+    if (run.operation !== 'migrate_to' || !isActive || site.refusesMigration) return undefined;
+    const target = run.attributes.CRM_meta_migrate_target ?? '';
+    site.migration = { source: this.#host, target };
+    if (site.world.isOn(target) && site.world.network.isConnected(this.#host, target, 0))
+      this.#incoming.add(target);
+    return MIGRATION_MS;
+  }
+
+  execute({ operation, resource, attributes }: AgentRun): number | undefined {
+    const site = this.#site;
+    if (operation === 'start' && site.unstartable.has(resource)) {
+      this.#observer.startFailed(this.#host, resource);
+      return 1;
+    }
+    if (resource !== 'vm') return undefined;
+    if (operation === 'migrate_to') {
+      site.migration = undefined;
+      // The migration fails if the target was reset, or its paused guest was stopped, in the meantime.
+      return this.#incoming.delete(attributes.CRM_meta_migrate_target ?? '') ? undefined : 1;
+    }
+    if (operation === 'stop') this.#incoming.delete(this.#host);
+    return this.#incoming.has(this.#host) && (operation === 'start' || operation === 'monitor')
+      ? 0
+      : undefined;
+  }
+
+  powerLost(): void {
+    this.#incoming.delete(this.#host);
+  }
+}

@@ -1,0 +1,120 @@
+import type { Configuration } from '@holdfast/model';
+import type { StatusReport } from '@holdfast/protocol';
+import type { SeededRandom } from '../world/random.ts';
+import type { World } from '../world/world.ts';
+import { Causes } from './causes.ts';
+import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
+import { Coverage } from './coverage.ts';
+import { type Feature, TICKET_SERVICE } from './site-design.ts';
+
+/** State of the ticket as the operator knows it. It is `unknown` while the outcome of a change may be either. */
+export type TicketKnowledge = 'granted' | 'revoked' | 'unknown';
+
+/** The world of an operator run, with what the operator, the faults and the checkers know about it. */
+export class Site {
+  readonly world: World;
+  readonly random: SeededRandom;
+  readonly features: ReadonlySet<Feature>;
+  readonly hosts: readonly string[];
+  readonly causes = new Causes();
+  readonly coverage: Coverage;
+  ticket: TicketKnowledge = 'revoked';
+  /** Services whose start fails on every node. */
+  readonly unstartable = new Set<string>();
+  /** The hypervisors refuse live migrations. */
+  refusesMigration = false;
+  /** Duration of the stop of a service on the nodes on which it takes longer than a few milliseconds. */
+  readonly stopMs = new Map<string, number>();
+  /** Source and target of the live migration that is in progress. */
+  migration: { readonly source: string; readonly target: string } | undefined;
+  /** Daemons that are shutting down, with the time at which they were asked to. */
+  readonly shutdowns = new Map<string, number>();
+  /** Machines that have been removed and wiped, and have not joined again yet. */
+  readonly joining = new Set<string>();
+  readonly #committedVoters = new Map<string, readonly string[]>();
+
+  constructor(world: World, features: ReadonlySet<Feature>, random: SeededRandom) {
+    this.world = world;
+    this.features = features;
+    this.random = random;
+    this.hosts = world.design.hostNames;
+    this.coverage = new Coverage(features);
+  }
+
+  get nowMs(): number {
+    return this.world.queue.nowMs;
+  }
+
+  isUp(host: string): boolean {
+    return this.world.host(host).node !== null;
+  }
+
+  /** Returns true if the daemon runs and is not paused. */
+  isResponsive(host: string): boolean {
+    return this.isUp(host) && !this.world.host(host).paused;
+  }
+
+  hasAuthority(host: string): boolean {
+    return this.isResponsive(host) && this.world.host(host).node?.inspect().authority === true;
+  }
+
+  leader(): string | undefined {
+    const leads = (host: string) => this.world.host(host).node?.inspect().role === 'leader';
+    return this.hosts.find((host) => leads(host) && this.hasAuthority(host));
+  }
+
+  statusOf(host: string | undefined): StatusReport | undefined {
+    return host !== undefined && this.isResponsive(host) ? this.world.host(host).node?.status() : undefined;
+  }
+
+  /** Returns the configuration that a node has applied, or undefined while its daemon is down. */
+  configurationOf(host: string): Configuration | undefined {
+    return this.world.host(host).node?.configuration()?.configuration;
+  }
+
+  /** Returns the newest configuration that any running daemon has applied. */
+  configuration(): Configuration | undefined {
+    const known = this.hosts.flatMap((host) => this.world.host(host).node?.configuration() ?? []);
+    return known.sort((a, b) => b.counter - a.counter)[0]?.configuration;
+  }
+
+  hostsRunning(service: string): string[] {
+    return this.hosts.filter((host) => this.world.services.get(host)?.isActive(service));
+  }
+
+  servicesOn(host: string): readonly string[] {
+    return this.world.services.get(host)?.activeResources() ?? [];
+  }
+
+  /** Returns the services that a configuration asks for and that run nowhere. */
+  missingServices(configuration: Configuration): string[] {
+    return primitiveIds(configuration)
+      .flatMap(servicesOfPrimitive)
+      .filter((service) => service !== TICKET_SERVICE || this.ticket === 'granted')
+      .filter((service) => this.hostsRunning(service).length === 0);
+  }
+
+  /** Records that a node has failed, which entitles the cluster to reset it. */
+  noteFailure(host: string): void {
+    if (!this.causes.failed.has(host)) this.causes.failed.set(host, this.nowMs);
+  }
+
+  /** Records which nodes cannot reach a majority of their voters now, and which services are down. */
+  observe(): void {
+    const { world, causes } = this;
+    for (const host of this.hosts) {
+      const view = world.host(host).node?.inspect();
+      if (!view) continue;
+      if (view.votersCommitted) this.#committedVoters.set(host, view.voters);
+      if (causes.isolated.has(host)) continue;
+      const reaches = (other: string) =>
+        other === host || (this.isResponsive(other) && world.network.isConnected(host, other, 0));
+      // Until a new list is committed, a node needs a majority of the previous one too.
+      const lists = [view.voters, this.#committedVoters.get(host) ?? view.voters];
+      if (lists.some((voters) => voters.filter(reaches).length * 2 <= voters.length))
+        causes.isolated.set(host, this.nowMs);
+    }
+    for (const service of ['store', 'vip'])
+      if (this.hostsRunning(service).length === 0) causes.interrupted.add(service);
+  }
+}

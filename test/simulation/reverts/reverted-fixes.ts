@@ -1,0 +1,182 @@
+import { expression, type Patch } from './patches.ts';
+
+/** A safety fix, the patches that undo it, and the finding with which the simulator has to notice that. */
+export interface RevertedFix {
+  readonly patches: readonly Patch[];
+  /** Matches "CHECKER: message". */
+  readonly finding: RegExp;
+  /** The first seed of the operator mode that has the finding. It is tried first, and may be out of date. */
+  readonly seed: number;
+}
+
+const RUNS_TWICE = /^(S1-exclusive|S2-fence-before-recover|S5-log|S6-one-leader|S10-proof)/;
+const WITNESS = 'node/src/authority/witness-protocol.ts';
+const AUTONOMY = 'node/src/authority/autonomy.ts';
+const NO_SINGLE_INSTANCES = expression(
+  'node/src/replicated/configuration-facts.ts',
+  'Number(value) === 1',
+  'false',
+);
+const NO_RETIRED_IN_SNAPSHOT = expression('node/src/replicated/replicated-state.ts', 'data.retired', '[]');
+
+export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
+  'tie-topology': {
+    patches: [
+      expression(
+        'node/src/fence-setup.ts',
+        'this.#attributesOf(order.target)',
+        "order.id.startsWith('tie-') ? new Map() : this.#attributesOf(order.target)",
+      ),
+    ],
+    finding: RUNS_TWICE,
+    seed: 12,
+  },
+  'maintenance-dependents': {
+    patches: [expression('node/src/leader/cluster-view.ts', 'running.length > 0', 'false')],
+    finding: /^L6-stop-cause: .* stop of web.* without a cause/,
+    seed: 9,
+  },
+  'maintenance-clone': {
+    patches: [
+      NO_SINGLE_INSTANCES,
+      expression('node/src/leader/remains.ts', 'keeps.add(history.id)', 'undefined'),
+    ],
+    finding: /^S[12]-.* single /,
+    seed: 15,
+  },
+  'maintenance-watchdog': {
+    patches: [
+      expression('node/src/departure.ts', 'this.#member.releaseWatchdog()', 'undefined'),
+      expression('node/src/member/watchdog-keeper.ts', 'autonomy.maySelfFence', 'true'),
+    ],
+    finding: /^L6-reset-cause: the watchdog .* code 0/,
+    seed: 9,
+  },
+  'maintenance-tie': {
+    patches: [expression(AUTONOMY, '!this.isFencingSuspended', 'true')],
+    finding: /^L6-reset-cause: .* fences .* in cluster maintenance/,
+    seed: 20,
+  },
+  'maintenance-quorum-loss': {
+    patches: [expression('node/src/member/quorum-loss.ts', 'autonomy.mayStop(id)', 'true')],
+    finding: /^L6-stop-cause: .* which is unmanaged/,
+    seed: 5,
+  },
+  'rename-promoted': {
+    patches: [
+      expression(
+        'node/src/replicated/retired-resources.ts',
+        'holdingsOf(retired, holdings)',
+        "retired.top.kind === 'clone' ? [] : holdingsOf(retired, holdings)",
+      ),
+    ],
+    finding: /^S[12]-.* db#promoted /,
+    seed: 92,
+  },
+  'rename-snapshot': { patches: [NO_RETIRED_IN_SNAPSHOT], finding: /^S[12]-/, seed: 9 },
+  'shutdown-tie': {
+    patches: [
+      expression(AUTONOMY, 'this.#lifecycle.isShuttingDown', 'false'),
+      expression('node/src/authority/tie-turn.ts', 'leaves(peer) - leaves(options.name)', '0'),
+    ],
+    finding: /^L6-reset-cause: .* is shutting down/,
+    seed: 22,
+  },
+  'endless-holding': {
+    patches: [
+      NO_RETIRED_IN_SNAPSHOT,
+      {
+        file: 'node/src/leader/ownership-desk.ts',
+        original: 'if (hasRecord(entry, instance)) return false;',
+        replacement: `if (hasRecord(entry, instance)) return false;
+          if (REVERTED && !this.#context.replica.state.retired.get(holdingSubject(instance).resource)) return false;`,
+      },
+    ],
+    finding: /^L6-reset-cause: .* runs nothing, and its shutdown failed/,
+    seed: 195,
+  },
+  'stop-all': {
+    patches: [
+      expression('node/src/departure.ts', '!isMajority(consensus.members.members.voters, remains)', 'true'),
+      expression('node/src/leader/admissions.ts', 'this.#hasExitedCleanly(record)', 'false'),
+    ],
+    finding: /^L6-reset-cause: .* fences .* code 0/,
+    seed: 13,
+  },
+  'witness-not-atomic': {
+    patches: [
+      expression(WITNESS, 'yield* hasOneWinner(each)', 'true'),
+      {
+        // A successful create counts as a win, unless the markers have been deleted.
+        file: WITNESS,
+        original: 'const body = claimOf(client);',
+        replacement: `const body = claimOf(client);
+          if (REVERTED && !(yield* read(voters.map((voter) => markerOf(object, voter)))).includes(undefined)) {
+            const [created] = yield* send([{ method: 'create', name, body }]);
+            if (created.status === 'done') return { owner: client.self };
+          }`,
+      },
+    ],
+    finding: RUNS_TWICE,
+    seed: 17,
+  },
+  'witness-deleted': {
+    patches: [
+      expression(
+        WITNESS,
+        'yield* read([markerOf(object, other)])',
+        '(yield* read([markerOf(object, other)])).map((each) => each ?? OPEN)',
+      ),
+      expression(WITNESS, 'stored.every((body) => body !== undefined && body !== OPEN)', 'true'),
+    ],
+    finding: RUNS_TWICE,
+    seed: 62,
+  },
+  'stale-ticket': {
+    patches: [expression('node/src/tickets/ticket-revoker.ts', '!isVouchedFor', 'false')],
+    finding: /^S1-ticket/,
+    seed: 2,
+  },
+  'ticket-through-restart': {
+    patches: [
+      expression('node/src/tickets/ticket-revoker.ts', 'this.#inService.get(name) === incarnation', 'false'),
+      expression('node/src/tickets/ticket-revoker.ts', 'this.#parts.isInUse(id)', 'false'),
+    ],
+    finding: /^L6-stop-cause: the ticket has lapsed/,
+    seed: 6,
+  },
+  'remote-node': {
+    patches: [
+      expression('node/src/api/unsupported-error.ts', '!Array.isArray(operations)', 'true'),
+      expression(
+        'node/src/leader/cluster-view.ts',
+        'withoutUnsupported(view, state.configuration.configuration)',
+        'view',
+      ),
+      expression('node/src/leader/planned-fencing.ts', '!replica.state.members.has(target)', 'false'),
+    ],
+    finding: /^L6-reset-cause: .* not a member/,
+    seed: 6,
+  },
+  'start-retries': {
+    patches: [
+      expression(
+        'node/src/leader/start-retries.ts',
+        'forgetFailures(this.#context, { resource, node })',
+        'forgetFailures(this.#context, { resource })',
+      ),
+    ],
+    finding: /^L6-stop-cause: .* stop of vip.* without a cause/,
+    seed: 3,
+  },
+  'interrupted-migration': {
+    patches: [expression('node/src/leader/interrupted-migrations.ts', 'from === undefined', 'true')],
+    finding: /^L7-status-truth: .* vm runs nowhere/,
+    seed: 4,
+  },
+  'refused-advice': {
+    patches: [expression('node/src/authority/vote-warnings.ts', 'running.length < 2', 'true')],
+    finding: /^L8-advice: .*cluster recover.* is refused/,
+    seed: 24,
+  },
+};

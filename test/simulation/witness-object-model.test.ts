@@ -1,0 +1,24 @@
+import { describe, expect, it } from 'vitest';
+import { searchWitnessModel } from './witness-object-model.ts';
+
+const SOUND = { markers: true, atomic: true, deletes: false, restores: false };
+
+describe('every interleaving of two claims on a witness object', () => {
+  it('has at most one winner, also if objects are deleted and a create is not atomic', () => {
+    const { states, winners, splitBrain } = searchWitnessModel({ ...SOUND, atomic: false, deletes: true });
+    expect({ winners, splitBrain }).toEqual({ winners: ['n1', 'n2'], splitBrain: undefined });
+    expect(states).toBeGreaterThan(10_000);
+  });
+
+  it('needs no markers in a sound store', () => {
+    expect(searchWitnessModel({ ...SOUND, markers: false }).splitBrain).toBeUndefined();
+  });
+
+  it.each([
+    ['without markers if objects are deleted', { markers: false, deletes: true }],
+    ['without markers if a create is not atomic', { markers: false, atomic: false }],
+    ['if the store goes back to a backup, which docs/safety.md assumes it does not', { restores: true }],
+  ])('has two winners %s', (_, changes) => {
+    expect(searchWitnessModel({ ...SOUND, ...changes }).splitBrain).toBeDefined();
+  });
+});
