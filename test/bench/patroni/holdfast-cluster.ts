@@ -1,0 +1,63 @@
+import { DatabaseRoom } from '../../cluster/databases/database-room.ts';
+import { ownPostgres } from '../../cluster/databases/own-postgres.ts';
+import type { Machine } from '../../cluster/namespaces/machine.ts';
+import { roomConfiguration } from '../../cluster/namespaces/machine-room.ts';
+import type { ManagedCluster } from './managed-cluster.ts';
+
+/** PostgreSQL under Holdfast, configured as in docs/databases.md, with fencing and without a virtual address. */
+export class HoldfastCluster implements ManagedCluster {
+  readonly name = 'Holdfast';
+  readonly #databases = new DatabaseRoom(ownPostgres);
+  readonly #room = this.#databases.room;
+  readonly network = this.#room.network;
+  readonly nodes = this.#room.machines;
+  readonly #detectionTimeoutMs: number;
+
+  constructor(detectionTimeoutMs: number) {
+    this.#detectionTimeoutMs = detectionTimeoutMs;
+  }
+
+  get settings(): string {
+    return `detectionTimeoutMs=${this.#detectionTimeoutMs}, monitors every 2 s (primary) and 3 s, synchronous=on`;
+  }
+
+  async open(): Promise<void> {
+    const detectionTimeoutMs = this.#detectionTimeoutMs;
+    await this.#room.open(3, { detectionTimeoutMs, heartbeatIntervalMs: Math.floor(detectionTimeoutMs / 5) });
+    await ownPostgres.prepare(this.#room);
+    // Patroni moves no virtual address, and the client uses none: it finds the primary by itself.
+    const statements = `${roomConfiguration(this.#room)}${ownPostgres.configuration}`.split('\n');
+    await this.#room.configure(statements.filter((each) => !/\bvip\b/.test(each)).join('\n'));
+    this.#room.observer?.stop();
+  }
+
+  close(): Promise<void> {
+    return this.#databases.close();
+  }
+
+  async readyPrimary(): Promise<Machine | undefined> {
+    await this.#room.settled(2000);
+    const primary = this.#room.machine((await this.#databases.promoted()) ?? '');
+    const status = await primary.holdfast('db status');
+    const isReady = status.match(/; synchronous$/gm)?.length === 2 && /any one of m\d, m\d, m\d/.test(status);
+    return isReady ? primary : undefined;
+  }
+
+  powerOff(node: Machine): Promise<void> {
+    this.#room.power.keepsOff.add(node.name);
+    return this.#room.powerOff(node);
+  }
+
+  powerOn(node: Machine): Promise<void> {
+    this.#room.power.keepsOff.delete(node.name);
+    return this.#room.boot(node);
+  }
+
+  async switchover(primary: Machine): Promise<void> {
+    await primary.holdfast('db switchover');
+  }
+
+  logs(): string {
+    return this.#room.logs(40);
+  }
+}
