@@ -35,9 +35,6 @@ export default defineConfig({
     // Generous: many tests start real processes, and a busy machine makes those slow, not wrong.
     testTimeout: 90_000,
     hookTimeout: 90_000,
-    // Tests of real sockets and processes wait for times that a busy build machine may overrun once. Everything that is
-    // deterministic fails twice as well.
-    retry: process.env.CI ? 1 : 0,
     pool: 'forks',
     maxWorkers: 2,
     sequence: { sequencer: LongestFirst },

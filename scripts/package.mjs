@@ -146,6 +146,9 @@ function layOut(tree, { packages, bill, version, platform }) {
   spawnSync('chmod', ['-R', 'u=rwX,go=rX', tree]);
 }
 
+/** Libraries in the bundles of the agents, which have no manifest of their own. */
+const AGENT_LIBRARIES = ['mongodb'];
+
 /** Packages that our own ones name: all that is in the bundles or beside them. */
 function packagesInside() {
   const manifests = readdirSync(join(ROOT, 'packages')).map((name) =>
@@ -154,7 +157,9 @@ function packagesInside() {
   const named = manifests.flatMap((path) =>
     Object.keys(JSON.parse(readFileSync(path, 'utf8')).dependencies ?? {}),
   );
-  return withDependencies(named.filter((each) => !/^@(?:holdfast|types)\//.test(each)));
+  return withDependencies(
+    [...named, ...AGENT_LIBRARIES].filter((each) => !/^@(?:holdfast|types)\//.test(each)),
+  );
 }
 
 /** Files that only people who work on a package need stay behind: tests, examples, documents and sources in C. */

@@ -73,7 +73,7 @@ async function test(rest) {
   await build();
   if (rest.length > 0) return runOrExit(PINNED_NODE, [vitest(), 'run', ...rest]);
   checkTests();
-  const totals = { passed: 0, failed: 0, skipped: 0, retried: [], failures: [] };
+  const totals = { passed: 0, failed: 0, skipped: 0, failures: [] };
   let broken = false;
   const reports = mkdtempSync(join(tmpdir(), 'holdfast-test-'));
   mkdirSync(reports, { recursive: true });
@@ -102,8 +102,6 @@ async function test(rest) {
     say(`tests: ${phase.name} took ${Math.round((performance.now() - beganMs) / 1000)} s`);
   }
   rmSync(reports, { recursive: true, force: true });
-  // A fault that shows itself now and then would stay hidden otherwise.
-  for (const line of totals.retried) say(`passed at the second attempt only: ${line}`);
   // At the end, since those who keep only the last lines of a long output must find it there.
   for (const line of totals.failures) say(`failed: ${line}`);
   process.stdout.write(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped\n`);
@@ -134,11 +132,10 @@ function addTotals(totals, report, phase) {
     totals.skipped += numbers.numPendingTests + numbers.numTodoTests;
     for (const { name, status, message, assertionResults } of numbers.testResults) {
       const file = relative(ROOT, name);
-      for (const { status, fullName, failureMessages } of assertionResults) {
+      for (const { fullName, failureMessages } of assertionResults) {
         if (failureMessages.length === 0) continue;
         const [problem] = failureMessages.at(-1).split('\n', 1);
-        const list = status === 'passed' ? totals.retried : totals.failures;
-        list.push(`${file}: ${fullName}: ${problem.slice(0, 300)}`);
+        totals.failures.push(`${file}: ${fullName}: ${problem.slice(0, 300)}`);
       }
       // A file that cannot be loaded, or whose set-up fails, has a message of its own.
       if (status === 'failed' && message)

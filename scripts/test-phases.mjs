@@ -22,6 +22,8 @@ export const LONGEST = [
     'two-machines-neither',
     'replicated-databases-others',
     'examples-databases',
+    'mongodb',
+    'random-databases',
     'examples-others',
     'examples-pairs',
     'redis-outage',

@@ -146,9 +146,8 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
     await page.getByText(/live from n[23]/).waitFor();
   });
 
-  it('ends with the token', SLOW, async ({ task }) => {
-    // An attempt that failed has left its own.
-    const user = `bob${task.result?.retryCount ?? 0}`;
+  it('ends with the token', SLOW, async () => {
+    const user = 'bob';
     const token = holdfast('dashboard', 'token', 'create', user, '--role', 'operator');
     const other = await open(`${addressOf(1)}/#key=${token}`);
     await other.getByText(`${user} (operator)`).waitFor();

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
 import { noNamespaces } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
@@ -28,8 +28,6 @@ describe.skipIf(reason)("Pacemaker's own agents, unchanged", () => {
     await room.open(3);
     await room.configure(`${roomConfiguration(room)}${CONFIGURATION}`);
   }, 120_000);
-
-  beforeEach((context) => room.beforeAttempt(context), 150_000);
 
   afterAll(() => room.close(), 30_000);
 

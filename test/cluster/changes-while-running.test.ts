@@ -137,16 +137,8 @@ describe.skipIf(skipped)('resources of five agents that are changed while they r
     await runs(running(4));
   }, 120_000);
 
-  test('other names', async ({ task }) => {
+  test('other names', async () => {
     const ids = ['address', 'disk', 'job', 'store', 'strict'];
-    if (task.result?.retryCount) {
-      // The first attempt has left its names behind, and perhaps failures.
-      await editConfiguration(client(), (draft) => {
-        for (const id of ids) if (draft.find(`new-${id}`)) draft.rename(`new-${id}`, id);
-      });
-      await room.machines[0]!.holdfast('resource cleanup');
-      await runs(running(4));
-    }
     await editConfiguration(client(), (draft) => {
       for (const id of ids) draft.rename(id, `new-${id}`);
     });

@@ -1,4 +1,6 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
@@ -56,5 +58,26 @@ describe('SIGTERM of the daemon on the member that runs the service', () => {
       return node?.state === 'online' && node.voter;
     });
     expect(findReturnedCopies(poller.samples)).toEqual([]);
+  }, 120_000);
+
+  test('exits with code 0 while it is still starting', async () => {
+    const { supervisor, record } = cluster;
+    const member = record.members[2]!;
+    const stop = async () => {
+      process.kill(supervisor.pidOf(member.name)!, 'SIGTERM');
+      await until('the exit of the daemon', 30_000, () => supervisor.pidOf(member.name) === undefined);
+    };
+    await stop();
+    supervisor.start(member);
+    // The daemon writes this file after it has opened its store, and before it creates the member.
+    const pid = String(supervisor.pidOf(member.name));
+    const hasOpenedStore = () =>
+      existsSync(member.pidFile) && readFileSync(member.pidFile, 'utf8').trim() === pid;
+    for (const endMs = Date.now() + 30_000; !hasOpenedStore() && Date.now() < endMs; ) await sleep(2);
+    await stop();
+    // The supervisor would restart a daemon that exited with another code.
+    await sleep(4500);
+    expect(supervisor.pidOf(member.name)).toBeUndefined();
+    expect(readFileSync(member.logFile, 'utf8')).not.toContain('"level":"fatal"');
   }, 120_000);
 });

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { pause, until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon, type UnitDaemonOptions } from './unit-daemon.ts';
 
@@ -51,12 +51,6 @@ describe.runIf(UNIT_TESTS_RUN)('an identity that is there twice', () => {
 
   beforeAll(begin, 90_000);
   afterAll(end);
-  beforeEach(async ({ task }) => {
-    // The first attempt may have left a copy in possession.
-    if (!task.result?.retryCount) return;
-    await end();
-    await begin();
-  }, 90_000);
 
   // Of two members it depends on their keys which one makes the connections.
   test.each(['n1', 'n2', 'n3'])(

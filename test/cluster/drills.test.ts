@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DrillKind, DrillReport } from '../../packages/client/src/index.ts';
 import { MachineRoom, roomConfiguration, VIRTUAL_ADDRESS } from './namespaces/machine-room.ts';
 import { noNamespaces } from './namespaces/no-namespaces.ts';
@@ -25,8 +25,6 @@ rsc_defaults resource-stickiness=1
     await room.configure(roomConfiguration(room) + web);
     await room.settled();
   }, 120_000);
-
-  beforeEach((context) => room.beforeAttempt(context), 150_000);
 
   afterAll(() => room.close(), 30_000);
 

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
 import { noNamespaces } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
@@ -15,8 +15,6 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     await room.configure(roomConfiguration(room));
     await room.settled();
   }, 120_000);
-
-  beforeEach((context) => room.beforeAttempt(context), 150_000);
 
   afterAll(async () => {
     const failed = room

@@ -134,7 +134,13 @@ describe.skipIf(reason)('the Debian package on fresh machines with systemd', () 
     const where = await m3.type('holdfast resource locate address');
     const holder = machines.find(({ name }) => where.includes(`: ${name}`))!;
     await switchOff(holder);
-    await m3.type('holdfast status --wait address=running --within 30');
+    // Until the loss is detected, the status shows the address as running on the lost node.
+    const survivor = machines.find((each) => each !== holder)!;
+    await until('the failover', 60_000, async () => {
+      const now = await survivor.type('holdfast resource locate address');
+      return machines.some((each) => each !== holder && now.includes(`: ${each.name}`));
+    });
+    await survivor.type('holdfast status --wait address=running --within 30');
     expect(await network.run('ping', '-c1', '-W2', SERVICE)).toContain('1 received');
     await until('its return', 60_000, async () =>
       (await m3.type('holdfast cluster check; true')).includes('all online'),

@@ -51,7 +51,8 @@ test('a restart that is ended by Ctrl-C is taken back, and says so', async () =>
   child.kill('SIGINT');
   expect(await once(child, 'close')).toEqual([130, null]);
   expect(said.join('')).toContain('interrupted: slow starts again');
-  expect(await slow()).toMatchObject({ disabled: false });
+  // A member's status follows the commit a moment later; the stop would end by itself only after 40 s.
+  await until('the end of the stop', 5000, async () => (await slow()).disabled === false);
   await until('the service again', 20_000, runs);
 }, 60_000);
 

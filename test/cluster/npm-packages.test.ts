@@ -90,8 +90,6 @@ describe('the packages for npm', () => {
   }, 60_000);
 
   test('bring the commands, and the first cluster', async () => {
-    // That of an attempt that failed.
-    await endCluster();
     expect(run('npx', 'holdfastd', '--version')).toMatch(/^holdfastd \d/);
     expect(run('npx', 'crm', '--help')).toContain('crm');
     let printed = '';
@@ -110,7 +108,11 @@ describe('the packages for npm', () => {
       throw new Error(printed);
     });
     await until('its service', 30_000, async () => (await fetch(`http://127.0.0.1:${OWN_PORT}/`)).ok);
-    expect(run('npx', 'holdfast', 'status')).toContain('3 of 3 members online');
+    // An exported HOLDFAST_SOCKET takes precedence over the development cluster of the directory.
+    const socket = process.env.HOLDFAST_SOCKET
+      ? ['--socket', join(project, '.holdfast/dev/n1/holdfast.sock')]
+      : [];
+    expect(run('npx', 'holdfast', 'status', ...socket)).toContain('3 of 3 members online');
   }, 120_000);
 
   test('bring the SDK for agents of one’s own', () => {

@@ -52,7 +52,8 @@ describe.skipIf(reason)('a database with standbys', () => {
     const promoted = await databases.ready();
     const told = await until('a safe database', 30_000, async () => {
       const text = await databaseStatus(promoted);
-      return text.includes('safe to lose: any one of') && text;
+      // Each standby reports at its next monitor that commits wait for it.
+      return text.includes('safe to lose: any one of') && text.split('; synchronous').length > 2 && text;
     });
     expect(told).toMatch(new RegExp(`${promoted}\\s+primary\\s+\\d+:0/[0-9A-F]+`));
     expect(told.match(/replica .*follows .*; synchronous/g)).toHaveLength(2);
@@ -86,13 +87,18 @@ describe.skipIf(reason)('a database with standbys', () => {
   test('has one primary after a standby was promoted by hand, and keeps what was written there', async () => {
     const promoted = await databases.ready();
     const [stray = ''] = others(promoted);
+    const whileFollowing = async () => {
+      const text = await databaseStatus(promoted);
+      return new RegExp(`${stray}\\s+replica.*behind\\s+follows ${promoted}`).test(text) && text;
+    };
+    await until('the standby to follow', 60_000, whileFollowing);
     // In one go, and without a standby: the cluster makes one of it again at its next monitor.
     const alone = 'set synchronous_commit = local';
     await sql(stray, 'select pg_promote()', alone, 'create table written_by_hand (value integer)');
     await databases.repair(stray);
     const follows = await until('the copy as a standby', 90_000, async () => {
-      const text = await databaseStatus(promoted);
-      return new RegExp(`${stray}\\s+replica.*follows ${promoted}`).test(text) && text;
+      const text = await whileFollowing();
+      return text !== false && text.includes('kept in') && text;
     });
     expect(await databases.promoted()).toBe(promoted);
     expect(follows).toMatch(new RegExp(`kept in ${stray}:/srv/pg/data.lost-`));
@@ -115,5 +121,26 @@ describe.skipIf(reason)('a database with standbys', () => {
     expect(await databases.ready().catch(() => undefined)).toBe(promoted);
     expect(await sql(promoted, `select to_regclass('written_alone')`)).toBe('written_alone\n');
     await tell(promoted, `node online ${second}`);
+  }, 300_000);
+
+  test('waits for the last primary even if the replication record was deleted', async () => {
+    const promoted = await databases.ready();
+    const standbys = others(promoted);
+    const slot = `select count(*) from pg_replication_slots where slot_name = 'holdfast_${promoted}'`;
+    for (const name of standbys) await until('a slot', 60_000, async () => (await sql(name, slot)) === '1\n');
+    for (const name of standbys) await tell(promoted, `node standby ${name}`);
+    await until('a primary alone', 60_000, async () =>
+      (await databaseStatus(promoted)).includes('commits wait for no standby'),
+    );
+    await databases.ask('create table written_last (value integer);');
+    await tell(promoted, `node standby ${promoted}`);
+    await room.machine(promoted).holdfast('configure delete replication-of-pg');
+    for (const name of standbys) await tell(promoted, `node online ${name}`);
+    // Longer than the wait for instances that have not reported at a first start.
+    await pause(30_000);
+    expect(await databases.promoted()).toBeUndefined();
+    expect(await databaseStatus(promoted)).toContain(`${promoted} may have newer commits`);
+    await tell(promoted, `node online ${promoted}`);
+    expect(await sql(await databases.ready(), `select to_regclass('written_last')`)).toBe('written_last\n');
   }, 300_000);
 });

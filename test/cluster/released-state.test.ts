@@ -37,14 +37,23 @@ function missing(): string | undefined {
   return existsSync('/usr/sbin/nginx') ? undefined : 'nginx is not installed';
 }
 
+/** Matches a value that has at least the fields and entries of this one. */
+function containing(value: unknown): unknown {
+  if (Array.isArray(value)) return expect.arrayContaining(value.map(containing));
+  if (typeof value !== 'object' || value === null) return value;
+  return expect.objectContaining(
+    Object.fromEntries(Object.entries(value).map(([name, each]) => [name, containing(each)])),
+  );
+}
+
 const reason = missing();
 if (reason) console.warn(`state of released versions: skipped, ${reason}`);
-const formats = reason
-  ? []
-  : readdirSync(RELEASED).filter((name) => /^state-format-\d+\.tar\.gz$/.test(name));
+const formats = reason ? [] : readdirSync(RELEASED).filter((name) => /^state-.+\.tar\.gz$/.test(name));
 
 // A file without any test is an error.
-test.skipIf(reason)('there are states of released versions', () => expect(formats).not.toEqual([]));
+test.skipIf(reason)('there are states of released versions', () =>
+  expect(formats).toEqual(expect.arrayContaining(['state-format-1.tar.gz', 'state-0.9.0.tar.gz'])),
+);
 
 describe.each(formats)('a stopped cluster of a released version, %s', (archive) => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-released-'));
@@ -89,25 +98,28 @@ describe.each(formats)('a stopped cluster of a released version, %s', (archive) 
 
   const status = (): Promise<StatusReport> => machines[0]!.client.status({ timeoutMs: 2000 });
   const textOf = (file: string): string => readFileSync(join(released, file), 'utf8');
-
-  test('has quorum, its whole configuration, and every resource runs again', async () => {
-    await until('quorum', 60_000, async () => (await status()).quorate);
-    const program = join(ROOT, 'packages/cli/dist/bundle/holdfast.mjs');
-    const shown = await run(join(ROOT, 'node_modules/node/bin/node'), [
-      program,
-      'configure',
-      'show',
+  const holdfast = (...words: string[]): Promise<string> =>
+    run(join(ROOT, 'node_modules/node/bin/node'), [
+      join(ROOT, 'packages/cli/dist/bundle/holdfast.mjs'),
+      ...words,
       '--socket',
       machines[0]!.socket,
     ]);
+
+  test('has quorum, its whole configuration, and every resource runs again that needs no ticket', async () => {
+    await until('quorum', 60_000, async () => (await status()).quorate);
+    const shown = await holdfast('configure', 'show');
     expect(shown.trim()).toBe(textOf('configure-show.txt').trim());
 
     const before = JSON.parse(textOf('status.json')) as StatusReport;
-    const wanted = before.resources.filter(({ role }) => role === 'Started').map(({ id }) => id);
-    expect(wanted.length).toBeGreaterThan(10);
+    const ticketed = [...shown.matchAll(/^rsc_ticket \S+ \S+: (\S+)/gm)].map(([, id]) => id);
+    const wanted = before.resources.filter(({ id, nodes }) => nodes.length > 0 && !ticketed.includes(id));
+    expect(wanted.length).toBeGreaterThan(7);
     await until('every resource that ran', 90_000, async () => {
       const { resources } = await status();
-      const down = wanted.filter((id) => resources.find((each) => each.id === id)?.role !== 'Started');
+      const down = wanted
+        .filter(({ id, role }) => resources.find((each) => each.id === id)?.role !== role)
+        .map(({ id }) => id);
       if (down.length > 0) throw new Error(`not started: ${down.join(', ')}`);
       return true;
     });
@@ -116,5 +128,23 @@ describe.each(formats)('a stopped cluster of a released version, %s', (archive) 
     expect(after.nodes.map(({ name, state }) => ({ name, state }))).toEqual(
       before.nodes.map(({ name, state }) => ({ name, state })),
     );
+    // The whole cluster was down, so its tickets are known but not granted.
+    expect(after.resources.filter(({ id, nodes }) => ticketed.includes(id) && nodes.length > 0)).toEqual([]);
+    if (!existsSync(join(released, 'expected.json'))) return;
+    const withoutTimes = (text: string) => text.replace(/'.*'/g, '').trim();
+    expect(withoutTimes(await holdfast('ticket', 'list'))).toBe(
+      withoutTimes(textOf('ticket-list.txt').replaceAll('\tgranted', '\trevoked')),
+    );
+    await expectRecordedOutputs();
   }, 180_000);
+
+  /** Each recorded JSON output is contained in the present one. Commands that depend on the local time are left out. */
+  async function expectRecordedOutputs(): Promise<void> {
+    const { outputs } = JSON.parse(textOf('expected.json')) as { outputs: Record<string, string[]> };
+    for (const [file, words] of Object.entries(outputs)) {
+      if (!file.endsWith('.json') || words.includes('--since')) continue;
+      const [now, recorded] = [JSON.parse(await holdfast(...words)), JSON.parse(textOf(file))];
+      expect(now, file).toEqual(containing(recorded));
+    }
+  }
 });

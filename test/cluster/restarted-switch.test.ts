@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from './namespaces/client-view.ts';
 import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
 import { noNamespaces } from './namespaces/no-namespaces.ts';
-import { pause } from './namespaces/run-command.ts';
+import { pause, until } from './namespaces/run-command.ts';
 import { randomNumbers } from './random-numbers.ts';
 
 const ROUNDS = Number(process.env.HOLDFAST_SWITCHES ?? 20);
@@ -24,6 +24,7 @@ describe.skipIf(reason).each([3, 5, 2])('%i machines on one switch, with their p
     await room.open(count);
     // Fence devices fail with the switch, and what runs beside them need not move for that.
     await room.configure(`${roomConfiguration(room)}\nrsc_defaults resource-stickiness=1`);
+    await until('the virtual IP', 60_000, () => room.holderOf('vip'));
     await room.settled();
   }, 180_000);
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from './namespaces/client-view.ts';
 import type { Machine } from './namespaces/machine.ts';
 import { MachineRoom, VIRTUAL_ADDRESS } from './namespaces/machine-room.ts';
@@ -135,8 +135,6 @@ export function testTwoMachines(setup: string): void {
       await testPowerControl(room, await scene());
       expect((await room.status()).warnings.join()).not.toContain('has not been used');
     }, 180_000);
-
-    beforeEach((context) => room.beforeAttempt(context), 150_000);
 
     afterAll(async () => {
       console.log([`two machines with ${setup}`, ...seconds].join('\n'));

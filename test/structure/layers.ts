@@ -58,6 +58,9 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'policy-engine',
     'transition',
     'fencing',
+    // Its operator edits the configuration and reads the status with the code that the command line uses.
+    'formats',
+    'client',
   ],
 };
 

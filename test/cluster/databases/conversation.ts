@@ -20,6 +20,8 @@ export interface ConversationOptions {
   readonly pauseMs: number;
   /** Time that a client program may take until its first answer. Milliseconds. @default as for each other answer */
   readonly startMs?: number | undefined;
+  /** Time without an answer after which the client reconnects. Milliseconds. @default 1500 */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** Asks a server one thing after the other until it is stopped, as a client does that reconnects when it must. */
@@ -43,7 +45,7 @@ export class Conversation {
     if (this.#stopped) return;
     const again = () => setTimeout(() => this.#begin(), RETRY_MS);
     try {
-      const { start, startMs = SILENCE_MS } = this.#options;
+      const { start, timeoutMs = SILENCE_MS, startMs = timeoutMs } = this.#options;
       const child = start();
       this.#child = child;
       this.#clients++;
@@ -55,7 +57,7 @@ export class Conversation {
       });
       this.#listen(child, () => {
         clearTimeout(silence);
-        silence = setTimeout(end, SILENCE_MS);
+        silence = setTimeout(end, timeoutMs);
       });
     } catch {
       // The machine it should run on has no power.

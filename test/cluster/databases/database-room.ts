@@ -14,7 +14,8 @@ const LATE_MS = 300;
 const DEFAULT_RECOVERY_MS = 120_000;
 const ONE_PROMOTED = ['Promoted', 'Unpromoted', 'Unpromoted'];
 
-interface PromisedWrite {
+/** A commit that the database has acknowledged. */
+export interface PromisedWrite {
   readonly value: number;
   /** Epoch milliseconds. */
   readonly atMs: number;
@@ -101,7 +102,7 @@ export class DatabaseRoom {
       return true;
     });
     const writes: PromisedWrite[] = [];
-    const writers = Array.from({ length: WRITERS }, () => this.#write(writes));
+    const writers = Array.from({ length: WRITERS }, () => this.startWriter(writes));
     try {
       await until('writes', 20_000, () => writes.length > ENOUGH_WRITES);
       const before = writes.length - 1;
@@ -143,7 +144,8 @@ export class DatabaseRoom {
     });
   }
 
-  #write(writes: PromisedWrite[]): Conversation {
+  /** Starts a client that writes to the virtual address and appends each acknowledged commit to `writes`. */
+  startWriter(writes: PromisedWrite[], pauseMs = WRITE_PAUSE_MS, timeoutMs?: number): Conversation {
     const { client, clientStartMs, write } = this.database;
     let value = 0;
     return new Conversation({
@@ -159,7 +161,8 @@ export class DatabaseRoom {
         writes.push({ value, atMs: Date.now() });
         return true;
       },
-      pauseMs: WRITE_PAUSE_MS,
+      pauseMs,
+      timeoutMs,
       startMs: clientStartMs,
     });
   }

@@ -41,6 +41,10 @@ order demoted-first inf: pgs:demote vip:stop symmetrical=false
   },
   hasHeir: async ({ machines }, promoted) => {
     const heirs = machines.filter(({ name }) => name !== promoted);
+    // Scores outlive a restart of the primary, whose next monitor withdraws those of standbys that are not connected.
+    const connected = "select count(*) from pg_stat_replication where backend_start < now() - interval '4 s'";
+    const primary = machines.find(({ name }) => name === promoted);
+    if (Number(await primary?.exec(...postgres.client(), '-c', connected)) !== heirs.length) return false;
     const scores = heirs.map((machine) => {
       const command = join(machine.options.directory, 'state/commands/crm_attribute');
       const asks = `${command} -l forever -N ${machine.name} -n master-pg -G -q 2> /dev/null || true`;

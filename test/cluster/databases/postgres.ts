@@ -68,9 +68,17 @@ order demoted-first 0: pgs:demote vip:stop symmetrical=false
     });
     return (await Promise.all(scores)).some((score) => Number(score) >= 100);
   },
-  repair: (room, name) => {
+  repair: async (room, name) => {
     const copy = `${PROGRAMS}/pg_basebackup -h ${VIRTUAL_ADDRESS} -U postgres -D /srv/pg/data -c fast`;
     const script = `rm -rf /srv/pg/data /srv/pg/tmp/PGSQL.lock && su postgres -c '${copy}'`;
-    return replaceCopy(room, name, { resource: 'pg', script });
+    await replaceCopy(room, name, { resource: 'pg', script });
+    // The agent bans a standby that had received more than the one it promoted.
+    const machine = room.machine(name);
+    for (const [, banned = ''] of (await machine.holdfast('configure show')).matchAll(
+      /cli-ban-pg-on-(\w+)/g,
+    )) {
+      await replaceCopy(room, banned, { resource: 'pg', script });
+      await machine.holdfast(`resource clear pg ${banned}`);
+    }
   },
 };

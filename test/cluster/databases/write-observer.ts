@@ -43,6 +43,11 @@ export class WriteObserver {
     for (const each of this.#conversations) each.stop();
   }
 
+  /** True if the server on that node has been seen writable since then. Epoch milliseconds. */
+  wasWritable(node: string, sinceMs: number): boolean {
+    return this.#times.some(({ machine, toMs }) => machine === node && toMs >= sinceMs);
+  }
+
   /** Times in which two servers let clients write. */
   overlaps(): string[] {
     const sorted = this.#times.toSorted((a, b) => a.fromMs - b.fromMs);

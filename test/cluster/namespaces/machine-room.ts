@@ -2,14 +2,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { TestContext } from 'vitest';
 import { loadConfiguration } from '../../../packages/cli/src/dev/load-configuration.ts';
-import type { StatusReport } from '../../../packages/client/src/index.ts';
+import { isUnheard, type StatusReport } from '../../../packages/client/src/index.ts';
 import { AddressObserver } from './address-observer.ts';
 import { Machine } from './machine.ts';
 import { PowerControl } from './power-control.ts';
 import { pause, until } from './run-command.ts';
-import { addressOf, NETWORKS, Switch } from './switch.ts';
+import { addressOf, Switch } from './switch.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** The address that must never answer from two machines. */
@@ -111,25 +110,6 @@ export class MachineRoom {
     machine.startDaemon();
   }
 
-  /** To be called before each test: a second attempt at one begins with a cluster that is whole, as the first did. */
-  async beforeAttempt({ task }: TestContext): Promise<void> {
-    if (!task.result?.retryCount) return;
-    this.power.dead = false;
-    await until('the last order to power control', 60_000, () => this.power.pending === 0);
-    // Machines that were reset boot by themselves.
-    await pause(2 * BOOT_MS);
-    for (const machine of this.machines) {
-      if (!machine.poweredOn) {
-        await this.boot(machine);
-        continue;
-      }
-      await this.network.heal(machine, NETWORKS);
-      await machine.signalDaemon('CONT').catch(() => undefined);
-      if (!machine.daemonRuns()) machine.startDaemon();
-    }
-    await this.settled();
-  }
-
   /** Status as the first machine that answers and has a quorum sees it. */
   async status(): Promise<StatusReport> {
     let last: unknown;
@@ -169,7 +149,8 @@ export class MachineRoom {
       const running = status.resources.every(
         ({ role, agent }) => role === 'Started' || role === 'Promoted' || agent.startsWith('stonith:'),
       );
-      if (powered && online === this.machines.length && idle && running) return status;
+      // Before the first report of a new leader the status lists no resources.
+      if (!isUnheard(status) && powered && online === this.machines.length && idle && running) return status;
       throw new Error(
         JSON.stringify({ nodes: status.nodes, resources: status.resources, idle }).slice(0, 3000),
       );
@@ -204,7 +185,7 @@ export class MachineRoom {
 
   async #bootLater(machine: Machine): Promise<void> {
     await pause(BOOT_MS);
-    if (!this.#closing) await this.boot(machine);
+    if (!this.#closing && !this.power.keepsOff.has(machine.name)) await this.boot(machine);
   }
 }
 

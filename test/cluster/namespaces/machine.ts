@@ -128,8 +128,8 @@ export class Machine {
   }
 
   /** Runs a `holdfast` command there, as a script does. Gives what it prints. */
-  holdfast(command: string): Promise<string> {
-    return this.exec('sh', '-c', this.#typed(command));
+  holdfast(command: string, timeoutMs?: number): Promise<string> {
+    return run('nsenter', [...this.#enter(), 'sh', '-c', this.#typed(command)], timeoutMs);
   }
 
   /** The same, as a person types it: the command has a terminal, and may ask. `answer`: what is typed then. */

@@ -13,6 +13,8 @@ createServer(async (request, response) => {
     if (!isRefused) objects.set(request.url, Buffer.concat(chunks));
     response.writeHead(isRefused ? 412 : 200).end();
   } else if (request.method === 'DELETE') {
+    // `DELETE /` stands for a lifecycle rule that expires everything.
+    if (request.url === '/') objects.clear();
     objects.delete(request.url);
     response.writeHead(204).end();
   } else response.writeHead(known === undefined ? 404 : 200).end(known);

@@ -17,6 +17,8 @@ export class PowerControl {
   delayMs = 0;
   /** It has no power itself: nothing answers, and nothing is done. */
   dead = false;
+  /** Machines that stay off after a reset. */
+  readonly keepsOff = new Set<string>();
   /** Orders taken and not yet carried out: whoever gave one may have ended meanwhile, or changed its mind. */
   pending = 0;
   readonly #server: Server;

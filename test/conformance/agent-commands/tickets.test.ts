@@ -50,8 +50,12 @@ describe('tickets are granted, shown and forgotten as the reference does it', ()
   const recorded = readRecording(fileURLToPath(new URL('./tickets.txt', import.meta.url)));
 
   test('in a cluster', async () => {
-    for (const { command, code, stdout, stderr } of recorded)
+    // The recorded expiry has passed, and a cluster would revoke the ticket, as booth does for the reference.
+    const postponed = (text: string) => text.replaceAll('1700000000', '4000000000');
+    for (const { code, stderr, ...each } of recorded) {
+      const [command, stdout] = [postponed(each.command), postponed(each.stdout)];
       expect(await call('n1', command)).toEqual({ command, code, stdout, stderr: errorText(stderr) });
+    }
   });
 
   test('in a file', async () => {

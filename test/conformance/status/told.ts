@@ -26,7 +26,7 @@ export function reportsFor(
     waits: new Map(),
     reasons: {},
     postponed: new Map(),
-    retryInMs: () => undefined,
+    nextRetry: () => undefined,
   };
   return reportResources({ primitives, bundles, found, ...nothing });
 }

@@ -1,0 +1,164 @@
+import { basename } from 'node:path';
+import type { Machine } from '../../namespaces/machine.ts';
+import { pause, until } from '../../namespaces/run-command.ts';
+import type { Network } from '../../namespaces/switch.ts';
+import type { Choices } from './choices.ts';
+import { RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
+
+/** The surroundings of one step of an episode. The roles are those at the start of the episode. */
+export interface Step {
+  readonly cluster: TestedCluster;
+  readonly choices: Choices;
+  readonly primary: Machine;
+  readonly replicas: readonly Machine[];
+  readonly log: (message: string) => void;
+}
+
+/** A fault registers its repairs before it acts, so that one that fails halfway is repaired too. */
+export interface Repairs {
+  /** Conditions that end by themselves, and therefore also end while a lost node is away. */
+  readonly transient: (() => Promise<unknown>)[];
+  /** Repairs of disks, networks and processes. Power is always restored after them. */
+  readonly hardware: (() => Promise<unknown>)[];
+  /** Steps from the manual, which need a running cluster. */
+  readonly manual: (() => Promise<unknown>)[];
+}
+
+export interface Fault {
+  readonly inject: (step: Step, repairs: Repairs) => Promise<void>;
+  /** Time after which the status must reflect the fault. Milliseconds. @default NOTICE_MS */
+  readonly noticeMs?: number;
+}
+
+/** The detection timeout and a few monitor intervals: until then the status cannot know of a fault. */
+export const NOTICE_MS = 15_000;
+const MONITOR_TIMEOUT_MS = 30_000;
+/** A command may wait for a lagging replica, and the repairs wait for the command. */
+const LONGEST_LAG_MS = 30_000;
+/** Replication uses link0, the cluster link0 and link1, and clients the public network. */
+const PARTITIONS: readonly (readonly Network[])[] = [
+  ['link0'],
+  ['link0', 'link1'],
+  ['link0', 'link1', 'public'],
+];
+/** Below the agents' threshold of 64 MB, and no room at all. */
+const FREE_BYTES = [48 * 1024 ** 2, 0];
+
+/** The primary in half of all cases. */
+function anyNode({ choices, primary, replicas }: Step): Machine {
+  return choices.pick([primary, primary, ...replicas]);
+}
+
+function someReplicas({ choices, replicas }: Step): Machine[] {
+  return choices.shuffle(replicas).slice(0, choices.between(1, replicas.length + 1));
+}
+
+function namesOf(nodes: readonly Machine[]): string {
+  return nodes.map(({ name }) => name).join(', ');
+}
+
+/** The PID file of a server that is down may name another process. */
+async function runningServer({ cluster }: Step, node: Machine): Promise<string> {
+  const pid = await cluster.serverPid(node.name);
+  const program = (await node.exec('cat', `/proc/${pid}/comm`)).trim();
+  if (program !== basename(cluster.engine.server)) throw new Error(`no server runs on ${node.name}`);
+  return pid;
+}
+
+export const FAULTS: Readonly<Record<string, Fault>> = {
+  'power loss': {
+    inject: async (step) => {
+      const node = anyNode(step);
+      step.log(`${node.name} loses power`);
+      await step.cluster.room.losePower(node);
+    },
+  },
+  'power loss of all nodes': {
+    inject: async ({ cluster: { room }, choices, log }) => {
+      const order = choices.shuffle(room.machines);
+      log(`all nodes lose power, and boot in the order ${namesOf(order)}`);
+      await Promise.all(order.map((node) => room.losePower(node)));
+      // The last node returns with the repairs.
+      for (const node of order.slice(0, -1)) {
+        await pause(choices.between(0, 5000));
+        await room.restorePower(node);
+      }
+    },
+  },
+  'killed server': {
+    inject: async (step) => {
+      const node = anyNode(step);
+      step.log(`the server on ${node.name} is killed`);
+      await node.exec('kill', '-KILL', await runningServer(step, node));
+    },
+  },
+  'hung server': {
+    noticeMs: NOTICE_MS + MONITOR_TIMEOUT_MS,
+    inject: async (step, repairs) => {
+      const node = anyNode(step);
+      step.log(`the server on ${node.name} gets SIGSTOP`);
+      const pid = await runningServer(step, node);
+      await node.exec('kill', '-STOP', pid);
+      const children = await node.exec('cat', `/proc/${pid}/task/${pid}/children`);
+      // The processes may have ended, or the node may have been fenced.
+      const signal = (name: string) =>
+        node.script(`kill -${name} ${pid} ${children.trim()}`).catch(() => undefined);
+      repairs.hardware.push(async () => node.poweredOn && signal('CONT'));
+      await signal('STOP');
+    },
+  },
+  partition: {
+    inject: async (step, repairs) => {
+      const { room } = step.cluster;
+      const node = anyNode(step);
+      const networks = step.choices.pick(PARTITIONS);
+      room.power.delayMs = step.choices.pick([0, 3000]);
+      step.log(`${node.name} is cut off from ${networks.join(', ')}; fencing takes ${room.power.delayMs} ms`);
+      repairs.hardware.push(async () => {
+        room.power.delayMs = 0;
+        await room.network.heal(node, networks);
+      });
+      await room.network.cut(node, networks);
+    },
+  },
+  'lagging replica': {
+    inject: async (step, repairs) => {
+      const { engine, query } = step.cluster;
+      const replicas = someReplicas(step);
+      step.log(`replication lags on ${namesOf(replicas)}`);
+      for (const replica of replicas) {
+        const endLag = await engine.delayReplica(query, replica);
+        // If this fails, the repair tries again and reports it.
+        const timer = setTimeout(() => endLag().catch(() => undefined), LONGEST_LAG_MS);
+        repairs.transient.push(() => {
+          clearTimeout(timer);
+          return endLag();
+        });
+      }
+    },
+  },
+  'broken replica': {
+    inject: async (step, repairs) => {
+      const { engine, query } = step.cluster;
+      const replicas = someReplicas(step);
+      step.log(`replication breaks on ${namesOf(replicas)}`);
+      for (const replica of replicas)
+        repairs.manual.push(() =>
+          until(`the repair of ${replica.name}`, RECOVERY_MS, () => query(replica, engine.repairReplica)),
+        );
+      await engine.breakReplicas(query, replicas, step.primary);
+    },
+  },
+  'full disk': {
+    inject: async (step, repairs) => {
+      const { cluster } = step;
+      const node = anyNode(step);
+      const freeBytes = step.choices.pick(FREE_BYTES);
+      step.log(`the disk of ${node.name} has ${freeBytes} bytes left`);
+      const cleanup = `resource cleanup ${cluster.database.resource}`;
+      repairs.hardware.push(() => cluster.room.freeDisk(node));
+      repairs.manual.push(() => until(cleanup, RECOVERY_MS, () => cluster.command(node, cleanup)));
+      await cluster.room.fillDisk(node, freeBytes);
+    },
+  },
+};

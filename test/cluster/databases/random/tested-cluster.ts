@@ -1,0 +1,162 @@
+import { readdirSync, rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { Machine } from '../../namespaces/machine.ts';
+import { pause, run, until } from '../../namespaces/run-command.ts';
+import type { Conversation } from '../conversation.ts';
+import { DatabaseRoom, type PromisedWrite } from '../database-room.ts';
+import { WriteObserver } from '../write-observer.ts';
+import type { Engine, Query } from './engines.ts';
+import { SmallDiskRoom } from './small-disk-room.ts';
+
+/** Long enough that a busy host is not mistaken for a lost node. */
+export const DETECTION_MS = 4000;
+/** Limit for a failover or a recovery, which may include monitor timeouts and a new replica. */
+export const RECOVERY_MS = 240_000;
+const COMMAND_MS = 600_000;
+const WRITE_PAUSE_MS = 40;
+/** One client for each timeout. The patient ones receive the acknowledgements that an old primary sends late. */
+const CLIENT_TIMEOUTS_MS = [2000, 5000, 20_000];
+/** Each `db status` starts a process, which competes with the cluster for the processor. */
+const STATUS_PAUSE_MS = 700;
+
+/** The fields of `holdfast db status --json` that the test reads. */
+export interface DatabaseStatus {
+  readonly safeToLose: readonly string[];
+  readonly copies: readonly {
+    readonly node: string;
+    readonly role: string;
+    readonly upstream?: string;
+    readonly sync?: string;
+    readonly trouble?: string;
+  }[];
+}
+
+/** A replicated database on three nodes, with clients that record every acknowledged commit. */
+export class TestedCluster extends DatabaseRoom {
+  override readonly room = new SmallDiskRoom();
+  readonly engine: Engine;
+  readonly commits: PromisedWrite[] = [];
+  /** The value in the configuration files, once the test has set one. */
+  maxConnections: number | undefined;
+  /** The number of commits that every server must have, as of the last health check. */
+  replicatedCommits = 0;
+  #writers: readonly Conversation[] = [];
+  #observer: WriteObserver | undefined;
+
+  constructor(engine: Engine) {
+    super(engine.database);
+    this.engine = engine;
+  }
+
+  get observer(): WriteObserver {
+    if (!this.#observer) throw new Error('The cluster has not been opened.');
+    return this.#observer;
+  }
+
+  override async open(): Promise<void> {
+    await super.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: DETECTION_MS });
+    await this.query(this.room.machine(await this.ready()), this.engine.schema);
+    this.#observer = new WriteObserver(this.room.machines, this.database);
+    this.#writers = CLIENT_TIMEOUTS_MS.map((timeoutMs) =>
+      this.startWriter(this.commits, WRITE_PAUSE_MS, timeoutMs),
+    );
+  }
+
+  stopClients(): void {
+    for (const writer of this.#writers) writer.stop();
+    this.#observer?.stop();
+  }
+
+  readonly query: Query = async (node, ...statements) => {
+    const options = statements.flatMap((statement) => [this.engine.statementOption, statement]);
+    return (await node.exec('timeout', '15', ...this.database.client(), ...options)).trim();
+  };
+
+  /** Runs a `holdfast` command that may take minutes. @throws Error if its exit status is not 0 */
+  command(node: Machine, words: string): Promise<string> {
+    const program = join(node.options.root, 'packages/cli/dist/bundle/holdfast');
+    const command = ['env', `HOLDFAST_SOCKET=${node.socket}`, program, ...words.split(' ')];
+    return run('nsenter', ['-t', String(node.pid), '-n', '-m', '-p', '-u', '-i', ...command], COMMAND_MS);
+  }
+
+  /** The status on the first node that answers. */
+  async databaseStatus(nodes: readonly Machine[] = this.room.machines): Promise<DatabaseStatus> {
+    let problem: unknown = 'no database is listed';
+    for (const node of nodes) {
+      try {
+        const [status]: DatabaseStatus[] = JSON.parse(await node.holdfast('db status --json'));
+        if (status) return status;
+      } catch (error) {
+        problem = error;
+      }
+    }
+    throw new Error(`db status failed on every node: ${problem}`);
+  }
+
+  async isWritable(node: Machine): Promise<boolean> {
+    return (await this.query(node, this.database.writable ?? '')).split(/\s+/)[1] === '1';
+  }
+
+  /** Waits for a commit that was begun after this call. */
+  async awaitCommit(timeoutMs: number): Promise<void> {
+    // Each client may have one acknowledgement on its way.
+    const enough = this.commits.length + CLIENT_TIMEOUTS_MS.length;
+    await until('an acknowledged commit', timeoutMs, () => this.commits.length > enough);
+  }
+
+  /** The acknowledged commits among the first `count` that are not in the output of `readValues`. */
+  missingFrom(output: string, count: number): PromisedWrite[] {
+    const present = new Set(output.split(/\s+/).map(Number));
+    return this.commits.slice(0, count).filter(({ value }) => !present.has(value));
+  }
+
+  /** Waits for one primary and two synchronous replicas, by the status and by the servers. Returns the primary. */
+  awaitHealthy(): Promise<Machine> {
+    return until('a primary with two synchronous replicas', RECOVERY_MS, async () => {
+      try {
+        return await this.#checkHealth();
+      } catch (error) {
+        await pause(STATUS_PAUSE_MS);
+        throw error;
+      }
+    });
+  }
+
+  /** Removes the data directories that the agents have set aside, as the manual asks. Returns their number. */
+  removeSetAside(): number {
+    const paths = this.room.machines.flatMap(({ disk }) => {
+      const data = join(disk, this.engine.dataDirectory);
+      const names = readdirSync(dirname(data)).filter((name) => name.startsWith(`${basename(data)}.aside-`));
+      return names.map((name) => join(dirname(data), name));
+    });
+    for (const path of paths) rmSync(path, { recursive: true });
+    return paths.length;
+  }
+
+  async #checkHealth(): Promise<Machine> {
+    const { room } = this;
+    await room.settled(2000);
+    const earlier = this.commits.length;
+    await this.awaitCommit(3000);
+    const latest = Math.max(...this.commits.slice(earlier).map(({ value }) => value));
+    const newest = `${this.engine.readValues} where value = ${latest}`;
+    for (const node of room.machines)
+      await until(
+        `the newest commit on ${node.name}`,
+        3000,
+        async () => (await this.query(node, newest)) !== '',
+      );
+    // Replicas apply commits in order, and that one began after the earlier ones had been acknowledged.
+    this.replicatedCommits = earlier;
+    const status = await this.databaseStatus();
+    const primary = status.copies.find(({ role, trouble }) => role === 'primary' && !trouble)?.node;
+    const replicas = status.copies.filter(
+      ({ upstream, sync, trouble }) => upstream === primary && sync === 'waits' && !trouble,
+    );
+    if (primary === undefined || replicas.length !== 2 || status.safeToLose.length !== 3)
+      throw new Error(JSON.stringify(status));
+    if (!(await this.isWritable(room.machine(primary)))) throw new Error(`${primary} is read-only`);
+    await room.settled(2000);
+    return room.machine(primary);
+  }
+}

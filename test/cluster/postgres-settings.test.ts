@@ -1,0 +1,115 @@
+import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { DatabaseRoom } from './databases/database-room.ts';
+import { ownPostgres } from './databases/own-postgres.ts';
+import { PROGRAMS } from './databases/postgres.ts';
+import type { Machine } from './namespaces/machine.ts';
+import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { pause, until } from './namespaces/run-command.ts';
+
+const reason =
+  noNamespaces() ??
+  (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+if (reason) console.warn(`settings of PostgreSQL: skipped, ${reason}`);
+
+/** A database from before the cluster: it has an unlogged table, and was once restored to a point in time. */
+const EXISTING = `
+echo 'create unlogged table cache as select generate_series(1, 1000)' |
+  su postgres -c '${PROGRAMS}/postgres --single -D /srv/pg/data postgres' > /dev/null &&
+echo "recovery_target_time = '2099-01-01 00:00:00+00'" >> /srv/pg/data/postgresql.auto.conf`;
+
+describe.skipIf(reason)('a DBA works on PostgreSQL', () => {
+  const databases = new DatabaseRoom({
+    ...ownPostgres,
+    prepare: async (room) => {
+      await ownPostgres.prepare(room);
+      await room.machines[0]?.script(EXISTING);
+    },
+  });
+  const { room } = databases;
+  const sql = async (machine: Machine, statement: string) =>
+    (await machine.exec(...ownPostgres.client(), '-c', statement)).trim();
+  const standbysOf = (primary: Machine) => room.machines.filter((each) => each !== primary);
+  const fileOf = ({ disk }: Machine, name: string) => join(disk, 'pg/data', name);
+  const whole = () =>
+    until('a primary with two synchronous standbys', 120_000, async () => {
+      const primary = room.machine(await databases.ready());
+      const text = await primary.holdfast('db status');
+      if (text.match(/; synchronous/g)?.length !== 2 || !text.includes('any one of')) throw new Error(text);
+      return primary;
+    });
+  const restart = async () => {
+    await (await whole()).holdfast('resource restart pg');
+    return whole();
+  };
+
+  beforeAll(() => databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 }), 180_000);
+  afterAll(() => databases.close(), 90_000);
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(room.logs(40));
+  });
+
+  test('unlogged tables survive the first start and a restart', async () => {
+    expect(await sql(await whole(), 'select count(*) from cache')).toBe('1000');
+    expect(await sql(await restart(), 'select count(*) from cache')).toBe('1000');
+  }, 300_000);
+
+  test('max_connections can be lowered', async () => {
+    await whole();
+    for (const machine of room.machines)
+      appendFileSync(fileOf(machine, 'postgresql.conf'), 'max_connections = 50\n');
+    expect(await sql(await restart(), 'show max_connections')).toBe('50');
+    await restart();
+    for (const machine of room.machines) expect(await sql(machine, 'show max_connections')).toBe('50');
+  }, 300_000);
+
+  test('max_connections can be raised on the primary alone, and a failover still works', async () => {
+    await sql(await whole(), 'alter system set max_connections = 120');
+    const primary = await restart();
+    expect(await sql(primary, 'show max_connections')).toBe('120');
+    for (const standby of standbysOf(primary))
+      await until(
+        'the higher value',
+        60_000,
+        async () => (await sql(standby, 'show max_connections')) === '120',
+      );
+    await whole();
+    const { lost } = await databases.under(() => room.powerOff(primary));
+    expect(lost).toEqual([]);
+    await whole();
+  }, 400_000);
+
+  test('paused standbys are a warning, and the primary is not safe to lose', async () => {
+    const primary = await whole();
+    for (const standby of standbysOf(primary)) await sql(standby, 'select pg_wal_replay_pause()');
+    await until('the warning', 60_000, async () => {
+      const text = (await primary.holdfast('status || true')).replace(/\s+/g, ' ');
+      if (!text.includes('its replay is paused') || !text.includes(`Losing ${primary.name} stops`))
+        throw new Error(text);
+      return true;
+    });
+    for (const standby of standbysOf(primary)) await sql(standby, 'select pg_wal_replay_resume()');
+  }, 300_000);
+
+  test('standbys that were locked out for over a minute keep their data', async () => {
+    const primary = await whole();
+    const asides = () =>
+      room.machines.flatMap(({ disk }) => readdirSync(join(disk, 'pg'))).filter((name) => /aside/.test(name));
+    const [before, path] = [asides(), fileOf(primary, 'pg_hba.conf')];
+    const allowed = readFileSync(path, 'utf8');
+    // Its next attempt comes well after the next monitor.
+    for (const standby of standbysOf(primary)) {
+      await sql(standby, "alter system set wal_retrieve_retry_interval = '28s'");
+      await sql(standby, 'select pg_reload_conf()');
+    }
+    writeFileSync(path, `host replication all 10.77.0.0/16 reject\n${allowed}`);
+    await sql(primary, 'select pg_reload_conf(), pg_terminate_backend(pid) from pg_stat_replication');
+    await pause(70_000);
+    writeFileSync(path, allowed);
+    await sql(primary, 'select pg_reload_conf()');
+    await whole();
+    expect(asides()).toEqual(before);
+  }, 400_000);
+});
