@@ -35,6 +35,7 @@ export default defineConfig({
     // Generous: many tests start real processes, and a busy machine makes those slow, not wrong.
     testTimeout: 90_000,
     hookTimeout: 90_000,
+    expect: { poll: { timeout: 15_000 } },
     pool: 'forks',
     maxWorkers: 2,
     sequence: { sequencer: LongestFirst },

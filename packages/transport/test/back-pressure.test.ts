@@ -54,14 +54,14 @@ describe('a peer that never reads', () => {
     // The queue, what lies in the layers below it, and nothing for what was refused.
     expect(process.memoryUsage().arrayBuffers - beforeBytes).toBeLessThan(16 * 1024 * 1024);
 
-    // The other link still takes frames, and another peer is served at once.
+    // The other link still takes frames, and another peer is served while the queue is still full.
     expect(a.transport.send('b', Buffer.from('beat'), 1)).toBe(true);
     await pause(400);
     expect(a.transport.send('b', Buffer.from('chosen'))).toBe(true);
-    const startMs = performance.now();
     expect(a.transport.send('c', Buffer.from('hello'))).toBe(true);
     await until(() => c.received.length === 1);
-    expect(performance.now() - startMs).toBeLessThan(100);
+    const stalled = a.transport.links().find((one) => one.peer === 'b' && one.link === 0);
+    expect(stalled?.queuedBytes).toBeGreaterThan(0);
 
     child!.kill('SIGCONT');
     await until(() => a.transport.links().every((one) => one.queuedBytes === 0));

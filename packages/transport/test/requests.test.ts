@@ -24,12 +24,12 @@ describe('requests', () => {
     const b = await startMember('b');
     a.transport.setPeers([b.peer]);
     const given = { to: 'b', protocol: '/x/1', bytes: Buffer.from('q') };
-    const startMs = performance.now();
-    await expect(a.transport.request({ ...given, timeoutMs: 100 })).rejects.toMatchObject({
+    // Timers fire in the order of their deadlines, however busy the machine is.
+    const request = a.transport.request({ ...given, timeoutMs: 100 });
+    await expect(Promise.race([request, pause(250)])).rejects.toMatchObject({
       name: 'RequestFailed',
       reason: 'not-connected',
     });
-    expect(performance.now() - startMs).toBeLessThan(250);
     const early = a.transport.request({ ...given, timeoutMs: 5000 });
     await pause(100);
     b.transport.setPeers([a.peer]);

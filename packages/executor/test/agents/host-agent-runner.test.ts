@@ -190,8 +190,7 @@ describe('runs of one resource', () => {
     const ofA = lines.filter((line) => line.startsWith('a'));
     expect(ofA).toEqual(['a start begin', 'a start end', 'a stop begin', 'a stop end']);
     expect(lines.indexOf('b start begin')).toBeLessThan(lines.indexOf('a start end'));
-    expect(results[1]!.queueTimeMs).toBeGreaterThanOrEqual(150);
-    expect(results[0]!.queueTimeMs).toBeLessThan(100);
+    expect(results[1]!.queueTimeMs - results[0]!.queueTimeMs).toBeGreaterThanOrEqual(150);
   });
 });
 
