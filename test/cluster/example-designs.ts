@@ -1,7 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { eventText } from '@holdfast/client';
+import { type ClusterEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
 import { noInstalledMachines } from '../../packages/cli/src/dev/machines/installed-machine.ts';
 import { readDesign } from '../../packages/cli/src/dev/machines/run-design.ts';
 import { loadDesign, unloadDesign } from '../../packages/cli/src/dev/machines/start-design.ts';
@@ -25,8 +28,6 @@ export const TOGETHER = {
 
 /** Table of what clients notice. */
 export const TABLE = join(ROOT, 'examples/README.md');
-/** Power control takes about a second, a busy machine its time. */
-const LONGEST_MS = { moved: 15_000, killed: 40_000 };
 
 /** Tries designs as a client outside sees them: the active machine is left on purpose, and then it loses its power. */
 export function tryTogether({ machines: nodes, names }: (typeof TOGETHER)[keyof typeof TOGETHER]): void {
@@ -61,15 +62,37 @@ export function tryTogether({ machines: nodes, names }: (typeof TOGETHER)[keyof 
         const missing = missingPrograms(tried.trial.needs);
         if (missing.length > 0) skip(`${missing.join(', ')} are not installed`);
         await loadDesign(machines, { ...tried, progress: say });
+        const sinceMs = Date.now();
+        // This rejects unless the client is answered again after each of the two events.
         const result = await measureDesign(machines, tried, say);
         await unloadDesign(machines, tried);
         say(`${name} has ended`);
-        expect(result.movedMs).toBeLessThan(LONGEST_MS.moved);
-        expect(result.killedMs).toBeLessThan(LONGEST_MS.killed);
+        expectNoDetours(await eventsSince(machines, sinceMs));
         if (process.env.HOLDFAST_REWRITE === '1') writeRow(name, result);
       },
     );
   });
+}
+
+async function eventsSince({ record }: TrialMachines, sinceMs: number): Promise<TypedEvent[]> {
+  const { events } = await clientOf(record.members[0]!).history({ sinceMs, untilMs: Date.now() });
+  const all: readonly ClusterEvent[] = events;
+  return all.filter(isTypedEvent);
+}
+
+/**
+ * Checks the causes of a long outage, since its length depends on the load of the machine: no operation fails or times
+ * out during the planned move, and only the node that lost its power is fenced.
+ */
+function expectNoDetours(events: readonly TypedEvent[]): void {
+  const timeline = events.map((each) => `${new Date(each.atMs).toISOString()} ${eventText(each)}`).join('\n');
+  const move = events.slice(
+    0,
+    events.findIndex(({ event }) => event === 'member-lost'),
+  );
+  const failed = move.filter((each) => each.event === 'operation-ended' && each.fields.failed);
+  expect(failed.map(eventText), timeline).toEqual([]);
+  expect(events.filter(({ event }) => event === 'fenced').map(eventText), timeline).toHaveLength(1);
 }
 
 function writeRow(name: string, { movedMs, killedMs }: DesignResult): void {
