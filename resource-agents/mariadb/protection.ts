@@ -10,6 +10,10 @@ const MOST_STEPS = 6;
 const RETURN_MS = 1500;
 /** Time for a replica to get everything that was written before it had to acknowledge. Seconds. */
 const SETTLE_SECONDS = 3;
+/** One group of commits waits for its acknowledgement, and a second one is in the binary log behind it. */
+const STUCK_GROUPS = 2;
+/** `ER_NO_SUCH_QUERY` */
+const NO_SUCH_QUERY = 1957;
 
 /** Parts of the agent that the promoted copy works with. */
 export interface PrimaryParts {
@@ -35,8 +39,11 @@ export async function protect(context: Context, parts: PrimaryParts, own: CopySt
   const replicas = running.map(({ node }) => node).sort();
   const mode = context.parameters.synchronous;
   let state = own;
-  const isUnserved = (await isAlone(context, sql, state)) || (await isStuck(parts, context, state, running));
-  const following = isUnserved ? [] : replicas;
+  const hasReplica = !(await isAlone(context, sql, state));
+  const isBlocked = hasReplica && (await isStuck(parts, context, state, running));
+  // With `on`, the steps below release the commit, since they switch the wait off.
+  if (isBlocked && mode === 'strict') await releaseCommits(parts, context, running);
+  const following = hasReplica && !isBlocked ? replicas : [];
   for (let step = 0; step < MOST_STEPS; step++) {
     const record = await board.readRecord();
     if (!record || record.primary !== self) return;
@@ -90,6 +97,30 @@ async function isStuck(
   );
   const names = replicas.map(({ node }) => node);
   return (isReported || (await isSettled(parts, context, names))) && !(await hasMoved());
+}
+
+/**
+ * Ends the wait of stuck commits while semi-synchronous replication stays on, so that no later commit passes without a
+ * replica. An interrupted wait commits, together with the rest of its group. That is safe once a replica which the
+ * record names has applied the group. The query id ensures that no later statement of that session is interrupted.
+ */
+async function releaseCommits(
+  parts: PrimaryParts,
+  context: Context,
+  replicas: readonly replication.CopyReport[],
+): Promise<void> {
+  const { board, sql } = parts;
+  const among = (await board.readRecord())?.acknowledgement.among ?? [];
+  const named = replicas.flatMap(({ node, incomplete }) =>
+    !incomplete && among.includes(node) ? [node] : [],
+  );
+  for (let group = 0; group < STUCK_GROUPS; group++) {
+    const { id = 'NULL' } = await sql.ask(`select min(query_id) as id from information_schema.processlist
+      where state = 'Waiting for semi-sync ACK from slave'`);
+    if (id === 'NULL' || !(await isSettled(parts, context, named))) return;
+    const ignoreEnded = `declare continue handler for ${NO_SUCH_QUERY} begin end`;
+    await sql.ask(`delimiter //\nbegin not atomic ${ignoreEnded}; kill query id ${BigInt(id)}; end//`);
+  }
 }
 
 /** True if one of these replicas gets everything that has been written by now. */

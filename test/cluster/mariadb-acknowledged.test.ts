@@ -217,6 +217,44 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     expect((await whole()).name).toBe(primary.name);
   }, 200_000);
 
+  test('and resumes strict commits when a replica returns', async () => {
+    // The change restarts the servers.
+    const setMode = async (mode: string) => {
+      await (await whole()).holdfast(`resource param db set synchronous ${mode}`);
+      await pause(3000);
+      return whole();
+    };
+    const primary = await setMode('strict');
+    const [first, second] = replicasOf(primary.name) as [Machine, Machine];
+    const statusOf = async (name: string) =>
+      (await sql(primary, `show global status like 'rpl_semi_sync_master_${name}'`)).split('\t')[1];
+    await sql(primary, 'create table app.resumed (a int)');
+    for (const { name } of [first, second]) await primary.holdfast(`node standby ${name}`);
+    await until('a primary alone', 60_000, async () => (await statusOf('clients')) === '0');
+    const timesOff = await statusOf('no_times');
+    // Two commits reach the binary log and wait there. The others queue behind them.
+    const clients: Promise<string>[] = [];
+    for (const value of [1, 2, 3, 4]) {
+      const insert = `insert into app.resumed values (${value})`;
+      const work = `${value % 2 ? insert : `begin; ${insert}; commit`}; select 1`;
+      const client = primary.exec('timeout', '90', 'mariadb', '-S/run/mysqld/mysqld.sock', '-e', work);
+      clients.push(client.then(() => 'committed', String));
+      await pause(500);
+    }
+    await pause(5000);
+    expect(await sql(primary, 'select count(*) from app.resumed')).toBe('0');
+    await primary.holdfast(`node online ${first.name}`);
+    expect(await Promise.all(clients)).toEqual(['committed', 'committed', 'committed', 'committed']);
+    await until(
+      'the rows',
+      30_000,
+      async () => (await sql(first, 'select count(*) from app.resumed')) === '4',
+    );
+    expect([await statusOf('status'), await statusOf('no_times')]).toEqual(['ON', timesOff]);
+    await primary.holdfast(`node online ${second.name}`);
+    await setMode('on');
+  }, 300_000);
+
   test('and copies a row of 10 MB to a new replica', async () => {
     const primary = await whole();
     await sql(
