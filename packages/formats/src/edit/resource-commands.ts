@@ -129,6 +129,8 @@ export interface MoveOptions {
   readonly role?: string;
   /** Time at which it ends, as ISO 8601. @default never */
   readonly until?: string;
+  /** With `until`: the constraint applies only while this attribute of the node is greater than 0. */
+  readonly whilePositive?: string;
 }
 
 /** Prefers a node with all weight: the constraint `cli-prefer-ID`. @throws HoldfastError NO_SUCH_OBJECT */
@@ -146,10 +148,11 @@ function putLocation(
   constraintId: string,
   resource: string,
   score: string,
-  { node, role, until }: MoveOptions,
+  options: MoveOptions,
 ): void {
+  const { node, role, until } = options;
   resourceOf(draft, resource);
-  const rule = until === undefined ? undefined : timedRule(constraintId, { node, score, until });
+  const rule = until === undefined ? undefined : timedRule(constraintId, score, { ...options, until });
   const constraint: LocationConstraint = {
     kind: 'location',
     id: constraintId,
@@ -165,12 +168,22 @@ function putLocation(
 /** The same with an end: a place with a time is a rule, as Pacemaker's `crm_resource --lifetime` writes it. */
 function timedRule(
   id: string,
-  { node, score, until }: { readonly node: string; readonly score: string; readonly until: string },
+  score: string,
+  { node, role, until, whilePositive: attribute }: MoveOptions & { readonly until: string },
 ): Rule {
+  const positive = {
+    kind: 'attribute',
+    id: `${id}-positive`,
+    operation: 'gt',
+    value: '0',
+    type: 'integer',
+  } as const;
   return {
     kind: 'rule',
     id: `${id}-rule`,
     score,
+    // The role of the constraint does not apply to its rules.
+    ...(role === undefined || role === 'Started' ? {} : { role }),
     booleanOp: 'and',
     expressions: [
       {
@@ -181,6 +194,7 @@ function timedRule(
         value: node,
         type: 'string',
       },
+      ...(attribute === undefined ? [] : [{ ...positive, attribute }]),
       { kind: 'date', id: `${id}-lifetime-end`, operation: 'lt', end: until },
     ],
   };
