@@ -103,6 +103,18 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
       expect(await run(primary, 'db switchover --to nowhere')).toContain('exit 105');
     });
 
+    test.skipIf(IS_SHORT).each(['move', 'node'])(
+      'a %s drill returns the primary to its node',
+      async (kind) => {
+        const { primary, other } = await whole();
+        const output = await underLoad(other, `drill ${id} --kind ${kind} --yes`);
+        expect(output).toContain('exit 0');
+        expect(output).not.toContain('answered all the time');
+        expect((await whole()).primary.name).toBe(primary.name);
+        expect((await room.status()).failures).toEqual([]);
+      },
+    );
+
     test.skipIf(IS_SHORT)('commands that cannot succeed are refused, and change nothing', async () => {
       const { primary, replica, other } = await whole();
       const refuses = async (command: string, problem: string) =>

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DrillKind, DrillReport } from '../../packages/client/src/index.ts';
 import { MachineRoom, roomConfiguration, VIRTUAL_ADDRESS } from './namespaces/machine-room.ts';
@@ -6,6 +7,9 @@ import { until } from './namespaces/run-command.ts';
 
 const reason = noNamespaces();
 if (reason) console.warn(`drills in network namespaces: skipped, ${reason}`);
+const noStateful = !existsSync('/usr/lib/ocf/resource.d/pacemaker/Stateful');
+if (noStateful)
+  console.warn('the drill of a promoted role: skipped, ocf:pacemaker:Stateful is not installed');
 
 const SERVER = `require('net').createServer((s) => s.end()).listen(8080, '${VIRTUAL_ADDRESS}')`;
 
@@ -108,4 +112,31 @@ rsc_defaults resource-stickiness=1
     await untouched(home);
     expect((await reports()).length).toBe(before + 1);
   }, 90_000);
+
+  test.skipIf(noStateful)(
+    'a move of a promoted role stops no instance, and is taken back',
+    async () => {
+      const { client } = room.machine('m1');
+      await room.configure(`primitive db ocf:pacemaker:Stateful op monitor interval=5s op monitor role=Promoted interval=6s
+clone dbs db meta promotable=true`);
+      const promoted = async () =>
+        (await room.status()).resources
+          .flatMap(({ copies = [] }) => copies)
+          .find(({ role }) => role === 'Promoted')?.node;
+      const home = await until('a promoted instance', 60_000, promoted);
+      await room.settled();
+      await until('a forecast', 20_000, async () => (await room.status()).forecast);
+      const sinceMs = Date.now();
+      const answer = await client.drill({ resource: 'dbs', kind: 'move', probe: `${VIRTUAL_ADDRESS}:8080` });
+      if (!('id' in answer)) throw new Error('it was put in the calendar');
+      expect(await reportOf(answer.id)).toMatchObject({ outcome: 'done', differences: [] });
+      const { events } = await client.history({ sinceMs, untilMs: Date.now(), words: ['operation-ended'] });
+      const operations = events.flatMap(({ fields: { resource, operation } }) =>
+        String(resource).startsWith('db') && operation !== 'monitor' ? [operation] : [],
+      );
+      expect(operations).toEqual(['demote', 'promote', 'demote', 'promote']);
+      expect(await promoted()).toBe(home);
+    },
+    180_000,
+  );
 });

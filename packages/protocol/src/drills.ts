@@ -115,8 +115,8 @@ export type DrillMessage =
   /** Asks whether it carries out this drill, and how far that is: a text, or null. */
   | { readonly kind: 'phase'; readonly id: string }
   | { readonly kind: 'stop'; readonly id: string }
-  /** Runs the resource's own monitor once, if it has a copy: true if that is well. */
-  | { readonly kind: 'monitor'; readonly resource: string }
+  /** Runs the resource's monitor once, if it is active here. True if it is healthy and, with `promoted`, promoted. */
+  | { readonly kind: 'monitor'; readonly resource: string; readonly promoted?: true }
   /** Kills the processes of a resource, as a crash would; answers how many. `only`: they are counted. */
   | { readonly kind: 'kill'; readonly resource: string; readonly only?: 'count' };
 

@@ -76,7 +76,8 @@ export class DrillDesk {
   async order(request: Omit<DrillRequest, 'origin'>, by: DrillAuthor): Promise<DrillAnswer> {
     const { resource, kind, probe, when, zone } = request;
     const wish = { resource, kind, probe };
-    this.#probeOf(wish, []);
+    // Refuses a probe that cannot be read.
+    probeOf(probe, { runner: this.#options.runner, monitor: async () => false });
     if (when === undefined) return this.#begin(wish, by);
     const entry = { ...wish, when, zone: zone ?? ownZone(), by, handledMs: Date.now() };
     const name = `${resource}-${kind}`;
@@ -141,7 +142,7 @@ export class DrillDesk {
         if (this.#run?.record.id === message.id) this.#run.stop();
         return null;
       case 'monitor':
-        return monitors.isWell(message.resource);
+        return monitors.isWell(message.resource, message.promoted);
       case 'kill': {
         const { resources } = await seen.status();
         const agent = resources.find(({ id }) => id === message.resource)?.agent ?? '';
@@ -182,11 +183,11 @@ export class DrillDesk {
   async #carryOut(record: DrillRecord): Promise<null> {
     if (this.#run)
       throw new HoldfastError('DRILL_REFUSED', { problem: `${this.#run.record.id} is under way` });
-    const { source, resource, targets } = record;
+    const { source, resource } = record;
     const run = new DrillRun({
       record,
       hands: this.#handsOf(record.by),
-      probe: this.#probeOf(record, [source, ...targets]),
+      probe: this.#probeOf(record),
       kill: async (only) =>
         Number(await this.#tell(source, { kind: 'kill', resource, ...(only ? { only } : {}) })),
     });
@@ -204,9 +205,13 @@ export class DrillDesk {
     return null;
   }
 
-  #probeOf({ probe, resource }: DrillWish, places: readonly string[]) {
+  #probeOf({ probe, resource, source, targets, homes }: DrillRecord) {
+    // A replica does not replace the primary, and the agents may promote another node than the forecast names.
+    const promoted = homes[0]?.promoted === true;
+    const places = promoted ? this.#options.seen.nodes().map(({ name }) => name) : [source, ...targets];
+    const question = { kind: 'monitor', resource, ...(promoted ? { promoted } : {}) } as const;
     const monitor = async (): Promise<boolean> => {
-      const answers = places.map((to) => this.#tell(to, { kind: 'monitor', resource }).catch(() => false));
+      const answers = places.map((to) => this.#tell(to, question).catch(() => false));
       return (await Promise.all(answers)).includes(true);
     };
     return probeOf(probe, { runner: this.#options.runner, monitor });

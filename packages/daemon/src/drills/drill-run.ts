@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { banNode, type ConfigurationDraft, clearMoves, movesOf, preferNode } from '@holdfast/formats';
-import { type Configuration, HoldfastError } from '@holdfast/model';
+import { type Configuration, HoldfastError, primitivesOf } from '@holdfast/model';
 import type { DrillHome, DrillRecord, DrillReport, StatusReport } from '@holdfast/protocol';
 import { isStoppedOnPurpose } from '@holdfast/protocol';
 import { type DrillHands, edited } from './drill-hands.ts';
@@ -185,7 +185,8 @@ export async function putBack(hands: DrillHands, record: DrillRecord): Promise<s
       throw new HoldfastError('DRILL_REFUSED', { problem: `another member has taken over ${id}` });
     return edited(now, (draft) => {
       homes = clear(draft).filter(({ resource }) => movesOf(draft, resource).length === 0);
-      for (const home of homes) preferNode(draft, home.resource, placing(home));
+      for (const home of homes)
+        preferNode(draft, home.resource, { ...placing(home), ...whilePromotable(home, now) });
     });
   });
   // Failures that it has made would keep services away from where they were.
@@ -225,6 +226,16 @@ export function reportOf(
 function placing({ node, promoted }: DrillHome): { node: string; role?: string; until: string } {
   const until = new Date(Date.now() + LIFETIME_MS).toISOString().replace(/\.\d+Z$/, 'Z');
   return { node, until, ...(promoted ? { role: 'Promoted' } : {}) };
+}
+
+/** The preference outweighs a missing promotion score, and would otherwise promote a replica that is not ready. */
+function whilePromotable(
+  { resource, promoted }: DrillHome,
+  { resources }: Configuration,
+): { whilePositive?: string } {
+  if (!promoted) return {};
+  const [primitive] = resources.filter(({ id }) => id === resource).flatMap(primitivesOf);
+  return { whilePositive: `master-${primitive?.id ?? resource}` };
 }
 
 /** True unless all of it was deleted or stopped on purpose. */

@@ -55,13 +55,13 @@ export class MonitorMemory implements AgentRunner {
     return this.#runner.stop();
   }
 
-  /** True if the resource is active here, and its monitor finds it well. */
-  async isWell(resource: string): Promise<boolean> {
+  /** True if the resource is active here and its monitor succeeds; with `promoted`, only in the promoted role. */
+  async isWell(resource: string, promoted = false): Promise<boolean> {
     const known = this.#monitors.get(resource);
     if (!known) return false;
     const { opStatus, rcCode } = await this.runAside(known);
     // 8: it is well, and promoted.
-    return opStatus === 0 && (rcCode === 0 || rcCode === 8);
+    return opStatus === 0 && (rcCode === 8 || (rcCode === 0 && !promoted));
   }
 
   /** Runs an agent by the word of a person. It ends early where the cluster stops the resource. */

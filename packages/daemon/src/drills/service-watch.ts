@@ -26,6 +26,7 @@ export class ServiceWatch {
   readonly #ended = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   #open = 0;
+  #answeredMs = 0;
 
   constructor(options: ServiceWatchOptions) {
     this.#options = options;
@@ -44,12 +45,11 @@ export class ServiceWatch {
   /** True if the last answers, over so many milliseconds, were all good. */
   answersFor(forMs: number, nowMs = performance.now()): boolean {
     const known = this.#answers.filter(({ isWell }) => isWell !== undefined);
-    const newest = known.filter(({ atMs }) => atMs >= nowMs - forMs - PATIENCE_MS);
-    const first = newest[0];
-    const last = newest.at(-1);
-    if (!first || !last) return false;
-    const recent = newest.filter(({ atMs }) => atMs >= last.atMs - forMs);
-    return last.atMs - first.atMs >= forMs && recent.every(({ isWell }) => isWell);
+    const first = known[known.findLastIndex(({ isWell }) => !isWell) + 1];
+    const last = known.at(-1);
+    // A monitor may take longer than other probes, so the age of an answer counts from its arrival.
+    if (!first || !last || this.#answeredMs < nowMs - PATIENCE_MS - forMs) return false;
+    return last.atMs - first.atMs >= forMs;
   }
 
   /** Times without an answer that began in a span: from the first question in vain to the next one that was not. */
@@ -79,6 +79,7 @@ export class ServiceWatch {
       const signal = AbortSignal.any([this.#ended.signal, AbortSignal.timeout(PATIENCE_MS)]);
       const isWell = await this.#options.question(signal);
       answer.isWell = isWell;
+      this.#answeredMs = performance.now();
     } catch {
       // Cut short by the end of the watch it says nothing.
       if (!this.#ended.signal.aborted) answer.isWell = false;

@@ -14,6 +14,8 @@ export class FakeCluster implements Cluster {
   /** Changes of the configuration, as they were asked for. */
   readonly changes: unknown[] = [];
   failures: readonly { readonly resource: string; readonly atMs: number }[] = [];
+  /** The instances that every resource reports. */
+  copies: readonly { readonly node: string; readonly role: string }[] | undefined;
   #state: RevisionedConfiguration;
   #known: RevisionedConfiguration | undefined;
 
@@ -40,7 +42,13 @@ export class FakeCluster implements Cluster {
 
   async status(): Promise<StatusReport> {
     const { resources } = this.#state.configuration;
-    const running = resources.map(({ id }) => ({ id, parents: [], nodes: ['n1'], managed: true }));
+    const running = resources.map(({ id }) => ({
+      id,
+      parents: [],
+      nodes: ['n1'],
+      managed: true,
+      copies: this.copies,
+    }));
     return {
       quorate: true,
       nodes: [],

@@ -59,3 +59,28 @@ test('no failure that a drill has made stays on record, whatever the clocks of t
   await putBack(hands, killed);
   expect(cluster.failures).toEqual([{ resource: 'db', atMs: 1_000 }]);
 });
+
+test('the promoted role returns to its node only while that node has a promotion score', async () => {
+  const cluster = new FakeCluster('primitive db ocf:pacemaker:Stateful\nclone dbs db meta promotable=true');
+  const hands = new DrillHands(cluster, by);
+  const promoted: DrillRecord = { ...record, homes: [{ resource: 'dbs', node: 'n1', promoted: true }] };
+  await hands.edit((now) => withRunning(now, promoted));
+  const returned = putBack(hands, promoted);
+  const rules = () =>
+    cluster
+      .configuration()
+      .configuration.constraints.flatMap((each) => (each.kind === 'location' ? each.rules : []));
+  await expect.poll(rules).toMatchObject([
+    {
+      role: 'Promoted',
+      expressions: [
+        { value: 'n1' },
+        { attribute: 'master-db', operation: 'gt', value: '0' },
+        { kind: 'date' },
+      ],
+    },
+  ]);
+  cluster.copies = [{ node: 'n1', role: 'Promoted' }];
+  expect(await returned).toEqual([]);
+  expect(rules()).toEqual([]);
+});

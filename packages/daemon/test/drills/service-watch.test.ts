@@ -25,3 +25,10 @@ it('measures a silence from the first question in vain to the next answer, over 
   expect(silences[0]).toBeLessThan(1300);
   expect(watch.silences(performance.now(), Number.POSITIVE_INFINITY)).toEqual([]);
 });
+
+it('counts a service as answering although each of its monitors takes longer than a second', async () => {
+  const watch = new ServiceWatch({ question: () => setTimeout(1600, true), mostOpen: 1 });
+  watch.start();
+  await expect.poll(() => watch.answersFor(500)).toBe(true);
+  watch.stop();
+});
