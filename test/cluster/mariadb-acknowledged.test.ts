@@ -229,7 +229,10 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     const statusOf = async (name: string) =>
       (await sql(primary, `show global status like 'rpl_semi_sync_master_${name}'`)).split('\t')[1];
     await sql(primary, 'create table app.resumed (a int)');
-    for (const { name } of [first, second]) await primary.holdfast(`node standby ${name}`);
+    await primary.holdfast(`node standby ${first.name}`);
+    await prints(primary, 'db status', 'safe to lose: no');
+    expect(await primary.holdfast(`node standby ${second.name} 2>&1`)).toContain('synchronous=strict');
+    await prints(primary, 'status', 'too few healthy replicas');
     await until('a primary alone', 60_000, async () => (await statusOf('clients')) === '0');
     const timesOff = await statusOf('no_times');
     // Two commits reach the binary log and wait there. The others queue behind them.
@@ -237,14 +240,18 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     for (const value of [1, 2, 3, 4]) {
       const insert = `insert into app.resumed values (${value})`;
       const work = `${value % 2 ? insert : `begin; ${insert}; commit`}; select 1`;
-      const client = primary.exec('timeout', '90', 'mariadb', '-S/run/mysqld/mysqld.sock', '-e', work);
+      const client = primary.script('timeout 90 mariadb -S/run/mysqld/mysqld.sock -e "$0"', work);
       clients.push(client.then(() => 'committed', String));
       await pause(500);
     }
     await pause(5000);
     expect(await sql(primary, 'select count(*) from app.resumed')).toBe('0');
     await primary.holdfast(`node online ${first.name}`);
+    const returnedMs = performance.now();
     expect(await Promise.all(clients)).toEqual(['committed', 'committed', 'committed', 'committed']);
+    console.log(
+      `commits resumed ${Math.round(performance.now() - returnedMs)} ms after the replica's return`,
+    );
     await until(
       'the rows',
       30_000,

@@ -52,7 +52,13 @@ export * from './replication/reinit-request.ts';
 export { withRecordsRenamed } from './replication/renamed-databases.ts';
 export * from './replication/replica-set.ts';
 export * from './replication/replication-record.ts';
-export { choiceWithoutPrimary, isSilent, replicaProblem, safeToLose } from './replication/safe-to-lose.ts';
+export {
+  blocksCommits,
+  choiceWithoutPrimary,
+  isSilent,
+  replicaProblem,
+  safeToLose,
+} from './replication/safe-to-lose.ts';
 export * from './status/change-ticket.ts';
 export * from './status/cluster-information.ts';
 export * from './status/cluster-status.ts';

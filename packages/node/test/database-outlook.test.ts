@@ -86,6 +86,18 @@ describe('rule 23: the status promises only a failover that the agents would mak
     expect(outlook({ n2: { stalled: true }, n3: { stalled: true } }).harmful).toEqual(['n1']);
   });
 
+  test('with strict replication a node is needed if commits would wait without it', () => {
+    const strict = 'params synchronous=strict';
+    const broken = { stalled: true } as const;
+    expect(outlook({}, strict)).toEqual({ warnings: [], harmful: [] });
+    expect(outlook({ n2: broken }, strict)).toMatchObject({ warnings: { length: 1 }, harmful: ['n1', 'n3'] });
+    expect(outlook({}, strict, 'n2').harmful).toEqual(['n1', 'n3']);
+    expect(outlook({}, `${strict} confirmations=2`)).toEqual({ warnings: [], harmful: ['n1', 'n2', 'n3'] });
+    const blocked = outlook({ n2: broken, n3: broken }, strict);
+    expect(blocked.warnings.at(-1)).toContain('commits wait');
+    expect(blocked.harmful).toEqual(['n1', 'n2', 'n3']);
+  });
+
   test('with asynchronous replication a failover needs no proof', () => {
     expect(outlook({ n2: { incomplete: true } }, 'params synchronous=off').harmful).toEqual([]);
   });

@@ -1,6 +1,7 @@
 import type { LossForecast, StatusReport } from '@holdfast/client';
 import {
   type AttributeBlock,
+  blocksCommits,
   type ClusterInformation,
   type CopyReport,
   copyReportFromText,
@@ -11,6 +12,7 @@ import {
   replicaSetState,
   replicationRecordFromText,
   replicationRecordName,
+  resourceValues,
   safeToLose,
 } from '@holdfast/model';
 import { reportsOf } from '../status/resource-state.ts';
@@ -45,11 +47,21 @@ export function readDatabases(information: ClusterInformation, nowMs: number): D
     const replicaSet = replicaSetState(online, nowMs);
     if (replicaSet) return { id, copies: online, safeToLose: replicaSet.safeToLose, replicaSet };
     if (copies.length > 0 || record) {
-      const safe = safeToLose(record, copies, nowMs);
+      const safe = safeToLose(record, copies, nowMs).filter(
+        (node) => !blocksCommits(parametersOf(information, id), online, nowMs, [node]),
+      );
       return { id, copies, safeToLose: safe, ...(record ? { record } : {}) };
     }
     return databaseOfPgsql(information, id) ?? [];
   });
+}
+
+/** Reads the parameters of a resource by their names. */
+export function parametersOf(
+  { configuration }: ClusterInformation,
+  id: string,
+): (name: string) => string | undefined {
+  return (name) => resourceValues(configuration, 'params')(id, name);
 }
 
 /** True if a node is an online member of the cluster. */
@@ -87,11 +99,8 @@ export function withMaintenance(database: DatabaseView, status: StatusReport, no
     .map(({ node }) => node)
     .filter((node) => isAll || status.nodes.some(({ name, maintenance }) => name === node && maintenance));
   if (unmonitored.length === 0) return database;
-  return {
-    ...database,
-    unmonitored,
-    ...(record && { safeToLose: safeToLose(record, copies, nowMs, unmonitored) }),
-  };
+  const safe = record ? safeToLose(record, copies, nowMs, unmonitored) : database.safeToLose;
+  return { ...database, unmonitored, safeToLose: safe.filter((node) => database.safeToLose.includes(node)) };
 }
 
 /** Value of a name in blocks that always apply. */

@@ -1,12 +1,13 @@
 import { findInBlocks } from '@holdfast/formats';
 import {
+  blocksCommits,
   type ClusterInformation,
   type CopyReport,
   choiceWithoutPrimary,
   isTrue,
   replicaSetState,
 } from '@holdfast/model';
-import { isOnline, readDatabases } from './read-databases.ts';
+import { isOnline, parametersOf, readDatabases } from './read-databases.ts';
 
 /** One sentence for each database that a change leaves without a replica that could take over (rule 23). */
 export function standbyRisks(now: ClusterInformation, after: ClusterInformation, nowMs: number): string[] {
@@ -22,6 +23,9 @@ export function standbyRisks(now: ClusterInformation, after: ClusterInformation,
       const reports = [...primary, ...staying.filter((each) => each.node === node)];
       return choiceWithoutPrimary(own, reports, nowMs)?.kind !== 'refused';
     };
+    const absent = copies.map(({ node }) => node).filter((node) => !hosts(after, node));
+    if (blocksCommits(parametersOf(now, id), copies, nowMs, absent))
+      return `after this ${id} has too few replicas, and with synchronous=strict its commits wait: see holdfast db status`;
     if (staying.some(canTakeOver)) return [];
     return leaves(record.primary)
       ? `no replica of ${id} can take over from ${record.primary}: see holdfast db status`

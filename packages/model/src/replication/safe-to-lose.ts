@@ -54,6 +54,27 @@ export function safeToLose(
   return choice.kind === 'chosen' && !isSilent(primary, nowMs) ? [primary.node, ...others] : others;
 }
 
+/**
+ * True if commits would wait for replicas that are not there, once the `lost` nodes are gone. Only
+ * `synchronous=strict` has them wait. Without a primary nothing is said, as its absence is reported elsewhere.
+ * @param parameter the value of a parameter of the database resource
+ */
+export function blocksCommits(
+  parameter: (name: string) => string | undefined,
+  reports: readonly CopyReport[],
+  nowMs: number,
+  lost: readonly string[] = [],
+): boolean {
+  const primary = reports.find(({ role }) => role === 'primary');
+  if (!primary || parameter('synchronous') !== 'strict') return false;
+  const healthy = reports.filter(
+    (each) => each.role === 'replica' && !lost.includes(each.node) && !replicaProblem(each, nowMs),
+  );
+  // One of the replicas replaces a lost primary.
+  const replicas = healthy.length - (lost.includes(primary.node) ? 1 : 0);
+  return replicas < (Number(parameter('confirmations')) || 1);
+}
+
 /** Why a database instance needs attention; undefined if it does not. */
 export function replicaProblem(report: CopyReport, nowMs: number): string | undefined {
   if (report.trouble !== undefined) return report.trouble;

@@ -1,5 +1,6 @@
 import {
   acceptedLoss,
+  blocksCommits,
   type CopyReport,
   choiceWithoutPrimary,
   copyReportFromText,
@@ -24,6 +25,8 @@ export interface DatabaseOutlook {
   readonly withoutPrimary: ReadonlySet<string>;
 }
 
+const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
+
 /** Reads the records and reports of the database agents (rule 23). */
 export function databaseOutlook(
   { replica, handsOff, wallMs }: NodeContext,
@@ -34,8 +37,11 @@ export function databaseOutlook(
   const warnings: string[] = [];
   const losses = new Map<string, LostService[]>();
   const withoutPrimary = new Set<string>();
-  const addLoss = (node: string, resource: string, reason: string) =>
-    losses.set(node, [...(losses.get(node) ?? []), { resource, unpromoted: true, reason }]);
+  const addLoss = (node: string, resource: string, reason: string) => {
+    const known = losses.get(node) ?? [];
+    if (known.every((each) => each.resource !== resource))
+      losses.set(node, [...known, { resource, unpromoted: true, reason }]);
+  };
   for (const { id, maintenance } of resources) {
     const name = replicationRecordName(id);
     const attribute = privateAttribute(name);
@@ -61,15 +67,21 @@ export function databaseOutlook(
       warnings.push(`Database ${id}: ${problem}. See: holdfast db status`);
     if (!record) continue;
     const parameterOf = resourceValues(state.configuration.configuration, 'params');
-    const loss = acceptedLoss(parameterOf(id, 'synchronous'), parameterOf(id, 'maximum_lag_on_failover'));
+    const parameter = (each: string) => parameterOf(id, each);
+    const loss = acceptedLoss(parameter('synchronous'), parameter('maximum_lag_on_failover'));
     // A replica in maintenance is not monitored: its server may be down, and its agent would not report a position.
     const monitored = reports.filter(({ node }) => node === record.primary || !handsOff.coversNode(node));
     // With asynchronous replication the operator has chosen to fail over at the cost of the newest commits.
-    if (loss === true || choiceWithoutPrimary(record, monitored, wallMs, loss)?.kind !== 'refused') continue;
-    const reason = loss
-      ? 'no replica within maximum_lag_on_failover can take over'
-      : 'no replica can take over with every acknowledged commit';
-    addLoss(record.primary, id, reason);
+    if (loss !== true && choiceWithoutPrimary(record, monitored, wallMs, loss)?.kind === 'refused') {
+      const reason = loss
+        ? 'no replica within maximum_lag_on_failover can take over'
+        : 'no replica can take over with every acknowledged commit';
+      addLoss(record.primary, id, reason);
+    }
+    if (blocksCommits(parameter, reports, wallMs))
+      warnings.push(`Database ${id}: ${TOO_FEW}. See: holdfast db status`);
+    for (const { node } of reports)
+      if (blocksCommits(parameter, monitored, wallMs, [node])) addLoss(node, id, TOO_FEW);
   }
   return { warnings, losses, withoutPrimary };
 }
