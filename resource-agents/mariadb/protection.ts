@@ -43,7 +43,8 @@ export async function protect(context: Context, parts: PrimaryParts, own: CopySt
   const isBlocked = hasReplica && (await isStuck(parts, context, state, running));
   // With `on`, the steps below release the commit, since they switch the wait off.
   if (isBlocked && mode === 'strict') await releaseCommits(parts, context, running);
-  const following = hasReplica && !isBlocked ? replicas : [];
+  // Strict commits wait either way, and a replica that returns acknowledges only after the record has named it.
+  const following = mode === 'strict' || (hasReplica && !isBlocked) ? replicas : [];
   for (let step = 0; step < MOST_STEPS; step++) {
     const record = await board.readRecord();
     if (!record || record.primary !== self) return;
