@@ -66,7 +66,8 @@ order demoted-first 0: pgs:demote vip:stop symmetrical=false
       const asks = `${command} -l reboot -N ${machine.name} -n master-pg -G -q 2> /dev/null || true`;
       return machine.exec('sh', '-c', asks);
     });
-    return (await Promise.all(scores)).some((score) => Number(score) >= 100);
+    // 1000 is left from the first election, and says nothing about replication.
+    return (await Promise.all(scores)).some((score) => Number(score) === 100);
   },
   repair: async (room, name) => {
     const copy = `${PROGRAMS}/pg_basebackup -h ${VIRTUAL_ADDRESS} -U postgres -D /srv/pg/data -c fast`;
