@@ -82,7 +82,7 @@ async function eventsSince({ record }: TrialMachines, sinceMs: number): Promise<
 
 /**
  * Checks the causes of a long outage, since its length depends on the load of the machine: no operation fails or times
- * out during the planned move, and only the node that lost its power is fenced.
+ * out during the planned move, and the cluster loses only the node whose power is cut.
  */
 function expectNoDetours(events: readonly TypedEvent[]): void {
   const timeline = events.map((each) => `${new Date(each.atMs).toISOString()} ${eventText(each)}`).join('\n');
@@ -92,7 +92,8 @@ function expectNoDetours(events: readonly TypedEvent[]): void {
   );
   const failed = move.filter((each) => each.event === 'operation-ended' && each.fields.failed);
   expect(failed.map(eventText), timeline).toEqual([]);
-  expect(events.filter(({ event }) => event === 'fenced').map(eventText), timeline).toHaveLength(1);
+  const lost = events.flatMap((each) => (each.event === 'member-lost' ? [each.fields.node] : []));
+  expect(new Set(lost).size, timeline).toBe(1);
 }
 
 function writeRow(name: string, { movedMs, killedMs }: DesignResult): void {
