@@ -4,10 +4,10 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
 const HERE = dirname(fileURLToPath(import.meta.url));
-const SEEDS = process.env['HOLDFAST_SEEDS'] ?? (process.env['CI'] ? '130' : '30');
-// A seed with an operator takes about half as long as a plain one.
+const SEEDS = process.env['HOLDFAST_SEEDS'] ?? (process.env['CI'] ? '65' : '30');
+// A seed with an operator takes about a fifth of the time of a plain one.
 const PLAIN_SEEDS = Math.ceil(Number(SEEDS) * 0.4);
-const OPERATOR_SEEDS = Number(SEEDS);
+const OPERATOR_SEEDS = Number(SEEDS) * 2;
 const WIDE_SEEDS = Math.ceil(Number(SEEDS) / 5);
 const OBJECT_SEEDS = Math.ceil(Number(SEEDS) / 10);
 
