@@ -1,4 +1,4 @@
-import { parseCib } from '@holdfast/formats';
+import { ConfigurationDraft, parseCib, setResourceValue } from '@holdfast/formats';
 import { copyReportToText, replicationRecordToText } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DbStatus } from '../src/commands/db/status.ts';
@@ -137,4 +137,32 @@ test('a node is not safe to lose if the cluster would then have no quorum, or pr
   expect(withForecast(database, { forecast, nodes }).safeToLose).toEqual(['n3']);
   expect(withForecast(database, { nodes }).safeToLose).toEqual(database.safeToLose);
   expect(withForecast(database, { nodes: [...nodes, { state: 'fenced' }] }).safeToLose).toEqual([]);
+});
+
+test('a strict primary without a replica is shown as blocked, and no node is safe to lose', async () => {
+  const record = replicationRecordToText({
+    revision: 4,
+    term: 2,
+    primary: 'n1',
+    acknowledgement: { count: 0, among: [] },
+    promotions: [],
+  });
+  const option = `<cluster_property_set id="replication-of-pg"><nvpair id="v" name="replication-of-pg" value="${record}"/>
+    </cluster_property_set>`;
+  const report = (role: 'primary' | 'building') => ({
+    'private:replication-of-pg': copyReportToText({ node: '', role, atMs: Date.now() }),
+  });
+  const nodes = { n1: report('primary'), n2: report('building') };
+  const { configuration, status, ...rest } = cluster('provider="holdfast" type="postgres"', option, nodes);
+  const draft = new ConfigurationDraft(configuration);
+  setResourceValue(draft, 'pg', 'params', 'synchronous', 'strict');
+  const online = status.nodes.map((node) => ({ ...node, crmd: 'online' as const }));
+  server.information = {
+    ...rest,
+    configuration: draft.configuration(),
+    status: { ...status, nodes: online },
+  };
+  const { out } = await runAt(server.socket, DbStatus, []);
+  expect(out).toContain('pg: commits wait until more replicas are healthy');
+  expect(out).toContain('safe to lose: none');
 });

@@ -18,8 +18,11 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   const safe = database.safeToLose;
   const { count = 0, among = [] } = record?.acknowledgement ?? {};
+  const demand = database.blocked
+    ? paint.bad('commits wait until more replicas are healthy')
+    : demandText(count, among);
   return [
-    `${paint.bold(id)}:${record ? ` ${demandText(count, among)}` : ''}${replicaSet ? ` ${votesText(replicaSet)}` : ''}`,
+    `${paint.bold(id)}:${record ? ` ${demand}` : ''}${replicaSet ? ` ${votesText(replicaSet)}` : ''}`,
     ...rows.map((row) =>
       `  ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd(),
     ),

@@ -26,6 +26,8 @@ export interface DatabaseView {
   readonly safeToLose: readonly string[];
   /** Absent for agents that keep none. */
   readonly record?: ReplicationRecord;
+  /** Present while commits wait for more healthy replicas than there are, as with `synchronous=strict`. */
+  readonly blocked?: true;
   /** Present if the database elects its own primary. Such a database has no `record`. */
   readonly replicaSet?: ReplicaSetState;
   /** The nodes on which it is in maintenance, so that their reports may be out of date. Absent if there are none. */
@@ -50,7 +52,8 @@ export function readDatabases(information: ClusterInformation, nowMs: number): D
       const safe = safeToLose(record, copies, nowMs).filter(
         (node) => !blocksCommits(parametersOf(information, id), online, nowMs, [node]),
       );
-      return { id, copies, safeToLose: safe, ...(record ? { record } : {}) };
+      const blocked = blocksCommits(parametersOf(information, id), online, nowMs);
+      return { id, copies, safeToLose: safe, ...(record ? { record } : {}), ...(blocked ? { blocked } : {}) };
     }
     return databaseOfPgsql(information, id) ?? [];
   });
