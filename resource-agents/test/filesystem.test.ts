@@ -52,8 +52,10 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
       sh(`cd "${directory}" && (trap "" TERM; sleep 60 >/dev/null 2>&1 &)`);
     });
     expect(listMounts().map((mount) => mount.directory)).not.toContain(directory);
-    // A namespace that another test made while it was mounted holds it until that test ends.
-    await expect.poll(() => sh('losetup -a'), { timeout: 20_000 }).not.toContain(image);
+    // A mount namespace that another test created meanwhile may hold the loop device. The kernel frees it afterwards.
+    expect(sh(`losetup --list --noheadings --output AUTOCLEAR --associated "${image}"`).trim()).toMatch(
+      /^1?$/,
+    );
     await agents.expectCode('filesystem', 'start', parameters, 0);
     expect(sh(`cat "${directory}/data"`)).toBe('kept');
     await agents.expectCode('filesystem', 'stop', parameters, 0);
