@@ -129,8 +129,10 @@ test('a token and a key are read from a pipe that is still empty', async () => {
 test('configure restore undoes the first attribute of a node', async () => {
   const out = await succeed(`holdfast configure property cluster-recheck-interval=4min
     version=$(holdfast configure versions --last 1 | awk 'NR==1 { print $1 }')
+    # The next version changes only a runtime record, and is therefore not listed.
+    holdfast configure property other_REPL_INFO=unlisted >/dev/null
     holdfast node attribute ${second} set rack a >/dev/null
-    holdfast configure restore $version >/dev/null
+    holdfast configure restore $((version + 1)) >/dev/null
     holdfast configure show`);
   expect(out).not.toContain('rack');
 }, 60_000);

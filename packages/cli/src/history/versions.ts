@@ -40,8 +40,10 @@ export async function fetchMembership(
   client: ControlClient,
   name: string,
 ): Promise<(node: string) => boolean> {
-  const atMs = (await fetchVersions(client, 0)).find((each) => each.version === versionNumber(name))?.atMs;
-  if (atMs === undefined) return () => false;
+  // A version that changed only runtime records is not listed, so the newest listed one before it stands in.
+  const earlier = (await fetchVersions(client, 0)).filter((each) => each.version <= versionNumber(name));
+  if (earlier.length === 0) return () => false;
+  const atMs = earlier.reduce((newest, each) => Math.max(newest, each.atMs), 0);
   const { events } = await client.history({ sinceMs: atMs, untilMs: Date.now(), words: [' joined'] });
   const actions = new Set(events.map(({ fields }) => fields.action));
   return (node) => !actions.has(`member ${node} joined`);
