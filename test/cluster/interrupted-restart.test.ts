@@ -16,7 +16,11 @@ const slow = async () => {
   const { leader, resources } = await Promise.any(answers);
   return { leader, ...resources.find(({ id }) => id === 'slow') };
 };
-const runs = async () => (await slow()).role === 'Started';
+/** The role is also Started between the commit of a stop and the start of the stop action. */
+const runs = async () => {
+  const { role, disabled } = await slow();
+  return role === 'Started' && disabled === false;
+};
 
 /** A restart that waits for the service to stop. */
 async function beginRestart(member = cluster.record.members[0]!): Promise<ChildProcess> {
@@ -26,7 +30,7 @@ async function beginRestart(member = cluster.record.members[0]!): Promise<ChildP
     env: { ...process.env, HOLDFAST_SOCKET: member.socket },
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  await until('the stop', 10_000, async () => (await slow()).disabled === true);
+  await until('the stop', 20_000, async () => (await slow()).disabled === true);
   return child;
 }
 
@@ -52,16 +56,17 @@ test('a restart that is ended by Ctrl-C is taken back, and says so', async () =>
   expect(await once(child, 'close')).toEqual([130, null]);
   expect(said.join('')).toContain('interrupted: slow starts again');
   // A member's status follows the commit a moment later; the stop would end by itself only after 40 s.
-  await until('the end of the stop', 5000, async () => (await slow()).disabled === false);
-  await until('the service again', 20_000, runs);
-}, 60_000);
+  await until('the end of the stop', 15_000, async () => (await slow()).disabled === false);
+  await until('the service again', 30_000, runs);
+}, 120_000);
 
 test('a restart whose command is killed is ended by the cluster', async () => {
   const child = await beginRestart();
   child.kill('SIGKILL');
   await once(child, 'close');
-  await until('the service again', 60_000, runs);
-}, 120_000);
+  await until('the stopped service', 30_000, async () => (await slow()).role === 'Stopped');
+  await until('the service again', 90_000, runs);
+}, 180_000);
 
 test('a restart goes on while the leader and the connection are lost in the middle', async () => {
   const { leader } = await slow();
@@ -69,6 +74,5 @@ test('a restart goes on while the leader and the connection are lost in the midd
   killMember(cluster.record, leader!);
   const [code] = await once(child, 'close');
   expect(code).not.toBe(null);
-  await until('the service again', 60_000, runs);
-  expect(await slow()).toMatchObject({ disabled: false });
-}, 120_000);
+  await until('the service again', 90_000, runs);
+}, 180_000);

@@ -9,8 +9,10 @@ import { closeInheritedDescriptors } from '${MODULE}';
 closeInheritedDescriptors();
 const left = closeInheritedDescriptors();
 const { execFileSync } = await import('node:child_process');
-const given = execFileSync('/bin/sh', ['-c', 'sleep 0.2 & readlink /proc/$!/fd/*'], { encoding: 'utf8' });
-console.log(JSON.stringify({ left, given: given.trim().split('\\n').filter((each) => !each.includes('/proc')).length }));
+// ls lists its own descriptors, among them the directory that it is reading.
+const listed = execFileSync('ls', ['-l', '/proc/self/fd'], { encoding: 'utf8' }).split('\\n');
+const given = listed.filter((line) => line.includes(' -> ') && !line.includes(' -> /proc/')).length;
+console.log(JSON.stringify({ left, given }));
 `;
 
 test.runIf(existsSync('/proc/self/fdinfo') && existsSync('/bin/bash'))(
