@@ -88,6 +88,14 @@ test('a version is compared and restored; nobody sees a password', async () => {
   expect(await run(ConfigureDiff, 'x')).toMatchObject({ code: 64 });
 });
 
+test('a restore removes the first attribute of a node although the history no longer lists the version', async () => {
+  const base = server.state;
+  await run(Configure, 'node n2 attributes standby=on');
+  server.version = { base, changes: [] };
+  expect(await run(ConfigureRestore, '0')).toMatchObject({ code: 0 });
+  expect(server.state.configuration.nodes).toMatchObject([{ name: 'n2', attributes: [] }]);
+});
+
 test('nobody sees what an agent calls private either', async () => {
   const base = server.state;
   await run(Configure, 'primitive ip ocf:acme:vip params ip=192.0.2.1 vault=old');

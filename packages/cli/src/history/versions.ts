@@ -33,8 +33,8 @@ function versionOf({ event, atMs, fields }: HistoryEvent): Version[] {
 }
 
 /**
- * Returns true if a node was already a member when a version was committed. False for all nodes if the history no
- * longer reaches back to that version. @throws HoldfastError
+ * Returns true if a node was already a member when a version was committed. If the history no longer reaches back to
+ * that version, only the nodes whose join it still records count as later ones. @throws HoldfastError
  */
 export async function fetchMembership(
   client: ControlClient,
@@ -42,7 +42,6 @@ export async function fetchMembership(
 ): Promise<(node: string) => boolean> {
   // A version that changed only runtime records is not listed, so the newest listed one before it stands in.
   const earlier = (await fetchVersions(client, 0)).filter((each) => each.version <= versionNumber(name));
-  if (earlier.length === 0) return () => false;
   const atMs = earlier.reduce((newest, each) => Math.max(newest, each.atMs), 0);
   const { events } = await client.history({ sinceMs: atMs, untilMs: Date.now(), words: [' joined'] });
   const actions = new Set(events.map(({ fields }) => fields.action));
