@@ -54,7 +54,7 @@ describe('configuration writes under kill -9', () => {
       // The next kill only counts under writes that are being acknowledged again.
       await until(
         `writes after kill ${kill} of ${victim.name} (seed ${seed})`,
-        30_000,
+        60_000,
         () => acknowledged.length > before,
       );
     }

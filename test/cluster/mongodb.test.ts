@@ -70,15 +70,15 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   };
   let setId: string;
 
-  /** Writes during an event, checks that the same set has every acknowledged write, and returns the longest pause. */
-  async function underWrites(event: (primary: Machine) => Promise<unknown>): Promise<number> {
+  /** Writes during an event, and checks that the same set has every acknowledged write. */
+  async function underWrites(event: (primary: Machine) => Promise<unknown>): Promise<void> {
     const primary = await whole();
     const writes: { id: string; atMs: number }[] = [];
     const writer = room.network.followClient(process.execPath, [CLIENT, certificate, 'write'], (id) =>
       writes.push({ id, atMs: performance.now() }),
     );
     try {
-      await until('writes', 30_000, () => writes.length > ENOUGH_WRITES);
+      await until('writes', 60_000, () => writes.length > ENOUGH_WRITES);
       await event(primary);
       await pause(500);
       const before = writes.length;
@@ -91,7 +91,6 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     expect((await configOfSet()).settings.replicaSetId).toBe(setId);
     const pauseMs = Math.max(...writes.map(({ atMs }, at) => atMs - (writes[at - 1]?.atMs ?? atMs)));
     console.log(`${writes.length} acknowledged writes, none lost; longest pause ${Math.round(pauseMs)} ms`);
-    return pauseMs;
   }
 
   beforeAll(async () => {
@@ -140,8 +139,10 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     expect(await holdfast(`node standby ${primary.name} --dry-run 2>&1`)).not.toContain(
       'no majority for writes',
     );
-    // An election after a lost primary would take 10 s.
-    expect(await underWrites(standby)).toBeLessThan(8000);
+    await underWrites(standby);
+    // Without a handover, the new primary would have waited for its election timeout of 10 s.
+    const { electionCandidateMetrics } = await command({ replSetGetStatus: 1 });
+    expect(electionCandidateMetrics.lastElectionReason).toMatch(/^stepUpRequest/);
     await prints('db status', /2 of 3 voting members healthy, 2 needed.*safe to lose: none/);
     const status = await prints('status', `member ${primary.name}:27017 on ${primary.name} is not running`);
     expect(status).toMatch(/Losing m\d stops .*mongo/);

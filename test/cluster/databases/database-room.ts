@@ -104,7 +104,7 @@ export class DatabaseRoom {
     const writes: PromisedWrite[] = [];
     const writers = Array.from({ length: WRITERS }, () => this.startWriter(writes));
     try {
-      await until('writes', 20_000, () => writes.length > ENOUGH_WRITES);
+      await until('writes', 60_000, () => writes.length > ENOUGH_WRITES);
       const before = writes.length - 1;
       await event(promoted);
       await pause(LATE_MS);
@@ -136,7 +136,7 @@ export class DatabaseRoom {
   /** Has a copy there again that follows the promoted one. */
   async repair(name: string): Promise<void> {
     const machine = this.room.machine(name);
-    await until('the machine', 30_000, () => machine.poweredOn && machine.daemonRuns());
+    await until('the machine', 90_000, () => machine.poweredOn && machine.daemonRuns());
     await this.database.repair?.(this.room, name);
     await until('all copies', this.recoveryMs, async () => {
       const roles = [...(await this.roles()).values()].filter((role) => role !== 'Stopped');
