@@ -6,13 +6,16 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { killMember } from '../../packages/cli/src/dev/dev-faults.ts';
 import { ControlClient } from '../../packages/client/src/index.ts';
 import { ROOT, startLoopbackCluster } from '../cluster/loopback-cluster.ts';
+import { until } from '../cluster/namespaces/run-command.ts';
 import { missingChromium } from './chromium.ts';
 import { openBrowser } from './open-browser.ts';
 
 const reason = missingChromium();
 const HOLDFAST = `${ROOT}/packages/cli/dist/bundle/holdfast`;
 const PORT = 7430;
-const SLOW = { timeout: 45_000 };
+/** The program that serves the page has a low priority, and a busy machine keeps it waiting. Milliseconds. */
+const STEP_MS = 90_000;
+const SLOW = { timeout: 2 * STEP_MS };
 
 /** Real daemons, real commands, a real browser. Each test goes on with the cluster that the one before has left. */
 describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped: ${reason})` : ''}`, () => {
@@ -25,7 +28,8 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
   beforeAll(async () => {
     cluster = await startLoopbackCluster({
       example: `${ROOT}/examples/first-cluster`,
-      restartDelayMs: 4_000,
+      // A member that is killed stays down until a test starts it, so that the page cannot miss its absence.
+      restartDelayMs: 3_600_000,
       settings: ({ addresses }) => ({ dashboard: `${addresses[0]?.split(':')[0]}:${PORT}` }),
     });
     browser = await openBrowser();
@@ -38,6 +42,7 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
   });
 
   const socketOf = (at: number): string => cluster.record.members[at]?.socket ?? '';
+  const statusOfN2 = () => new ControlClient({ socketPath: socketOf(1) }).status();
   const addressOf = (at: number): string =>
     `https://${cluster.record.members[at]?.addresses[0]?.split(':')[0]}:${PORT}`;
   const holdfast = (...words: string[]): string => {
@@ -50,6 +55,7 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
   };
   const open = async (url: string): Promise<Page> => {
     const opened = await browser.newPage();
+    opened.setDefaultTimeout(STEP_MS);
     opened.on('console', (message) => {
       // A refused request and a member that is gone are told there, too.
       if (message.type() === 'error' && !/Failed to load resource/.test(message.text()))
@@ -86,7 +92,11 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
   });
 
   it('shows what a move leads to, and moves', SLOW, async () => {
-    const { resources } = await new ControlClient({ socketPath: socketOf(1) }).status();
+    // The first monitors may still be under way when all services run.
+    const { resources } = await until('an idle cluster', STEP_MS, async () => {
+      const status = await statusOfN2();
+      return status.transition?.state === 'idle' && status;
+    });
     const from = resources.find(({ id }) => id === 'web')?.nodes[0] ?? '';
     const to = ['n1', 'n2', 'n3'].find((name) => name !== from) ?? '';
     await page.getByRole('button', { name: 'web', exact: true }).click();
@@ -95,7 +105,7 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
     await dialog.getByRole('button', { name: 'Move', exact: true }).click();
     await dialog.getByText(`web stops on ${from} and starts on ${to}`).waitFor();
     await dialog.getByText(`holdfast resource move web ${to}`, { exact: true }).waitFor();
-    expect((await new ControlClient({ socketPath: socketOf(1) }).status()).transition?.state).toBe('idle');
+    expect((await statusOfN2()).transition?.state).toBe('idle');
     await dialog.getByRole('button', { name: `Move web to ${to}` }).click();
     await dialog.getByText(`web runs on ${to}`).waitFor();
     await page.keyboard.press('Escape');
@@ -121,6 +131,11 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
     await killMember(cluster.record, 'n3');
     await page.getByRole('region', { name: 'Problems' }).getByText(/^n3 /).first().waitFor();
     await page.getByRole('button', { name: /^n3 (off|lost|offline)/ }).waitFor();
+    // The fence agent would kill a daemon that was started earlier.
+    await until('the fencing of n3', STEP_MS, async () =>
+      (await statusOfN2()).nodes.some(({ name, state }) => name === 'n3' && state === 'fenced'),
+    );
+    cluster.supervisor.start(cluster.record.members[2]!);
   });
 
   it('lets people with a token in, who may do what their role may', SLOW, async () => {
@@ -147,6 +162,10 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
   });
 
   it('ends with the token', SLOW, async () => {
+    // The page may have found another member before the cluster has found another leader.
+    await until('another leader', STEP_MS, async () =>
+      ['n2', 'n3'].includes((await statusOfN2()).leader ?? ''),
+    );
     const user = 'bob';
     const token = holdfast('dashboard', 'token', 'create', user, '--role', 'operator');
     const other = await open(`${addressOf(1)}/#key=${token}`);
@@ -156,12 +175,14 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
       .find((line) => line.includes(user));
     holdfast('dashboard', 'token', 'revoke', mine?.split(' ')[0] ?? '');
     // A member that was just asked about a token remembers it for five seconds.
-    await expect
-      .poll(() => other.reload().then(() => other.getByLabel('Token', { exact: true }).isVisible()), {
-        timeout: 15_000,
-        interval: 1_000,
-      })
-      .toBe(true);
+    const field = other.getByLabel('Token', { exact: true });
+    const isSignedOut = async () => {
+      await other.reload();
+      // A page that has loaded shows neither of them until its server has answered.
+      await field.or(other.getByText(`${user} (operator)`)).waitFor();
+      return field.isVisible();
+    };
+    await expect.poll(isSignedOut, { timeout: 45_000, interval: 1_000 }).toBe(true);
     expect(complaints).toEqual([]);
   });
 });

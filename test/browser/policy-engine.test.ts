@@ -14,20 +14,19 @@ const LARGEST_BYTES = 500_000;
 const SEEDS = 40;
 const reason = missingChromium();
 
-/** Simulates every document and writes the digest of all answers into the page. */
-const PAGE = `<!doctype html><title>holdfast</title><pre id="result"></pre><script src="bundle.js"></script><script>
-(async () => {
-  const out = document.getElementById('result');
-  try {
-    const answers = [];
-    for (const text of await (await fetch('documents.json')).json()) answers.push(simulateText(text));
-    const bytes = new TextEncoder().encode(answers.join('\\n'));
-    const digest = await crypto.subtle.digest('SHA-256', bytes);
-    const hex = [...new Uint8Array(digest)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
-    out.textContent = 'digest:' + hex;
-  } catch (error) { out.textContent = 'error:' + error; }
-})();
+/**
+ * Simulates every document and writes all answers into the page. It awaits nothing, since Chromium's virtual time does
+ * not wait for work on other threads before the page is printed.
+ */
+const PAGE = `<!doctype html><title>holdfast</title><pre id="result" hidden></pre>
+<script src="bundle.js"></script><script src="documents.js"></script><script>
+const out = document.getElementById('result');
+try {
+  out.textContent = 'answers:' + encodeURIComponent(documents.map((text) => simulateText(text)).join('\\n'));
+} catch (error) { out.textContent = 'error:' + error; }
 </script>`;
+
+const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 let bundle = '';
 beforeAll(async () => {
@@ -53,7 +52,7 @@ describe('the policy engine in a browser', () => {
       const files: Record<string, [type: string, body: string]> = {
         '/': ['text/html', PAGE],
         '/bundle.js': ['text/javascript', bundle],
-        '/documents.json': ['application/json', JSON.stringify(documents)],
+        '/documents.js': ['text/javascript', `const documents = ${JSON.stringify(documents)};`],
       };
       const server = createServer((request, response) => {
         const [type, body] = files[request.url ?? ''] ?? ['text/plain', ''];
@@ -62,8 +61,9 @@ describe('the policy engine in a browser', () => {
       await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
       try {
         const page = await loadPage(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, 90_000);
-        const digest = createHash('sha256').update(here).digest('hex');
-        expect(/(?:digest|error):[^<]*/.exec(page)?.[0]).toBe(`digest:${digest}`);
+        const [, kind, text = ''] = /<pre[^>]*>(answers|error):([^<]*)/.exec(page) ?? [];
+        expect(kind, text.slice(0, 1000)).toBe('answers');
+        expect(digestOf(decodeURIComponent(text))).toBe(digestOf(here));
       } finally {
         server.close();
         server.closeAllConnections();

@@ -21,6 +21,8 @@ const DUMMY = '/usr/lib/ocf/resource.d/pacemaker/Dummy';
 const TELLING_MS = 300;
 /** Calls that change nothing: they can be repeated until the members have told each other. */
 const QUESTION = /\s(-G|--query)\b|^attrd_updater .*-Q\b/;
+/** The score of another member arrives through the log, also where the recording has no pause for that. */
+const SCORE_OF_PEER = /crm_attribute -p -G -N n2\b/;
 const RECORDINGS = [
   'nodes',
   'cluster-options',
@@ -65,7 +67,8 @@ describe('commands that agents call answer as the reference does', () => {
         expect({ command, ...got }).toEqual({ command, code, stdout, errors: errorsOf(stderr) });
         return true;
       };
-      if (afterPause && QUESTION.test(command)) await until(command, 10_000, compare);
+      if ((afterPause && QUESTION.test(command)) || SCORE_OF_PEER.test(command))
+        await until(command, 10_000, compare);
       else {
         if (afterPause) await pause(TELLING_MS);
         await compare();

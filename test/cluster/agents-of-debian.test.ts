@@ -85,9 +85,13 @@ describe.skipIf(reason)("Debian's agents, unchanged", () => {
     expect(await attributeOf('cable', 'ethmonitor-eth2')).toBe('1');
     for (const id of ['page', 'new-page']) {
       const { disk } = room.machine((await room.holderOf(id)) ?? '');
-      const text = await until('the page', 10_000, () => readFileSync(join(disk, `${id}.html`), 'utf8'));
-      expect(text).toContain('<h2>Cluster Summary</h2>');
-      expect(text).toContain('IPaddr2');
+      // The file is empty for a moment whenever it is written anew.
+      await until('the page', 30_000, () => {
+        const text = readFileSync(join(disk, `${id}.html`), 'utf8');
+        expect(text).toContain('<h2>Cluster Summary</h2>');
+        expect(text).toContain('IPaddr2');
+        return true;
+      });
     }
     // Both have to keep still for a while before they count.
     await until(
@@ -112,7 +116,7 @@ describe.skipIf(reason)("Debian's agents, unchanged", () => {
 
   test('stop', async () => {
     const all = [...ids(REPORTERS), ...ids(OTHERS), 'full'];
-    await room.machines[0]?.holdfast(`resource stop ${all.join(' ')}`);
+    await room.machines[0]?.holdfast(`resource stop ${all.join(' ')}`, 100_000);
     const { resources } = await room.status();
     expect(resources.filter(({ id, role }) => all.includes(id) && role !== 'Stopped')).toEqual([]);
     for (const machine of room.machines)

@@ -49,8 +49,9 @@ describe.skipIf(reason)("Pacemaker's own agents, unchanged", () => {
       const now = await room.holderOf('vip');
       return now !== undefined && now !== before && now;
     });
-    await room.network.heal(machine, ['public']);
+    // The address has no stickiness, and may move back once the cable is plugged in.
     expect(await room.machine(after).exec('ip', 'address', 'show', 'eth2')).toContain('10.77.2.100');
+    await room.network.heal(machine, ['public']);
     expect(room.power.orders).toEqual([]);
   }, 120_000);
 

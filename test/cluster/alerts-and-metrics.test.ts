@@ -37,6 +37,15 @@ describe('a member is killed while people want to know', () => {
     }
   };
 
+  /** Waits until every member is online, the service runs, and nothing is under way. */
+  const settled = () =>
+    until('the cluster to settle', 60_000, async () => {
+      const status = await clientOf(cluster.record.members[0]!).status();
+      const isOnline = status.nodes.every(({ state }) => state === 'online');
+      const runs = status.resources.some(({ id, role }) => id === 'web' && role === 'Started');
+      return isOnline && runs && status.transition?.state === 'idle' && status;
+    });
+
   /** A receiver of webhooks on this machine. */
   const startReceiver = () =>
     new Promise<void>((resolve) => {
@@ -83,11 +92,11 @@ describe('a member is killed while people want to know', () => {
   }, 30_000);
 
   test('its loss is told once, also to a receiver that was down, and delays no recovery', async () => {
-    const status = await clientOf(cluster.record.members[0]!).status();
+    const status = await settled();
     const home = status.resources.find(({ id }) => id === 'web')!.nodes[0]!;
     const others = cluster.record.members.flatMap(({ name }, index) => (name === home ? [] : [index]));
     killMember(cluster.record, home);
-    await until('the service elsewhere', 20_000, async () => {
+    await until('the service elsewhere', 60_000, async () => {
       const now = await clientOf(cluster.record.members[others[0]!]!).status();
       const web = now.resources.find(({ id }) => id === 'web');
       return web?.role === 'Started' && web.nodes[0] !== home;
@@ -96,9 +105,10 @@ describe('a member is killed while people want to know', () => {
     const told = () => posted.flatMap(({ events }) => events);
     const ofKind = (wanted: string) => told().filter(({ kind }) => kind === wanted);
     const lost = () => told().filter(({ text }) => text === `Node ${home} is now lost`);
+    // An event that found no receiver three times is tried again after a minute.
     await until(
       'the webhook',
-      60_000,
+      90_000,
       () => lost().length > 0 && ofKind('fencing').length > 0 && ofKind('resource').length > 0,
     );
     expect(lost()).toHaveLength(1);
@@ -111,7 +121,7 @@ describe('a member is killed while people want to know', () => {
     ];
     await until('both in the file', 30_000, () => wanted.every((text) => written(text).length > 0));
     for (const text of wanted) expect(written(text)).toHaveLength(1);
-  }, 120_000);
+  }, 240_000);
 
   test('every member says which alert does not get through, without its secrets', async () => {
     const about =
@@ -169,7 +179,7 @@ describe('a member is killed while people want to know', () => {
     expect(await holdfast(0, 'configure', 'alert', 'own', agent, 'select', 'nodes')).toMatchObject({
       code: 0,
     });
-    const { leader, nodes: before } = await clientOf(cluster.record.members[0]!).status();
+    const { leader, nodes: before } = await settled();
     const livesOf = new Map(before.map(({ name, incarnation }) => [name, incarnation]));
     const victim = cluster.record.members.find(({ name }) => name !== leader)!.name;
     const lines = () =>
@@ -184,14 +194,14 @@ describe('a member is killed while people want to know', () => {
       );
     };
     killMember(cluster.record, victim);
-    await until('the first attempt', 20_000, () => lines().some((line) => line[2] === victim));
+    await until('the first attempt', 60_000, () => lines().some((line) => line[2] === victim));
     const [teller, id] = lines().find((line) => line[2] === victim)!;
     expect(teller).toBe(leader);
     const other = cluster.record.members.findIndex(({ name }) => name !== leader && name !== victim);
-    await until('its return', 30_000, () => isBack(victim, other));
+    await until('its return', 60_000, () => isBack(victim, other));
     rmSync(hang);
     killMember(cluster.record, leader!);
-    await until('the second', 30_000, () => lines().some((line) => line[1] === id && line[0] !== leader));
-    await until('the return of the leader', 30_000, () => isBack(leader!, other));
-  }, 120_000);
+    await until('the second', 60_000, () => lines().some((line) => line[1] === id && line[0] !== leader));
+    await until('the return of the leader', 60_000, () => isBack(leader!, other));
+  }, 300_000);
 });

@@ -40,6 +40,15 @@ listen db
 ${servers('port 8008')}
 `;
 
+/**
+ * The cluster stops a service without waiting for balancers, so this one goes on for a second after SIGTERM. A server
+ * that ended at once would sometimes cut off a request that it had accepted.
+ */
+const GRACEFUL_SERVER = `
+import os, signal, threading
+signal.signal(signal.SIGTERM, lambda *_: threading.Timer(1, os._exit, [0]).start())
+${WEB_SERVER}`;
+
 const CONFIGURATION = (folder: string) => `
 primitive web ocf:holdfast:service params command="exec python3 ${folder}/web.py" ready_tcp=127.0.0.1:8000 \
   op monitor interval=5s timeout=20s
@@ -81,8 +90,10 @@ describe.skipIf(reason)('an HAProxy that asks the daemons', () => {
 
   beforeAll(async () => {
     await room.open(3, { balancers: '0.0.0.0' });
-    writeFileSync(join(room.directory, 'web.py'), WEB_SERVER);
+    writeFileSync(join(room.directory, 'web.py'), GRACEFUL_SERVER);
     await room.configure(`${roomConfiguration(room)}${CONFIGURATION(room.directory)}`);
+    // HAProxy calls every server UP until its first check, whether or not it runs.
+    await room.settled();
     writeFileSync(join(room.directory, 'haproxy.cfg'), haproxy(socket()));
     const arguments_ = ['-db', '-f', join(room.directory, 'haproxy.cfg')];
     started.push(room.network.followClient('haproxy', arguments_, () => undefined));
@@ -101,7 +112,7 @@ describe.skipIf(reason)('an HAProxy that asks the daemons', () => {
   test('sends clients away from a machine in standby before they notice, and back', async () => {
     await untilStates('web', { m1: /^UP/, m2: /^UP/, m3: /^UP/ });
     started.push(askAllTheTime(room.network, 'http://127.0.0.1:8080/', answers));
-    await until('answers of all', 20_000, () => new Set(answers).size === 3);
+    await until('answers of all', 20_000, () => room.machines.every(({ name }) => answers.includes(name)));
     const before = answers.length;
     const cli = (command: string) => room.machine('m1').holdfast(command);
     await cli('node standby m2');

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseStatements } from '@holdfast/formats';
@@ -108,8 +108,10 @@ describe.skipIf(skipped)('resources of five agents that are changed while they r
   }
 
   async function restart(machine: Machine): Promise<void> {
+    const pid = readFileSync(join(machine.options.directory, 'holdfastd.pid'), 'utf8').trim();
     await machine.signalDaemon('KILL');
-    await pause(300);
+    // A daemon that is killed while it waits for the disk keeps the lock of its store for that long.
+    await until('the end of the daemon', 30_000, () => !existsSync(`/proc/${machine.pid}/root/proc/${pid}`));
     machine.startDaemon();
     await machine.answering();
   }
@@ -207,11 +209,13 @@ clone deaf-clone deaf meta notify=true clone-max=1
       },
       { force: true },
     );
-    const told = await until('its failure', 30_000, async () =>
-      (await room.status()).resources.find(({ id, failed }) => id === 'typo' && failed),
-    );
-    expect(told).toMatchObject({ role: 'Stopped', blocked: true, nodes: [] });
-    expect(told.reason).toContain('parameter place is required');
+    // The members report their probes one after the other.
+    await until('its failure', 30_000, async () => {
+      const told = (await room.status()).resources.find(({ id }) => id === 'typo');
+      expect(told).toMatchObject({ role: 'Stopped', failed: true, blocked: true, nodes: [] });
+      expect(told?.reason).toContain('parameter place is required');
+      return true;
+    });
     await pause(10_000);
     await editConfiguration(client(), (draft) => draft.delete(['typo']));
     await runs([]);

@@ -24,9 +24,11 @@ describe('a daemon that is killed and comes back before it counts as lost', () =
   const statusFrom = (name: string): Promise<StatusReport> =>
     clientOf(cluster.record.members.find((member) => member.name === name)!).status({ timeoutMs: 2000 });
 
+  /** The member that runs the service, once nothing is under way. A failed service is "Started" until it is stopped. */
   const homeOf = (status: StatusReport): string | undefined => {
     const web = status.resources.find((resource) => resource.id === 'web');
-    return web?.role === 'Started' ? web.nodes[0] : undefined;
+    const isIdle = status.transition?.state === 'idle';
+    return isIdle && web?.role === 'Started' && !web.failed ? web.nodes[0] : undefined;
   };
 
   /** Times the service has failed on a member, as the cluster counts them. */

@@ -21,7 +21,9 @@ const AGENT = `#!/bin/sh
 [ -n "$OCF_RESKEY_seen" ] && readlink /proc/$$/fd/* > "$OCF_RESKEY_seen.$1"
 pid=$(cat "$OCF_RESKEY_seen.pid" 2> /dev/null)
 case "$1" in
-start) setsid $OCF_RESKEY_runs < /dev/null > /dev/null 2>&1 & echo $! > "$OCF_RESKEY_seen.pid" ;;
+start) setsid $OCF_RESKEY_runs < /dev/null > /dev/null 2>&1 & echo $! > "$OCF_RESKEY_seen.pid"
+  # The first monitor must not come before the child has become the service.
+  until grep -qx sleep /proc/$!/comm && grep -q sleep /proc/$!/cmdline; do [ -e /proc/$! ] || exit 1; done ;;
 stop) [ -z "$pid" ] || kill "$pid"; rm -f "$OCF_RESKEY_seen.pid" ;;
 monitor) grep -q sleep "/proc/$pid/cmdline" 2> /dev/null || exit 7 ;;
 meta-data) cat <<END
@@ -148,7 +150,9 @@ describe.each([
       until(text, 40_000, () => member.processesWith(text).find((pid) => !before.includes(pid)));
     const spawner = await fresh('spawner.mjs');
     const services = [await fresh(theirs), await fresh(ours)];
-    for (const pid of services) expect(descriptorsOf(pid)).toEqual(Array(3).fill(expect.anything()));
+    // A program opens its libraries for a moment when it starts. A descriptor that it has inherited stays open.
+    for (const pid of services)
+      await expect.poll(() => descriptorsOf(pid)).toEqual(Array(3).fill(expect.anything()));
     // The spawner has descriptors of its own, towards what it runs, but none of the daemon's.
     const daemons = descriptorsOf(member.pid()).slice(3).map(targetOf);
     const shared = descriptorsOf(spawner)

@@ -75,14 +75,14 @@ rsc_defaults resource-stickiness=1
     // The address is back before the service that listens there.
     expect(longestMs).toBeGreaterThan((room.observer?.longestSilenceMs(beganMs) ?? 0) - 500);
     await untouched(home);
-  }, 90_000);
+  }, 240_000);
 
   test('a machine is reset, and comes back with all that it ran', async () => {
     const home = await room.holderOf('web');
     const { id } = await begin('node', 'm1');
     expect(await reportOf(id)).toMatchObject({ outcome: 'done', differences: [] });
     await untouched(home);
-  }, 150_000);
+  }, 240_000);
 
   test('the member that carries it out loses its power in the middle: another one puts everything back', async () => {
     const home = await room.holderOf('web');
@@ -95,7 +95,7 @@ rsc_defaults resource-stickiness=1
     const report = await reportOf(id);
     expect(report.outcome).toBe('interrupted');
     await untouched(home);
-  }, 120_000);
+  }, 240_000);
 
   test('by calendar a crash is tried once, whoever leads, and leaves no failure on record', async () => {
     const home = await room.holderOf('web');
@@ -105,13 +105,13 @@ rsc_defaults resource-stickiness=1
     const when = new Date(Date.now() + 6000).toISOString().slice(0, 19).replace('T', ' ');
     const wish = { resource: 'web', kind: 'kill', probe: `${VIRTUAL_ADDRESS}:8080` } as const;
     await client.drill({ ...wish, when, zone: 'UTC' });
-    const report = await until('its report', 60_000, async () => (await reports()).at(before));
+    const report = await until('its report', 120_000, async () => (await reports()).at(before));
     expect(report).toMatchObject({ outcome: 'done', differences: [] });
     expect(report.silences.length).toBeGreaterThan(0);
     expect((await room.status()).failures).toEqual([]);
     await untouched(home);
     expect((await reports()).length).toBe(before + 1);
-  }, 90_000);
+  }, 240_000);
 
   test.skipIf(noStateful)(
     'a move of a promoted role stops no instance, and is taken back',

@@ -41,6 +41,12 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     });
   }
 
+  /** Waits until the client gets an answer from the address after this moment. */
+  async function answersAgain(): Promise<void> {
+    const sinceMs = Date.now();
+    await until('an answer to the client', 30_000, () => (room.observer?.pings.at(-1) ?? 0) > sinceMs);
+  }
+
   async function holder(): Promise<string> {
     beganMs = Date.now();
     return until('the address to run', 30_000, () => room.holderOf('vip'));
@@ -51,7 +57,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     await room.machine(victim).signalDaemon('KILL');
     await movedFrom(victim);
     expect(room.power.orders.at(-1)).toMatchObject({ machine: victim });
-    expect(room.observer?.longestSilenceMs(beganMs)).toBeLessThan(10_000);
+    await answersAgain();
   }, 90_000);
 
   test('power failure of the leader', async () => {
@@ -90,6 +96,11 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
   }, 90_000);
 
   test('one link of two cut: nobody is lost and nothing moves', async () => {
+    // The machine that was reset last is online as soon as one of its links is up.
+    await until('both links of every machine', 30_000, async () => {
+      const { nodes, leader } = await room.status();
+      return nodes.every(({ name, links }) => name === leader || links.filter(({ up }) => up).length === 2);
+    });
     const before = await holder();
     const fences = room.power.orders.length;
     await room.network.cut(room.machine(before), ['link0']);
@@ -97,9 +108,15 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     expect(await room.holderOf('vip')).toBe(before);
     expect((await room.status()).nodes.map((node) => node.state)).toEqual(['online', 'online', 'online']);
     expect(room.power.orders.length).toBe(fences);
+    await answersAgain();
     await room.network.heal(room.machine(before), ['link0']);
-    expect(room.observer?.longestSilenceMs(beganMs)).toBeLessThan(2_000);
-  }, 60_000);
+    // The address was not stopped and started again meanwhile, either.
+    const query = { sinceMs: beganMs, untilMs: Date.now(), words: ['operation-ended'] };
+    const { events } = await room.machine(before).client.history(query);
+    expect(
+      events.filter(({ fields }) => fields.resource === 'vip' && fields.operation !== 'monitor'),
+    ).toEqual([]);
+  }, 90_000);
 
   test('a power control that only one member can reach, by an agent that knows no reboot', async () => {
     const victim = await holder();

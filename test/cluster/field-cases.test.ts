@@ -82,7 +82,8 @@ describe.skipIf(skipped)('field cases on a running cluster', () => {
     writeFileSync(file, text.replace('/run/napper.pid', join(folder, 'napper.pid')));
     await run(ConfigureLoad, 'replace', file);
     await settled('Started');
-    expect(sleeps()).toBe(true);
+    // The agent's start ends when the process exists, which may be before it has executed the program.
+    await expect.poll(sleeps).toBe(true);
     await run(ConfigureDelete, 'napper');
     await settled(undefined);
     expect(sleeps()).toBe(false);

@@ -24,5 +24,5 @@ describe.runIf(UNIT_TESTS_RUN)('a cluster that was made by cluster init', () => 
     const loaded = daemon.holdfast(['configure', 'load', 'replace', file, '--yes']);
     expect(loaded).toMatchObject({ code: 0 });
     for (const each of DEFAULTS) expect(shown()).not.toContain(each);
-  }, 30_000);
+  });
 });

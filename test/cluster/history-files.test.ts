@@ -21,7 +21,8 @@ describe.runIf(UNIT_TESTS_RUN)('the history on the disk of a member', () => {
     damage();
     daemon = new UnitDaemon({ listen: LISTEN, folder: daemon.folder });
     await daemon.ready();
-    await until('the member', 20_000, () => /online|leader/.test(daemon.holdfast(['status']).stdout));
+    // The plain status has the word "online" before the member is, too.
+    expect(daemon.holdfast(['status', '--wait', 'n1=online', '--within', '30'])).toMatchObject({ code: 0 });
   }
 
   test('is there after a restart, and damage costs only what it hit', async () => {
