@@ -85,7 +85,9 @@ export class StatusBoard {
   /** The same for questions about this machine: while no leader tells the resources, its own records do. */
   ofSelf(): StatusReport {
     const status = this.now();
-    if (status.leader !== null && status.ageMs !== null) return status;
+    // Until its first transition, a new leader may lack this member's report and then knows of no resource here.
+    const isIncomplete = status.transition?.id === `${status.term}.0`;
+    if (status.leader !== null && status.ageMs !== null && !isIncomplete) return status;
     return { ...status, resources: ownResources(this.#context, this.#member.desk) };
   }
 

@@ -38,29 +38,35 @@ test('a member that boots while it is cut off has no authority and knows nobody'
 });
 
 // A balancer that hears for one moment that a database is not there ends all its connections.
-test('a member knows what it runs also while a leader is elected', () => {
-  const world = new SmallWorld();
-  bootCluster(world, NAMES);
-  const sticky = { id: 'd', rules: [], pairs: [{ id: 's', name: 'resource-stickiness', value: '100' }] };
-  const resources = [fenceDevice(), ...['a', 'b', 'c'].map(primitive)];
-  world.configure('n1', { resources, resourceDefaults: [sticky] });
-  world.run(8000);
-  const leader = world.leader()?.name ?? '';
-  const others = NAMES.filter((name) => name !== leader);
-  const here = (name: string): string[] => {
-    const answer = world.answers.get(world.request(name, { kind: 'status', ofSelf: true }));
-    const status = answer?.ok ? (answer.value as StatusReport) : undefined;
-    return status?.resources.filter(({ nodes }) => nodes.includes(name)).map(({ id }) => id) ?? [];
-  };
-  const before = others.map(here);
-  expect(before.flat().length).toBeGreaterThan(1);
-  world.kill(leader, true);
-  for (let passedMs = 0; passedMs < 3000; passedMs += 5) {
-    world.run(5);
-    for (const [at, name] of others.entries())
-      expect(here(name)).toEqual(expect.arrayContaining(before[at]!));
-  }
-});
+test.each([0, 2000])(
+  'a member knows what it runs during an election, with reports lost for %i ms',
+  (lossMs) => {
+    const world = new SmallWorld();
+    bootCluster(world, NAMES);
+    const sticky = { id: 'd', rules: [], pairs: [{ id: 's', name: 'resource-stickiness', value: '100' }] };
+    const resources = [fenceDevice(), ...['a', 'b', 'c'].map(primitive)];
+    world.configure('n1', { resources, resourceDefaults: [sticky] });
+    world.run(8000);
+    const leader = world.leader()?.name ?? '';
+    const others = NAMES.filter((name) => name !== leader);
+    const here = (name: string): string[] => {
+      const answer = world.answers.get(world.request(name, { kind: 'status', ofSelf: true }));
+      const status = answer?.ok ? (answer.value as StatusReport) : undefined;
+      return status?.resources.filter(({ nodes }) => nodes.includes(name)).map(({ id }) => id) ?? [];
+    };
+    const before = others.map(here);
+    expect(before.flat().length).toBeGreaterThan(1);
+    world.kill(leader, true);
+    const untilMs = world.nowMs + lossMs;
+    world.decode = (_to, envelope) =>
+      world.nowMs < untilMs && envelope.parts.some(({ kind }) => kind === 'report') ? undefined : envelope;
+    for (let passedMs = 0; passedMs < 5000; passedMs += 5) {
+      world.run(5);
+      for (const [at, name] of others.entries())
+        expect(here(name)).toEqual(expect.arrayContaining(before[at]!));
+    }
+  },
+);
 
 // On real daemons a script that waited for "idle" right after a change went on before the change was carried out.
 test('nobody reads that nothing is under way from before a change made through the same member', () => {
