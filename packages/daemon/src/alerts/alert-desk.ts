@@ -181,6 +181,7 @@ export class AlertDesk {
       wallMs: Date.now,
       onTold: () => count(alert, 'told', 1),
       onSettled: (event) => this.#settle(event),
+      onTrouble: () => this.#spreadSoon(SPREAD_MS),
       onGivenUp: (reason) => {
         count(alert, 'given_up', 1);
         const message = `alert ${alert}${recipient === null ? '' : ` to ${recipient}`} was given up: ${reason}`;

@@ -35,6 +35,8 @@ export interface DeliveryQueueOptions {
   readonly onTold: (event: AlertEvent) => void;
   /** Told or given up: nobody waits for this event any more. */
   readonly onSettled: (event: AlertEvent) => void;
+  /** Called after a failed attempt if `trouble` is set. */
+  readonly onTrouble: () => void;
   readonly onGivenUp: (reason: string) => void;
   /** Epoch milliseconds. */
   readonly wallMs: () => number;
@@ -124,6 +126,7 @@ export class DeliveryQueue {
       }
       const last = due.filter(({ attempts }) => attempts > PAUSES_MS.length);
       if (last.length > 0) this.#giveUp(last, problem);
+      if (this.trouble !== undefined) this.#options.onTrouble();
     }
     this.#busy = false;
     this.#next();

@@ -215,6 +215,15 @@ test('what fails is tried again, then given up, and every member says so', async
   expect(members.desks.get('n2')?.warnings()).toEqual([]);
 });
 
+test('every node warns of a recipient that keeps failing, before the event is given up', async () => {
+  const members = new Members('alert a /x to one');
+  members.answer = async () => 'connection refused';
+  members.event('n1', 'member-lost', lost('n3'));
+  await vi.advanceTimersByTimeAsync(20_000);
+  for (const desk of members.desks.values())
+    expect(desk.warnings()).toEqual([expect.stringContaining('connection refused')]);
+});
+
 test('more events than anybody can be told are bounded', async () => {
   const members = new Members('alert a /x to one');
   members.answer = () => new Promise(() => undefined);
