@@ -211,7 +211,7 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('statements for a serve
     } finally {
       for (const { pid } of others) process.kill(-pid!, 'SIGKILL');
     }
-  }, 20_000);
+  }, 50_000);
 });
 
 describe('the proof that a replica has kept its relay log', () => {

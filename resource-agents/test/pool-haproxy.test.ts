@@ -10,7 +10,7 @@ const needs = { ...poolNeeds, haproxy: existsSync('/usr/sbin/haproxy'), nft: exi
 const skipped = isMissing(needs, 'a pool with HAProxy');
 const agents = new BuiltAgents();
 const network = new PoolNetwork(agents, 'hap');
-const SOON = { timeout: 10_000 };
+const SOON = { timeout: 30_000 };
 const provider = `${network.director}:pool`;
 const folder = join(agents.folder, 'run');
 
@@ -32,7 +32,7 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
 
   beforeAll(async () => {
     await agents.start();
-    network.open();
+    await network.open();
   });
 
   afterAll(async () => {
@@ -43,9 +43,9 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
   test('spreads connections by weight, leaves out who does not answer, and leaves nothing behind', async () => {
     await agents.lifeCycle(provider, parameters, async () => {
       expect(answers(8)).toBe('aaaaaabb');
-      network.kill('a');
+      await network.kill('a');
       await expect.poll(() => network.ask(4), SOON).toBe('bbbb');
-      network.serve('a');
+      await network.serve('a');
       await expect.poll(() => answers(4), SOON).toBe('aaab');
     });
     expect(readdirSync(folder).filter((name) => name.includes('haproxy'))).toEqual([]);
@@ -67,7 +67,10 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
   });
 
   test('starts again when it is killed, and puts right what somebody else changed', async () => {
-    process.kill(master(), 'SIGKILL');
+    const killed = master();
+    process.kill(killed, 'SIGKILL');
+    // The worker of the killed process may still answer for a moment.
+    await expect.poll(() => master() !== killed && worker() !== undefined, SOON).toBe(true);
     await expect.poll(() => answers(4), SOON).toBe('aaab');
     await run('monitor');
     const tell = `import socket; s = socket.socket(socket.AF_UNIX); s.connect("${folder}/pool-test.haproxy.sock")`;

@@ -8,7 +8,7 @@ const hasProgram = existsSync('/usr/sbin/ipvsadm');
 const hasIpvs = hasProgram && poolNeeds.root && spawnSync('ipvsadm', ['--save']).status === 0;
 const agents = new BuiltAgents();
 const network = new PoolNetwork(agents, 'vs');
-const SOON = { timeout: 10_000 };
+const SOON = { timeout: 30_000 };
 const provider = `${network.director}:pool`;
 const parameters = {
   ip: SERVICE,
@@ -25,7 +25,7 @@ const noProgram = isMissing({ ...poolNeeds, ipvsadm: hasProgram }, 'a pool with 
 describe.skipIf(noProgram)('a pool whose back end is IPVS', () => {
   beforeAll(async () => {
     await agents.start();
-    network.open();
+    await network.open();
   });
 
   afterAll(async () => {
@@ -55,9 +55,9 @@ describe.skipIf(noProgram)('a pool whose back end is IPVS', () => {
         await agents.lifeCycle(provider, { ...parameters, sync_interface: 'eth0' }, async () => {
           expect(answers(8)).toBe('aaaaaabb');
           expect(network.onDirector('ipvsadm --list --daemon')).toMatch(/master.*eth0.*backup.*eth0/s);
-          network.kill('a');
+          await network.kill('a');
           await expect.poll(() => network.ask(4), SOON).toBe('bbbb');
-          network.serve('a');
+          await network.serve('a');
           await expect.poll(() => answers(4), SOON).toBe('aaab');
         });
         expect(table()).toBe('');

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { type BuiltAgents, sh } from './built-agents.ts';
 
@@ -20,11 +21,13 @@ class Answer(socketserver.BaseRequestHandler):
             self.request.sendall(b'HTTP/1.1 200 OK\\r\\ncontent-length: 1\\r\\n\\r\\n' + sys.argv[1].encode())
 class Server(socketserver.ThreadingTCPServer):
     allow_reuse_address = daemon_threads = True
-Server(('0.0.0.0', 8000), Answer).serve_forever()
+server = Server(('0.0.0.0', 8000), Answer)
+print('listening', flush=True)
+server.serve_forever()
 `;
 /** Asks so many times and prints who answered: by a connection each, with "keep" by one, with "cookie" as a browser. */
 const CLIENT = `
-import http.client, sys
+import http.client, socket, sys
 cookie = connection = None
 for _ in range(int(sys.argv[1])):
     try:
@@ -34,6 +37,7 @@ for _ in range(int(sys.argv[1])):
         answer = connection.getresponse()
         if sys.argv[2] == 'cookie': cookie = (answer.getheader('set-cookie') or cookie or '').split(';')[0]
         print(answer.read().decode(), end='', flush=True)
+    except socket.timeout: print('?', end='', flush=True)
     except (OSError, http.client.HTTPException): print('-', end='', flush=True)
     if sys.argv[2] == 'keep' and sys.stdin.readline() == '': break
 `;
@@ -56,7 +60,7 @@ export class PoolNetwork {
   }
 
   /** Agents have to be built. `ocf:DIRECTOR:pool` is the pool on the director then. */
-  open(): void {
+  async open(): Promise<void> {
     const bridge = `${this.#id}sw`;
     writeFileSync(`${this.#agents.folder}/client.py`, CLIENT);
     sh(`ip netns add ${bridge}; ip -n ${bridge} link add sw type bridge; ip -n ${bridge} link set sw up`);
@@ -70,8 +74,7 @@ export class PoolNetwork {
     }
     sh(`ip -n ${this.director} addr add ${SERVICE}/24 dev eth0`);
     this.#agents.wrap(this.director, 'pool', `ip netns exec ${this.director}`);
-    this.serve('a');
-    this.serve('b');
+    await Promise.all([this.serve('a'), this.serve('b')]);
   }
 
   close(): void {
@@ -79,14 +82,18 @@ export class PoolNetwork {
     for (const name of [...this.#namespaces(), `${this.#id}sw`]) sh(`ip netns del ${name}`);
   }
 
-  /** Starts a server. */
-  serve(name: 'a' | 'b'): void {
+  /** Starts a server, and waits until it listens. */
+  async serve(name: 'a' | 'b'): Promise<void> {
     const args = ['netns', 'exec', this.#places[name], 'python3', '-c', SERVER, name];
-    this.#servers.set(name, spawn('ip', args, { stdio: 'ignore' }));
+    const child = spawn('ip', args, { stdio: ['ignore', 'pipe', 'ignore'] });
+    this.#servers.set(name, child);
+    await once(child.stdout, 'data');
   }
 
-  kill(name: 'a' | 'b'): void {
-    this.#servers.get(name)?.kill('SIGKILL');
+  /** Kills a server, and waits until its port is closed. */
+  async kill(name: 'a' | 'b'): Promise<void> {
+    const child = this.#servers.get(name);
+    if (child?.kill('SIGKILL')) await once(child, 'exit');
   }
 
   /** Runs a command on the director. */
@@ -99,7 +106,7 @@ export class PoolNetwork {
     return sh(`ip netns exec ${this.#places[name]} ${command}`);
   }
 
-  /** Names of those who answered, one letter each; `-` for nobody. */
+  /** Names of those who answered, one letter each; `-` for a failed connection, `?` for no answer in time. */
   ask(times: number, how: 'anew' | 'cookie' = 'anew', port = 80): string {
     return sh(
       `ip netns exec ${this.#client} python3 ${this.#agents.folder}/client.py ${times} ${how} ${port}`,

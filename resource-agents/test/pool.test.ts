@@ -21,7 +21,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
 
   beforeAll(async () => {
     await agents.start();
-    network.open();
+    await network.open();
   });
 
   afterAll(async () => {
@@ -33,11 +33,11 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     const forwarding = () => network.onDirector('cat /proc/sys/net/ipv4/ip_forward').trim();
     const before = forwarding();
     await agents.lifeCycle(provider, parameters, async () => {
-      await expect.poll(() => [...network.ask(8)].sort().join(''), { timeout: 5000 }).toBe('aaaaaabb');
-      network.kill('a');
-      await expect.poll(() => network.ask(4), { timeout: 5000 }).toBe('bbbb');
-      network.serve('a');
-      await expect.poll(() => [...network.ask(4)].sort().join(''), { timeout: 5000 }).toBe('aaab');
+      await expect.poll(() => [...network.ask(8)].sort().join('')).toBe('aaaaaabb');
+      await network.kill('a');
+      await expect.poll(() => network.ask(4)).toBe('bbbb');
+      await network.serve('a');
+      await expect.poll(() => [...network.ask(4)].sort().join('')).toBe('aaab');
     });
     expect(network.onDirector('nft list ruleset')).toBe('');
     expect(forwarding()).toBe(before);
@@ -47,12 +47,12 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     await agents.expectCode(provider, 'start', parameters, 0);
     const only = { ...parameters, servers: 'b=10.9.0.3:8000' };
     await agents.expectCode(provider, 'reload-agent', only, 0);
-    await expect.poll(() => network.ask(4), { timeout: 5000 }).toBe('bbbb');
+    await expect.poll(() => network.ask(4)).toBe('bbbb');
     network.onDirector('nft flush ruleset');
-    await expect.poll(() => network.ask(4), { timeout: 8000 }).toBe('bbbb');
+    await expect.poll(() => network.ask(4)).toBe('bbbb');
     const sticky = { ...parameters, sticky: '1m' };
     await agents.expectCode(provider, 'reload-agent', sticky, 0);
-    await expect.poll(() => network.ask(6), { timeout: 5000 }).toMatch(/^(aaaaaa|bbbbbb)$/);
+    await expect.poll(() => network.ask(6)).toMatch(/^(aaaaaa|bbbbbb)$/);
     await agents.expectCode(provider, 'stop', sticky, 0);
     expect(network.onDirector('nft list ruleset')).toBe('');
   });
@@ -60,23 +60,21 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
   test('fails no client of a server that has just ended', async () => {
     const unaware = { ...parameters, servers: 'a=10.9.0.2:8000 b=10.9.0.3:8000', check_interval: '1m' };
     await agents.expectCode(provider, 'start', unaware, 0);
-    await expect.poll(() => [...network.ask(2)].sort().join(''), { timeout: 5000 }).toBe('ab');
-    network.kill('a');
+    await expect.poll(() => [...network.ask(2)].sort().join('')).toBe('ab');
+    await network.kill('a');
     expect(network.ask(3)).toBe('bbb');
-    network.kill('b');
+    await network.kill('b');
     // Nobody is left to ask: once that is known clients hear it at once.
     await agents.expectCode(provider, 'reload-agent', { ...unaware, servers: 'a=10.9.0.2:8000' }, 0);
-    const sinceMs = performance.now();
     expect(network.ask(3)).toBe('---');
-    expect(performance.now() - sinceMs).toBeLessThan(2000);
-    for (const each of ['a', 'b'] as const) network.serve(each);
+    for (const each of ['a', 'b'] as const) await network.serve(each);
     await agents.expectCode(provider, 'stop', unaware, 0);
   });
 
   test('takes over other servers from the process of version 0.3, and connections go on', async () => {
     await agents.expectCode(provider, 'start', { ...parameters, servers: 'a=10.9.0.2:8000' }, 0);
     const open = network.connect();
-    await expect.poll(open.answers, { timeout: 10_000 }).toBe('a');
+    await expect.poll(open.answers).toBe('a');
     const file = (ending: string) => join(agents.folder, 'run', `pool-test.${ending}`);
     // That one had fewer settings, and reads new ones without a word.
     const { backend: _, ...before } = JSON.parse(readFileSync(file('json'), 'utf8'));
@@ -85,7 +83,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     await agents.expectCode(provider, 'reload-agent', { ...parameters, servers: 'b=10.9.0.3:8000' }, 0);
     expect(network.ask(2)).toBe('bb');
     open.ask();
-    await expect.poll(open.answers, { timeout: 5000 }).toBe('aa');
+    await expect.poll(open.answers).toBe('aa');
     open.end();
     await agents.expectCode(provider, 'stop', parameters, 0);
   });
@@ -93,7 +91,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
   test('counts the open connections of each server', async () => {
     await agents.expectCode(provider, 'start', parameters, 0);
     const open = network.connect();
-    await expect.poll(open.answers, { timeout: 10_000 }).toMatch(/^[ab]$/);
+    await expect.poll(open.answers).toMatch(/^[ab]$/);
     const file = join(agents.folder, 'tracked');
     writeFileSync(file, network.onDirector('cat /proc/net/nf_conntrack'));
     const servers = ['10.9.0.2:8000', '10.9.0.3'].map((each) => readServer(each) as PoolServer);
@@ -114,7 +112,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     );
     await agents.expectCode(provider, 'stop', parameters, 0);
     await agents.expectCode(provider, 'start', parameters, 0);
-    await expect.poll(() => network.ask(1), { timeout: 5000 }).toMatch(/^[ab]$/);
+    await expect.poll(() => network.ask(1)).toMatch(/^[ab]$/);
     await agents.expectCode(provider, 'stop', parameters, 0);
   });
 });

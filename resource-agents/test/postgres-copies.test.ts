@@ -11,7 +11,8 @@ const PATIENCE = { timeout: 60_000, interval: 300 };
 
 /** Copies of one database through a loss of the primary, as `docs/databases.md` describes it. */
 describe.skipIf(isMissing(needs, 'a database with a standby'))('two copies of a database', () => {
-  const [n1, n2] = [new Machine(folder, 'n1', 54_341), new Machine(folder, 'n2', 54_342)];
+  // The ports are below the range from which the kernel gives ports to other tests' connections.
+  const [n1, n2] = [new Machine(folder, 'n1', 5441), new Machine(folder, 'n2', 5442)];
   const told = (machine: Machine, name?: string) => machine.attribute(name);
   const record = () => n1.record();
 

@@ -32,7 +32,8 @@ test('nodes whose names differ get different slots, with names that PostgreSQL a
 
 /** The tests build on each other. All of them replicate with a role that is no superuser. */
 describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL', () => {
-  const [n1, n2] = [new Machine(folder, 'n1', 54_351), new Machine(folder, 'n2', 54_352)];
+  // The ports are below the range from which the kernel gives ports to other tests' connections.
+  const [n1, n2] = [new Machine(folder, 'n1', 5451), new Machine(folder, 'n2', 5452)];
   const configure = (parameters: Readonly<Record<string, string>> = {}) => {
     for (const each of [n1, n2]) each.parameters = { replication_user: 'replicator', ...parameters };
   };

@@ -59,7 +59,8 @@ describe('a data directory', () => {
 });
 
 describe('an endpoint', () => {
-  const port = 30_000 + (process.pid % 10_000);
+  // The port is below the range from which the kernel gives ports to other tests' connections.
+  const port = 10_000 + (process.pid % 10_000);
   const socket = join(agents.folder, 'web.sock');
   const parameters = { listen: `127.0.0.1:${port}`, target: socket };
   let service: Server;

@@ -68,8 +68,10 @@ describe('a service', () => {
   });
 
   test('whose process ended but left others is failed, and its stop ends those', async () => {
-    const parameters = { command: 'setsid sleep 60 & sleep 0.2' };
+    const end = join(agents.folder, 'end');
+    const parameters = { command: `setsid sleep 60 & until [ -e ${end} ]; do sleep 0.05; done` };
     await agents.expectCode('service', 'start', parameters, 0);
+    writeFileSync(end, '');
     await expect
       .poll(async () => (await agents.run('service', 'monitor', parameters)).exitReason)
       .toContain('lives on');
@@ -78,11 +80,17 @@ describe('a service', () => {
   });
 
   test('that ignores the signal is killed in time', async () => {
-    const parameters = { command: "trap '' TERM; while :; do sleep 0.1; done", stop_timeout: '500ms' };
+    const ignoring = join(agents.folder, 'ignoring');
+    const parameters = {
+      command: `trap '' TERM; touch ${ignoring}; while :; do sleep 0.1; done`,
+      ready_command: `test -e ${ignoring}`,
+      stop_timeout: '500ms',
+    };
     await agents.expectCode('service', 'start', parameters, 0);
     const result = await agents.expectCode('service', 'stop', parameters, 0);
     expect(result.execTimeMs).toBeGreaterThan(450);
-    expect(result.execTimeMs).toBeLessThan(4000);
+    // Without its stop_timeout the stop would wait ten seconds.
+    expect(result.execTimeMs).toBeLessThan(10_000);
     await agents.expectCode('service', 'monitor', parameters, 7);
   });
 
@@ -99,8 +107,9 @@ describe('a service', () => {
 
   test('that never serves times out, and its process goes with the start', async () => {
     const parameters = { command: 'exec sleep 61', ready_command: 'false' };
-    const result = await agents.run('service', 'start', parameters, { timeoutMs: 6000 });
-    expect(result).toMatchObject({ rcCode: 1 });
+    // Only the agent gets the short timeout, so that the executor does not end one that was slow to load.
+    agents.wrap('hasty', 'service', 'env OCF_RESKEY_CRM_meta_timeout=3000');
+    const result = await agents.expectCode('hasty:service', 'start', parameters, 1);
     expect(result.exitReason).toContain('does not serve in time');
     await agents.expectCode('service', 'stop', parameters, 0);
     await agents.expectCode('service', 'monitor', parameters, 7);
@@ -122,9 +131,9 @@ describe('a service', () => {
       const parameters = { command: 'exec sleep 60', user: name };
       await agents.expectCode('service', 'start', parameters, 0);
       const pid = readFileSync(join(agents.folder, 'run/service-test.pid'), 'utf8').split('\n')[0];
+      await expect.poll(() => sh(`cat /proc/${pid}/comm`).trim()).toBe('sleep');
       const groups = sh(`grep Groups: /proc/${pid}/status`).trim().split(/\s+/).slice(1);
       expect(groups.sort()).toEqual(sh(`id -G ${name}`).trim().split(' ').sort());
-      expect(sh(`cat /proc/${pid}/comm`).trim()).toBe('sleep');
       await agents.expectCode('service', 'stop', parameters, 0);
     } finally {
       sh(`userdel ${name}`);
@@ -137,7 +146,7 @@ describe('a service', () => {
       const parameters = { command: 'exec sleep 60', user: 'nobody' };
       await agents.expectCode('service', 'start', parameters, 0);
       const pid = readFileSync(join(agents.folder, 'run/service-test.pid'), 'utf8').split('\n')[0];
-      expect(sh(`stat -c %U /proc/${pid}`).trim()).toBe('nobody');
+      await expect.poll(() => sh(`stat -c %U /proc/${pid}`).trim()).toBe('nobody');
       await agents.expectCode('service', 'stop', parameters, 0);
 
       sh(`install -d -o nobody ${agents.folder}/nobody`);
@@ -183,15 +192,15 @@ describe('readiness', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const port = (server.address() as { port: number }).port;
     const url = new URL(`http://127.0.0.1:${port}/`);
-    expect(await checkTcp({ host: '127.0.0.1', port }, 1000)).toBeUndefined();
+    expect(await checkTcp({ host: '127.0.0.1', port }, 20_000)).toBeUndefined();
     answer = ' ';
     expect(await checkHttp(url, 200)).toContain('does not answer within 200 ms');
     answer = 'x'.repeat(1000);
-    expect(await checkHttp(url, 1000)).toContain('does not answer in HTTP');
+    expect(await checkHttp(url, 20_000)).toContain('does not answer in HTTP');
     answer = 'HTTP/1.1 302 Found\r\n\r\n';
-    expect(await checkHttp(url, 1000)).toBeUndefined();
+    expect(await checkHttp(url, 20_000)).toBeUndefined();
     await new Promise<void>((resolve) => server.close(() => resolve()));
-    expect(await checkHttp(url, 1000)).toContain('ECONNREFUSED');
+    expect(await checkHttp(url, 20_000)).toContain('ECONNREFUSED');
     expect(existsSync(SERVER)).toBe(true);
   });
 });

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { SupervisedProcess } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { canonicalAddress, isInNetwork } from '../vip/network.ts';
 import { findInConfiguration } from '../vip/own-address.ts';
@@ -124,7 +125,7 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
     await agents.expectCode(`${two}:vip`, 'start', parameters, 0);
     // Nothing was sent by the client meanwhile: only an announcement can have told it.
-    await expect.poll(() => neighbour(ip), { timeout: 3000 }).toBe(hardwareAddress(two));
+    await expect.poll(() => neighbour(ip)).toBe(hardwareAddress(two));
     inside(client, `ping -c 1 -W 2 ${ip}`);
     await agents.expectCode(`${two}:vip`, 'monitor', parameters, 0);
     await agents.expectCode(`${one}:vip`, 'monitor', parameters, 7);
@@ -147,6 +148,8 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     const parameters = { ip: '10.8.0.75', nic: 'eth0' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     sh(`ip -n ${id}sw link set port0 down`);
+    // The kernel reports the loss of a carrier up to a second later.
+    await expect.poll(() => inside(one, 'ip link show eth0')).toContain('NO-CARRIER');
     const result = await agents.expectCode(`${one}:vip`, 'monitor', parameters, 1);
     expect(result.exitReason).toMatch(/^the link of eth0 is down/);
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
@@ -193,12 +196,14 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     const parameters = { ip: '10.8.0.82', arp_count: '1' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     inside(client, 'ping -c 1 -W 2 10.8.0.82');
-    await new Promise((resolve) => setTimeout(resolve, 1200));
+    // A monitor announces nothing while the announcement of the start is under way.
+    const announcer = new SupervisedProcess({ pidFile: join(agents.folder, 'run/vip-test-announcer.pid') });
+    await expect.poll(() => announcer.find()).toBeUndefined();
     // The side that lost had it for a while.
     inside(client, `ip neigh replace 10.8.0.82 lladdr ${hardwareAddress(two)} dev eth0 nud stale`);
     const monitor = await agents.run(`${one}:vip`, 'monitor', parameters, { intervalMs: 10_000 });
     expect(monitor.rcCode).toBe(0);
-    await expect.poll(() => neighbour('10.8.0.82'), { timeout: 3000 }).toBe(hardwareAddress(one));
+    await expect.poll(() => neighbour('10.8.0.82')).toBe(hardwareAddress(one));
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
   });
 

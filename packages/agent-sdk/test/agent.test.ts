@@ -75,6 +75,13 @@ test('a command gets its input, else an end of it, so that none waits for more',
   expect(await context.run('true', [], { input: 'x'.repeat(1_000_000) })).toMatchObject({ code: 0 });
 });
 
+test('an agent keeps back a part of its timeout, so that it can say why it gives up', () => {
+  const environment = { OCF_RESKEY_CRM_meta_timeout: '6000' };
+  const context = new AgentContext({ parameters: {}, operation: 'start', environment, log: () => {} });
+  expect(context.remainingMs).toBeLessThanOrEqual(5400);
+  expect(context.remainingMs).toBeGreaterThan(0);
+});
+
 const environment = () => ({ OCF_RESKEY_state: join(folder, 'state'), OCF_RESOURCE_INSTANCE: 'f' });
 const act = (agent: Agent<(typeof fileAgent)['parameters']>, action: string) =>
   executeAction(agent, { action, environment: environment(), log: () => {} });

@@ -13,7 +13,8 @@ test('a process is found with its ids and by its environment, and not when it ha
   const pid = child.pid!;
   expect(findProcess(pid)).toMatchObject({ pid, parentPid: process.pid, groupId: pid, sessionId: pid });
   expect(listProcesses().map((each) => each.pid)).toContain(pid);
-  expect(findByEnvironment('HOLDFAST_TEST_MARK', value)).toEqual([pid]);
+  // A spawn returns during the exec, before the kernel shows the new environment.
+  await expect.poll(() => findByEnvironment('HOLDFAST_TEST_MARK', value)).toEqual([pid]);
   expect(findByEnvironment('TEST_MARK', value)).toEqual([]);
   expect(findByEnvironment('HOLDFAST_TEST_MARK', 'test')).toEqual([]);
   const ended = new Promise((resolve) => child.once('exit', resolve));

@@ -50,7 +50,8 @@ test('a program is found again by its mark when the pid file was lost', async ()
   await start('sleep 60; true');
   const before = supervised.find();
   rmSync(join(folder, 'pid'));
-  expect(supervised.find()?.pid).toBe(before?.pid);
+  // A start returns during the exec, before the kernel shows the new environment.
+  await expect.poll(() => supervised.find()?.pid).toBe(before!.pid);
   expect(existsSync(join(folder, 'pid'))).toBe(true);
 });
 

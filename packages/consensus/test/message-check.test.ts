@@ -10,6 +10,8 @@ import {
 } from '../src/index.ts';
 import { World } from './support/world.ts';
 
+fc.configureGlobal({ seed: 20_261_226 });
+
 const state = bootstrapState(makeMembers(['a', 'b', 'c'].map((name) => voter(name))));
 
 /** Everything that three members say in a busy minute. */

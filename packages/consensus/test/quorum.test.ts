@@ -13,6 +13,8 @@ import {
   weightOf,
 } from '../src/index.ts';
 
+fc.configureGlobal({ seed: 20_261_226 });
+
 const voters = fc
   .array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 9 })
   .map((weights): Voter[] => weights.map((weight, at) => voter(`n${at}`, weight)));

@@ -37,7 +37,7 @@ beforeEach(async () => {
       (body: unknown) => Promise.resolve().then(() => ok(read(new RequestFields(body)))),
     ]),
   );
-  server = new ControlServer({ socketPath, handlers, watch, logger: silent, answerTimeoutMs: 200 });
+  server = new ControlServer({ socketPath, handlers, watch, logger: silent });
   await server.start();
 });
 
@@ -181,7 +181,7 @@ function raw(head: string, body: string): Promise<string> {
 }
 
 async function until(condition: () => boolean): Promise<void> {
-  for (let tries = 0; tries < 200 && !condition(); tries += 1) await pause(5);
+  await expect.poll(condition, { interval: 5 }).toBe(true);
 }
 
 function pause(durationMs: number): Promise<void> {

@@ -300,8 +300,7 @@ test('a machine that takes the place of another one learns what was before it', 
   });
   const fields = { leader: 'n2', term: 2 };
   source.take({ level: 'info', event: 'leader-changed', message: '', fields });
-  await new Promise((resolve) => setTimeout(resolve, 300));
-  expect(JSON.stringify(taken)).toContain('running-twice');
+  await expect.poll(() => JSON.stringify(taken)).toContain('running-twice');
   catchUp.stop();
 });
 
@@ -319,9 +318,10 @@ test('the input of a transition is kept without passwords, and found on any memb
   const packed = await packText(step.value);
   expect(gunzipSync(packed).toString()).not.toContain('hunter2');
   n1.history.keepInput('3.12', packed);
-  await shared();
   members.delete('n1');
-  expect(parse(await n2.history.input('3.12'))).toMatchObject({ header: { 'have-quorum': '1' } });
+  await expect
+    .poll(async () => parse(await n2.history.input('3.12')))
+    .toMatchObject({ header: { 'have-quorum': '1' } });
   await n1.history.stop();
 });
 

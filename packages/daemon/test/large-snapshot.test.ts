@@ -36,6 +36,8 @@ class Host {
   readonly name: string;
   readonly core: Consensus;
   readonly heartbeatsMs: number[] = [];
+  /** Bytes that came before the first heartbeat, and after each one. */
+  readonly bytesBetween = [0];
   readonly transport: Libp2pTransport;
   largestFrame = 0;
   installed: string | undefined;
@@ -92,9 +94,13 @@ class Host {
   }
 
   #take(from: string, bytes: Uint8Array): void {
+    this.bytesBetween[this.bytesBetween.length - 1]! += bytes.length;
     for (const { body } of decodePeerEnvelope(bytes, CLUSTER).parts as readonly { body: unknown }[]) {
       const message = body as Message;
-      if (message.type === 'heartbeat') this.heartbeatsMs.push(performance.now());
+      if (message.type === 'heartbeat') {
+        this.heartbeatsMs.push(performance.now());
+        this.bytesBetween.push(0);
+      }
       this.core.receive(from, message, performance.now());
     }
     this.settle();
@@ -123,7 +129,7 @@ test('20 MB of configuration reach a new member while heartbeats keep coming', a
   const { leader, newcomer } = await twoHosts();
   const data = largeState(20_000_000);
   const peers = [await leader.start(), await newcomer.start()];
-  await expect.poll(() => leader.core.hasCommittedOwnTerm, { timeout: 5000 }).toBe(true);
+  await expect.poll(() => leader.core.hasCommittedOwnTerm).toBe(true);
   leader.core.compact(leader.core.commitIndex, data, 0);
   leader.settle();
   const delay = monitorEventLoopDelay({ resolution: 5 });
@@ -134,7 +140,7 @@ test('20 MB of configuration reach a new member while heartbeats keep coming', a
   await expect.poll(() => newcomer.installed !== undefined, { timeout: LIMIT_MS, interval: 20 }).toBe(true);
   const tookMs = performance.now() - beganMs;
   delay.disable();
-  await expect.poll(() => newcomer.heartbeatsMs.at(-1)! - beganMs > tookMs, { timeout: 5000 }).toBe(true);
+  await expect.poll(() => newcomer.heartbeatsMs.at(-1)! - beganMs > tookMs).toBe(true);
   const gaps = newcomer.heartbeatsMs.map((atMs, at) => atMs - (newcomer.heartbeatsMs[at - 1] ?? atMs));
   const largestGapMs = Math.max(...gaps);
   console.log(
@@ -143,6 +149,9 @@ test('20 MB of configuration reach a new member while heartbeats keep coming', a
   );
   expect(newcomer.installed).toBe(data);
   expect(leader.largestFrame).toBeLessThan(400 * 1024);
-  // In one frame it would wait for all of it. A machine on which the transfer takes long is late with heartbeats too.
-  expect(largestGapMs).toBeLessThan(Math.max(DETECTION_MS, tookMs / 4));
+  // A heartbeat that is late behind much of the snapshot was held up by it. Otherwise the machine was busy.
+  const heldUp = gaps.filter(
+    (gapMs, at) => gapMs >= DETECTION_MS && newcomer.bytesBetween[at]! > data.length / 4,
+  );
+  expect(heldUp).toEqual([]);
 }, 120_000);

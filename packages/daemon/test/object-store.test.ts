@@ -54,13 +54,19 @@ async function openStore(mood: Mood): Promise<{ store: string; objects: Map<stri
     )
       answer(412);
     else {
-      if (mood === 'checks first and writes later') await new Promise((resolve) => setTimeout(resolve, 100));
+      if (mood === 'checks first and writes later') await letOthersArrive();
       objects.set(path, Buffer.concat(chunks).toString());
       answer(200);
     }
   });
   await new Promise<void>((resolve) => server?.listen(0, '127.0.0.1', resolve));
   return { store: `http://127.0.0.1:${(server.address() as AddressInfo).port}/bucket/folder`, objects };
+}
+
+/** Time alone is not enough: after a pause of this process, timers fire before waiting requests are read. */
+async function letOthersArrive(): Promise<void> {
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
 /** Time of the signature: `20261224T114500Z`. */

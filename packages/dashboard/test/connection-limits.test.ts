@@ -13,4 +13,4 @@ it('a client that never says what it wants is sent away, also by a server that i
   await new Promise((resolve) => client.once('close', resolve));
   gate.close();
   expect(client.bytesRead).toBeGreaterThan(0);
-}, 3_000);
+}, 20_000);

@@ -10,6 +10,8 @@ import {
 } from '../src/index.ts';
 import { computedMs } from './computed-ms.ts';
 
+fc.configureGlobal({ seed: 20_261_226 });
+
 function refused(text: string): HoldfastError {
   try {
     parseStatements(text, { source: 'web.crm' });

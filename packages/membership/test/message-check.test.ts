@@ -2,6 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isMembershipMessage, Membership, type Message } from '../src/index.ts';
 
+fc.configureGlobal({ seed: 20_261_226 });
+
 const peers = ['b', 'c'].map((name) => ({ name, links: ['l1'] }));
 
 const real: readonly Message[] = [

@@ -17,6 +17,8 @@ import {
   validateConfiguration,
 } from '../src/index.ts';
 
+fc.configureGlobal({ seed: 20_261_226 });
+
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 const id = fc.constantFrom(...IDS);
 

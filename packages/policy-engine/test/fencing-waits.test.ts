@@ -3,6 +3,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FencingWaits } from '../src/graph/fencing-waits.ts';
 
+fc.configureGlobal({ seed: 20_261_226 });
+
 const OPERATIONS = [
   'stop',
   'stop',

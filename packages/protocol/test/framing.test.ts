@@ -2,6 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeFrame, FRAME_HEADER_BYTES, FrameDecoder, frameHeader } from '../src/index.ts';
 
+fc.configureGlobal({ seed: 20_261_226 });
+
 describe('frames', () => {
   test('come out as they went in, however the bytes are cut', () => {
     const payloads = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });

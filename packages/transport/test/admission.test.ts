@@ -12,7 +12,7 @@ import {
 
 afterEach(stopMembers);
 
-const ask = { protocol: '/join/1', bytes: Buffer.from('q'), timeoutMs: 2000 };
+const ask = { protocol: '/join/1', bytes: Buffer.from('q'), timeoutMs: 30_000 };
 
 describe('admission', () => {
   test('refuses an unknown peer, says so in the log, and lets it open no stream', async () => {

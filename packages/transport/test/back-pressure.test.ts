@@ -23,9 +23,7 @@ async function startSilent(identity: Identity, member: TestMember): Promise<stri
 }
 
 describe('a peer that never reads', () => {
-  test('fills a bounded queue, holds up nobody, and is served again when it reads', {
-    timeout: 30_000,
-  }, async () => {
+  test('fills a bounded queue, holds up nobody, and is served again when it reads', async () => {
     const maxQueuedBytes = 2 * 1024 * 1024;
     const a = await startMember('a', { limits: { maxQueuedBytes }, timing: { stallMs: 60_000 } });
     const c = await startMember('c');
@@ -67,8 +65,7 @@ describe('a peer that never reads', () => {
     await until(() => a.transport.links().every((one) => one.queuedBytes === 0));
     const ask = { to: 'b', protocol: '/count/1', bytes: new Uint8Array(), timeoutMs: 5000 };
     await until(() => a.transport.send('b', Buffer.from('last'), 0));
-    await pause(100);
-    const count = Number(Buffer.from(await a.transport.request(ask)));
-    expect(count).toBe(taken + 3);
+    // The question may overtake frames that the peer has not read yet.
+    await expect.poll(async () => Number(Buffer.from(await a.transport.request(ask)))).toBe(taken + 3);
   });
 });

@@ -48,9 +48,8 @@ describe('gossip', () => {
     await bothHear('first');
     proxy.cut();
     await until(() => !a.transport.links()[0]!.connected && !b.transport.links()[0]!.connected);
-    const startMs = performance.now();
     await bothHear('second');
-    expect(performance.now() - startMs).toBeLessThan(1500);
+    expect(a.transport.links().map((link) => link.connected)).toEqual([false, true]);
     proxy.restore();
     await until(() => isConnected(a) && isConnected(b));
     await bothHear('third');

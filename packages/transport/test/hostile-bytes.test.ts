@@ -121,7 +121,7 @@ describe('a member that does not keep to the protocol', () => {
     for (const bytes of wrong) {
       const { connection, stream } = await raw.openLink();
       stream.send(bytes);
-      await until(() => connection.status !== 'open', 4000);
+      await until(() => connection.status !== 'open');
     }
     expect(member.transport.links().some((link) => link.connected)).toBe(false);
   });
@@ -130,7 +130,7 @@ describe('a member that does not keep to the protocol', () => {
     const { raw } = await memberAndRawPeer();
     const silent = await raw.connect();
     const withStream = await raw.openLink();
-    await until(() => silent.status !== 'open' && withStream.connection.status !== 'open', 6000);
+    await until(() => silent.status !== 'open' && withStream.connection.status !== 'open');
   });
 
   test('has its requests refused when they are garbage, and cannot open streams without end', async () => {
@@ -138,10 +138,11 @@ describe('a member that does not keep to the protocol', () => {
     const { connection, stream } = await raw.openLink();
     stream.send(hello);
     await until(() => member.transport.links()[0]!.connected);
-    for (const bytes of [randomBytes(2000), frameHeader(0xffff_ffff)]) {
+    // Random bytes may begin with a legal length, and the member would rightly wait for the rest of that frame.
+    for (const bytes of [Buffer.alloc(2000, 'garbage'), frameHeader(0xffff_ffff)]) {
       const request = await connection.newStream(REQUEST_PROTOCOL);
       request.send(bytes);
-      await until(() => request.status !== 'open', 3000);
+      await until(() => request.status !== 'open');
     }
     await Promise.allSettled(
       Array.from({ length: 200 }, () => connection.newStream(REQUEST_PROTOCOL, { maxOutboundStreams: 1000 })),

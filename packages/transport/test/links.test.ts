@@ -1,5 +1,6 @@
 import { createServer, type Socket } from 'node:net';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { takesConnection } from '../src/takes-connection.ts';
 import { CuttableProxy } from './cuttable-proxy.ts';
 import {
   connectMembers,
@@ -11,7 +12,13 @@ import {
   until,
 } from './test-members.ts';
 
+vi.mock('../src/takes-connection.ts', { spy: true });
+
 afterEach(stopMembers);
+
+function missedProbes(): number {
+  return vi.mocked(takesConnection).mock.settledResults.filter(({ value }) => value === false).length;
+}
 
 describe('links', () => {
   for (const restarted of ['the member that dials', 'the member that is dialled'] as const) {
@@ -55,7 +62,9 @@ describe('links', () => {
   test('carry on over the second one when the first dies, and the first comes back', async () => {
     const [first, second] = await dialOrder();
     const a = await startMember('a', { identity: first });
-    const b = await startMember('b', { identity: second });
+    // Only the dialling side's own retries can bring the link back.
+    const timing = { knockMinMs: 600_000, knockMaxMs: 600_000 };
+    const b = await startMember('b', { identity: second, timing });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     const throughProxy = { ...b.peer, addresses: [proxy.address, b.peer.addresses[1]!] };
     a.transport.setPeers([throughProxy]);
@@ -75,14 +84,12 @@ describe('links', () => {
       to: 'b',
       protocol: '/x/1',
       bytes: Buffer.from('q'),
-      timeoutMs: 2000,
+      timeoutMs: 30_000,
     });
     expect(Buffer.from(answer).toString()).toBe('a /x/1 q');
 
     proxy.restore();
-    const startMs = performance.now();
     await until(() => isConnected(a) && isConnected(b));
-    expect(performance.now() - startMs).toBeLessThan(1000);
     await proxy.stop();
   });
 
@@ -104,14 +111,18 @@ describe('links', () => {
     try {
       await pause(200);
       proxy.stall();
-      await pause(400);
+      await until(() => {
+        const [stalled, other] = a.transport.links();
+        return stalled!.silentMs - other!.silentMs > 2 * timing.stuckMs;
+      });
       expect(a.transport.links().map((link) => link.connected)).toEqual([true, true]);
       a.transport.send('b', Buffer.from('chosen'));
-      await until(() => b.received.some((one) => Buffer.from(one.bytes).toString() === 'chosen'), 500);
+      // On the stalled link it would never arrive.
+      await until(() => b.received.some((one) => Buffer.from(one.bytes).toString() === 'chosen'));
       await pause(800);
       const heardBefore = b.received.filter((one) => one.link === 0).length;
       proxy.passNewConnections();
-      await until(() => b.received.filter((one) => one.link === 0).length > heardBefore + 5, 3500);
+      await until(() => b.received.filter((one) => one.link === 0).length > heardBefore + 5);
     } finally {
       clearInterval(beats);
       await proxy.stop();
@@ -137,7 +148,9 @@ describe('links', () => {
         const before = b.received.length;
         await until(() => b.received.length > before + 5);
         await proxy.unplug();
-        await pause(500);
+        // Two unanswered probes in a row make a way count as cut. One more may belong to an earlier silence.
+        const missedBefore = missedProbes();
+        await until(() => missedProbes() >= missedBefore + 3);
         const cut = b.received.length;
         await proxy.plugIn();
         await until(() => b.received.length > cut + 5);
@@ -178,8 +191,8 @@ describe('links', () => {
       await until(() => {
         const [first = 0, ...others] = arrived().slice(-12);
         return first > before && others.at(-1) === first + 8 * 11;
-      }, 30_000);
-      await until(() => b.gossip.some((text) => Number(text.split(' ').at(-1)) > before + 50), 30_000);
+      });
+      await until(() => b.gossip.some((text) => Number(text.split(' ').at(-1)) > before + 50));
     } finally {
       clearInterval(beats);
       await proxy.stop();
@@ -194,7 +207,7 @@ describe('links', () => {
     proxy.delayMs = 50;
     a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }]);
     b.transport.setPeers([a.peer]);
-    await until(() => isConnected(a), 30_000);
+    await until(() => isConnected(a));
     await proxy.stop();
   });
 

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { connectMembers, pause, startMember, stopMembers } from './test-members.ts';
+import { connectMembers, pause, startMember, stopMembers, until } from './test-members.ts';
 
 afterEach(stopMembers);
 
@@ -9,7 +9,8 @@ describe('requests', () => {
     const b = await startMember('b', { handlers: { onRequest: async (_from, _protocol, bytes) => bytes } });
     await connectMembers(a, b);
     const large = Buffer.alloc(8 * 1024 * 1024, 'x');
-    const ask = (bytes: Buffer) => a.transport.request({ to: 'b', protocol: '/x/1', bytes, timeoutMs: 8000 });
+    const ask = (bytes: Buffer) =>
+      a.transport.request({ to: 'b', protocol: '/x/1', bytes, timeoutMs: 60_000 });
     const [first, second] = await Promise.all([ask(large), ask(Buffer.from('small'))]);
     expect(Buffer.compare(first!, large)).toBe(0);
     expect(Buffer.from(second!).toString()).toBe('small');
@@ -52,10 +53,11 @@ describe('requests', () => {
     });
     await connectMembers(a, b);
     const given = { to: 'b', protocol: '/x/1', bytes: Buffer.from('q') };
-    await expect(a.transport.request({ ...given, timeoutMs: 150 })).rejects.toMatchObject({
+    // The request has to reach its handler within this time.
+    await expect(a.transport.request({ ...given, timeoutMs: 1000 })).rejects.toMatchObject({
       reason: 'timeout',
     });
-    await pause(50);
+    await until(() => handlerEnded > 0);
     expect(handlerEnded).toBe(1);
     const tooLarge = { ...given, bytes: Buffer.alloc(1001), timeoutMs: 150 };
     await expect(a.transport.request(tooLarge)).rejects.toMatchObject({ reason: 'too-large' });

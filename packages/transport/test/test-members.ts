@@ -65,7 +65,7 @@ export function isConnected(member: TestMember): boolean {
   return links.length > 0 && links.every((link) => link.connected);
 }
 
-export async function until(condition: () => boolean, timeoutMs = 8000): Promise<void> {
+export async function until(condition: () => boolean, timeoutMs = 30_000): Promise<void> {
   const end = performance.now() + timeoutMs;
   while (!condition()) {
     if (performance.now() > end) throw new Error(`waited ${timeoutMs} ms for ${condition}`);

@@ -1,4 +1,5 @@
-import { createServer } from 'node:http';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, request } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { StatusReport } from '@holdfast/protocol';
@@ -45,8 +46,13 @@ function agentCheck(port: number, question: string): Promise<string> {
 
 test('one port answers requests and agent checks', async () => {
   const port = await listen();
-  const ask = async (path: string, method = 'GET') =>
-    (await fetch(`http://${host}:${port}${path}`, { method })).status;
+  // The first fetch compiles its parser after it has connected, and so may be taken for a silent agent check.
+  const ask = async (path: string, method = 'GET') => {
+    const [response] = (await once(request({ host, port, path, method }).end(), 'response')) as [
+      IncomingMessage,
+    ];
+    return response.resume().statusCode;
+  };
   expect(
     await Promise.all([ask('/primary'), ask('/primary', 'OPTIONS'), ask('/replica'), ask('/x')]),
   ).toEqual([200, 200, 503, 404]);
@@ -88,4 +94,4 @@ test('who asks without an end takes the place of others for a few seconds only',
   socket.on('error', () => undefined).resume();
   await new Promise((resolve) => socket.once('close', resolve));
   clearInterval(dripping);
-}, 8_000);
+}, 25_000);

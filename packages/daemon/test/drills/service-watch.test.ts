@@ -1,28 +1,26 @@
 import { setTimeout } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { ServiceWatch } from '../../src/drills/service-watch.ts';
 
 it('measures a silence from the first question in vain to the next answer, over questions that hang', async () => {
-  let isDown = false;
+  // The clock advances with each question, so that late timers do not change the measurement.
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
+  let givenUp = 0;
   const watch = new ServiceWatch({
     question: async (signal) => {
-      if (isDown) await setTimeout(5000, undefined, { signal });
+      const isDown = nowMs >= 600 && nowMs < 1400;
+      nowMs += 100;
+      if (isDown) await setTimeout(60_000, undefined, { signal }).finally(() => givenUp++);
       return true;
     },
   });
-  const beganMs = performance.now();
   watch.start();
-  await setTimeout(600);
-  expect(watch.answersFor(300)).toBe(true);
-  isDown = true;
-  await setTimeout(800);
-  isDown = false;
-  await setTimeout(1600);
+  await expect.poll(() => givenUp).toBe(8);
+  await expect.poll(() => watch.answersFor(300)).toBe(true);
   watch.stop();
-  const silences = watch.silences(beganMs, Number.POSITIVE_INFINITY);
-  expect(silences.length).toBe(1);
-  expect(silences[0]).toBeGreaterThan(500);
-  expect(silences[0]).toBeLessThan(1300);
+  expect(watch.silences(0, Number.POSITIVE_INFINITY)).toEqual([800]);
   expect(watch.silences(performance.now(), Number.POSITIVE_INFINITY)).toEqual([]);
 });
 

@@ -110,11 +110,11 @@ describe('a result', () => {
 
   test('of a timeout is status 2 and says what happened', async () => {
     agent('hang', 'trap "" TERM; while :; do sleep 0.1; done');
-    const result = await host.run('ocf:test:hang', 'stop', { timeoutMs: 300 });
+    const result = await host.run('ocf:test:hang', 'stop', { timeoutMs: 1000 });
     expect(result).toMatchObject({
       rcCode: 1,
       opStatus: 2,
-      exitReason: 'stop did not finish within 300 ms; it was killed',
+      exitReason: 'stop did not finish within 1000 ms; it was killed',
     });
     expect(result.unknown).toBeUndefined();
   });
@@ -177,10 +177,9 @@ describe('a result', () => {
 
 describe('runs of one resource', () => {
   test('go one after the other, those of others beside them', async () => {
-    agent(
-      'note',
-      `echo "$OCF_RESOURCE_INSTANCE $1 begin" >> ${folder}/note; sleep 0.2; echo "$OCF_RESOURCE_INSTANCE $1 end" >> ${folder}/note`,
-    );
+    const note = (word: string) => `echo "$OCF_RESOURCE_INSTANCE $1 ${word}" >> ${folder}/note`;
+    const awaitOther = `until grep -q "b start begin" ${folder}/note; do sleep 0.05; done`;
+    agent('note', `${note('begin')}; ${awaitOther}; sleep 0.2; ${note('end')}`);
     const results = await Promise.all([
       host.run('ocf:test:note', 'start', { resource: 'a' }),
       host.run('ocf:test:note', 'stop', { resource: 'a' }),

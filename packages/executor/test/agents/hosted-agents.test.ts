@@ -17,8 +17,9 @@ async function monitor(environment, hosted) {
   appendFileSync(folder + '/' + name, process.pid + (hosted ? ' hosted' : ' forked') + '\\n');
   if (deed === 'spin') while (true);
   if (deed === 'crash') process.exit(9);
-  if (deed === 'hang') {
+  if (deed.startsWith('hang')) {
     spawn('sleep', ['77.7'], { env: environment, detached: true });
+    if (hosted && deed === 'hang-and-kill-spawner') process.kill(process.ppid, 'SIGKILL');
     await new Promise(() => setInterval(() => {}, 1000));
   }
   return deed === 'fail' ? 1 : 0;
@@ -120,13 +121,12 @@ describe('monitors of an agent that may be hosted', () => {
   });
 
   test('that hang leave nothing behind when the process that runs agents is lost, either', async () => {
-    const hanging = monitor('hanger', 'hang', 2500);
-    const living = () => host.processes('sleep 77.7').length;
-    await expect.poll(living, { interval: 5 }).toBe(1);
-    expect(runsOf('hanger').at(-1)).toMatch(/hosted/);
-    process.kill(host.spawner, 'SIGKILL');
-    expect(await hanging).toMatchObject({ rcCode: 1, opStatus: 2 });
-    await expect.poll(living).toBe(0);
+    const lost = host.spawner;
+    // The monitor is hosted for only half a second, which a test that watches from outside may miss.
+    expect(await monitor('hanger', 'hang-and-kill-spawner', 2500)).toMatchObject({ rcCode: 1, opStatus: 2 });
+    expect(runsOf('hanger')[0]).toMatch(/hosted/);
+    expect(host.spawner).not.toBe(lost);
+    await expect.poll(() => host.processes('sleep 77.7')).toEqual([]);
   });
 
   test('nor does one that would keep a processor busy for ever', async () => {

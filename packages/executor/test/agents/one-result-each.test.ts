@@ -50,7 +50,10 @@ test('every run gets one result, and nothing of it lives on, whatever agents, ca
   const spawner = () =>
     readdirSync('/proc').filter((pid) => {
       try {
-        return readFileSync(`/proc/${pid}/stat`, 'latin1').includes(` ${process.pid} `) && isSpawner(pid);
+        return (
+          readFileSync(`/proc/${pid}/status`, 'latin1').includes(`\nPPid:\t${process.pid}\n`) &&
+          isSpawner(pid)
+        );
       } catch {
         return false;
       }
@@ -85,6 +88,6 @@ test('every run gets one result, and nothing of it lives on, whatever agents, ca
   const all = [...results.values()].map(([result]) => result!);
   expect(new Set(all.map((result) => result.opStatus))).toEqual(new Set([0, 1, 2, 4, 7]));
   expect(all.some(isCutShort)).toBe(true);
-  await expect.poll(() => survivors(mark), { timeout: 3000 }).toEqual([]);
+  await expect.poll(() => survivors(mark)).toEqual([]);
   rmSync(folder, { recursive: true, force: true });
 }, 90_000);

@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,7 +22,7 @@ END
   ;;
   start) sleep 100 >/dev/null 2>&1 & echo $! > "$file" ;;
   stop) kill -9 $(cat "$file") ;;
-  monitor) echo >> "$file.monitors"; sleep "\${OCF_RESKEY_time:-0}" ;;
+  monitor) echo >> "$file.monitors"; while [ -e "$file.hold" ]; do sleep 0.05; done ;;
   notify) exit 1 ;;
 esac
 `;
@@ -30,9 +30,14 @@ esac
   chmodSync(path, 0o755);
 }
 
-function kill(): number {
+function kill(): void {
   process.kill(Number(readFileSync(pidFile, 'utf8')), 'SIGKILL');
-  return performance.now();
+}
+
+/** Keeps monitors from ending until the returned function is called. */
+function holdMonitors(): () => void {
+  writeFileSync(`${pidFile}.hold`, '');
+  return () => rmSync(`${pidFile}.hold`);
 }
 
 beforeEach(async () => {
@@ -55,16 +60,15 @@ const HOSTED_NOTE = NOTE.replace('?>', ' hosted="1"?>');
 const web = { resource: 'web' };
 
 describe('the process of a service', () => {
-  test('whose agent notes its pid file is watched from its start, and its end is told soon', async () => {
+  test('whose agent notes its pid file is watched from its start, and its end is told without a monitor', async () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
     expect(host.endedProcesses).toEqual([]);
-    const killedMs = kill();
+    kill();
     await expect.poll(() => host.endedProcesses, { interval: 5 }).toHaveLength(1);
     expect(host.endedProcesses[0]?.resource).toBe('web');
-    // 20 ms where the machine has time.
-    expect((host.endedProcesses[0]?.atMs ?? 0) - killedMs).toBeLessThan(500);
+    expect(existsSync(`${pidFile}.monitors`)).toBe(false);
     // Its file still names the process that is gone.
     await host.run('ocf:test:noted', 'monitor', { ...web, intervalMs: 10_000 });
     await sleep(200);
@@ -93,11 +97,13 @@ describe('the process of a service', () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
-    const monitor = host.run('ocf:test:noted', 'monitor', { ...web, attributes: { time: '0.5' } });
-    await sleep(100);
+    const release = holdMonitors();
+    const monitor = host.run('ocf:test:noted', 'monitor', web);
+    await expect.poll(() => existsSync(`${pidFile}.monitors`)).toBe(true);
     kill();
     await sleep(100);
     expect(host.endedProcesses).toEqual([]);
+    release();
     await monitor;
     await expect.poll(() => host.endedProcesses).toHaveLength(1);
   });
@@ -118,7 +124,8 @@ describe('the process of a service', () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
-    const run = host.begin('ocf:test:noted', operation, { ...web, attributes: { time: '10' } });
+    holdMonitors();
+    const run = host.begin('ocf:test:noted', operation, web);
     await sleep(100);
     host.executor.agentRunner.cancel(run.runId);
     await run.result;
@@ -131,7 +138,8 @@ describe('the process of a service', () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
-    const run = host.begin('ocf:test:noted', 'monitor', { ...web, attributes: { time: '10' } });
+    holdMonitors();
+    const run = host.begin('ocf:test:noted', 'monitor', web);
     await sleep(100);
     kill();
     host.executor.agentRunner.cancel(run.runId);

@@ -6,8 +6,8 @@ import { createHostExecutor, type HostExecutor, type HostExecutorOptions } from 
 export class TestExecutor {
   readonly executor: HostExecutor;
   readonly log: LogRecord[] = [];
-  /** Resources whose process has ended, with the time at which that was told. */
-  readonly endedProcesses: { readonly resource: string; readonly atMs: number }[] = [];
+  /** Resources whose process has ended. */
+  readonly endedProcesses: { readonly resource: string }[] = [];
   readonly #waiting = new Map<number, (result: AgentResult) => void>();
   #nextRunId = 1;
 
@@ -20,7 +20,7 @@ export class TestExecutor {
 
   /** `asks`: agents are asked for their meta-data once they have been run, as in a daemon. */
   async start({ asks = false } = {}): Promise<void> {
-    const onEnded = (resource: string) => this.endedProcesses.push({ resource, atMs: performance.now() });
+    const onEnded = (resource: string) => this.endedProcesses.push({ resource });
     await this.executor.agentRunner.start(
       (result) => this.#waiting.get(result.runId)?.(result),
       asks ? onEnded : undefined,

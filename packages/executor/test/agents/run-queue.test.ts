@@ -2,6 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RunQueue } from '../../src/agents/run-queue.ts';
 
+fc.configureGlobal({ seed: 20_261_226 });
+
 interface Run {
   readonly id: number;
   readonly key?: string;

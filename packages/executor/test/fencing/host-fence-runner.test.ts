@@ -195,7 +195,14 @@ esac`;
 
   test('that hangs is killed, and the result is never a success', async () => {
     agent('fence_hang', ['port'], 'trap "exit 0" TERM; while :; do sleep 0.1; done');
-    const result = await run({ agent: 'fence_hang', action: 'off', target: 'n1', timeoutMs: 600 });
+    // With the argument given, the time is not spent on the start of the spawner and the agent's metadata.
+    const result = await run({
+      agent: 'fence_hang',
+      action: 'off',
+      target: 'n1',
+      targetArgument: 'port',
+      timeoutMs: 600,
+    });
     expect(result).toMatchObject({ timedOut: true, reason: 'timed out' });
     expect(result.rcCode).toBeUndefined();
   });

@@ -60,9 +60,7 @@ function isAlive(pid: number): boolean {
 
 async function pidFrom(name: string): Promise<number> {
   const path = join(folder, name);
-  await expect
-    .poll(() => existsSync(path) && readFileSync(path, 'utf8').trim() !== '', { timeout: 5000 })
-    .toBe(true);
+  await expect.poll(() => existsSync(path) && readFileSync(path, 'utf8').trim() !== '').toBe(true);
   return Number(readFileSync(path, 'utf8'));
 }
 
@@ -117,7 +115,7 @@ describe('a program that ends by itself', () => {
     const report = await sh(`sleep 30 & echo $! > ${folder}/service`);
     const service = await pidFrom('service');
     expect(report.code).toBe(0);
-    expect(report.execTimeMs).toBeLessThan(2000);
+    expect(report.timedOut).toBeUndefined();
     expect(isAlive(service)).toBe(true);
     process.kill(service, 'SIGKILL');
   });
@@ -133,7 +131,7 @@ describe('a program that takes too long', () => {
   test('is killed with its child in another process group although both ignore TERM', async () => {
     const child = `trap '' TERM; echo \\$\\$ > ${folder}/child; while :; do sleep 0.1; done`;
     const report = await sh(`trap "" TERM; setsid sh -c "${child}" & while :; do sleep 0.1; done`, {
-      timeoutMs: 500,
+      timeoutMs: 1000,
     });
     const pid = await pidFrom('child');
     expect(report).toMatchObject({ timedOut: true, killed: true, signal: 'SIGKILL' });
@@ -143,7 +141,7 @@ describe('a program that takes too long', () => {
 
   test('is killed when it obeys TERM but its child in another process group does not', async () => {
     const child = `trap '' TERM; echo \\$\\$ > ${folder}/child; while :; do sleep 0.1; done`;
-    const report = await sh(`setsid sh -c "${child}" & sleep 30`, { timeoutMs: 500 });
+    const report = await sh(`setsid sh -c "${child}" & sleep 30`, { timeoutMs: 1000 });
     const pid = await pidFrom('child');
     expect(report).toMatchObject({ timedOut: true, killed: true });
     expect(isAlive(pid)).toBe(false);
@@ -226,16 +224,17 @@ describe('the spawner', () => {
       overdueMarginMs: 500,
     });
     impatient.start();
+    // The time of a run includes the start of the spawner, unless an earlier run has waited for that.
+    await new Promise<SpawnReport>((resolve) => impatient.run({ ...BASE, args: ['-c', 'true'] }, resolve));
+    const hung = impatient.pid!;
     const run = {
       ...BASE,
-      args: ['-c', `echo $$ > ${folder}/agent; exec sleep 30`],
+      args: ['-c', `echo $$ > ${folder}/agent; kill -STOP ${hung}; exec sleep 30`],
       timeoutMs: 600,
       killWaitMs: 100,
     };
     const done = new Promise<SpawnReport>((resolve) => impatient.run(run, resolve));
     const agent = await pidFrom('agent');
-    const hung = impatient.pid!;
-    process.kill(hung, 'SIGSTOP');
     expect(await done).toMatchObject({ cutShort: true, error: 'SPAWNER_LOST' });
     expect(isAlive(agent)).toBe(false);
     expect(impatient.pid).not.toBe(hung);
@@ -249,9 +248,9 @@ describe('the spawner', () => {
     const agent = await pidFrom('agent');
     expect(isAlive(agent)).toBe(true);
     daemon.kill('SIGKILL');
-    await expect.poll(() => isAlive(agent), { timeout: 5000 }).toBe(false);
+    await expect.poll(() => isAlive(agent)).toBe(false);
     const spawner = Number(readFileSync(join(folder, 'spawner'), 'utf8'));
-    await expect.poll(() => isAlive(spawner), { timeout: 5000 }).toBe(false);
+    await expect.poll(() => isAlive(spawner)).toBe(false);
     expect(isAlive(service)).toBe(true);
     process.kill(service, 'SIGKILL');
   });
@@ -306,13 +305,15 @@ describe('the spawner', () => {
     const service = await pidFrom('service');
     const agent = await pidFrom('agent');
     daemon.kill('SIGSTOP');
-    await expect.poll(() => isAlive(agent), { timeout: 6000 }).toBe(false);
+    await expect.poll(() => isAlive(agent)).toBe(false);
     daemon.kill('SIGKILL');
     process.kill(service, 'SIGKILL');
   });
 
   test('runs 200 programs at once and loses none', async () => {
-    const reports = await Promise.all(Array.from({ length: 200 }, (_, index) => sh(`exit ${index % 100}`)));
+    const reports = await Promise.all(
+      Array.from({ length: 200 }, (_, index) => sh(`exit ${index % 100}`, { timeoutMs: 60_000 })),
+    );
     expect(reports.map((report) => report.code)).toEqual(
       Array.from({ length: 200 }, (_, index) => index % 100),
     );

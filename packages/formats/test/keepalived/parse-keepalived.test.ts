@@ -3,6 +3,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type KeepalivedStatement, parseKeepalived } from '../../src/keepalived/parse-keepalived.ts';
 
+fc.configureGlobal({ seed: 20_261_226 });
+
 const parse = (text: string): readonly KeepalivedStatement[] =>
   parseKeepalived({ name: 'n1', main: { name: 'conf', text } });
 
