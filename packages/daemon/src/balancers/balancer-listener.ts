@@ -80,10 +80,13 @@ export class BalancerListener {
     socket.setTimeout(STILL_MS, () => socket.destroy());
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.#sockets.delete(socket));
-    const silent = setTimeout(() => {
+    const answerSilence = () => {
+      if (socket.bytesRead > 0) return;
       socket.off('data', hear);
       void this.#tellAgent(socket, '');
-    }, SILENCE_MS);
+    };
+    // After a stall of the event loop, timers fire before the bytes that arrived meanwhile are read.
+    const silent = setTimeout(() => setImmediate(answerSilence), SILENCE_MS);
     const hear = (bytes: Buffer) => {
       clearTimeout(silent);
       const text = bytes.toString('latin1');

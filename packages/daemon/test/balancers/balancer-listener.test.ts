@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, request } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers/promises';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { BalancerListener } from '../../src/balancers/balancer-listener.ts';
@@ -67,6 +68,17 @@ test('who says nothing hears of the machine, and follows standby', async () => {
   standby = true;
   await new Promise((resolve) => setTimeout(resolve, 150));
   expect(await agentCheck(port, '')).toBe('drain up #standby\n');
+});
+
+test('a request that arrives during a stall of the event loop is not mistaken for silence', async () => {
+  const port = await listen();
+  const socket = connect(port, host);
+  await once(socket, 'connect');
+  // The listener accepts the connection and starts its timer.
+  for (let turn = 0; turn < 3; turn++) await setImmediate();
+  socket.write('db/replica\n');
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+  expect(await text(socket)).toBe('down #db is promoted\n');
 });
 
 test('bytes that mean nothing end their connection alone', async () => {
