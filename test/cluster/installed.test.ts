@@ -119,7 +119,9 @@ describe.skipIf(reason)('the Debian package on fresh machines with systemd', () 
     expect(made).toContain(`this machine is m1, at ${addressOf('link0', 1)}`);
     const checked = await until('all members', 60_000, async () => {
       const text = await m3.type('holdfast cluster check; true');
-      if (text.includes('m1, m2 and m3: all online, with 3 votes')) return text;
+      // The check asks to be repeated when a busy member has answered too slowly for a comparison of the clocks.
+      const isSure = !text.includes('answered too slowly');
+      if (isSure && text.includes('m1, m2 and m3: all online, with 3 votes')) return text;
       throw new Error(text);
     });
     expect(checked).toMatch(/PROBLEM +fencing +none/);

@@ -17,6 +17,11 @@ const DELAYS_MS = [0, 10, 30, 100, 300];
 describe('a service whose process is killed', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   const client = () => clientOf(cluster.record.members[0]!);
+  const recovered = () =>
+    until('the end of its recovery', 60_000, async () => {
+      const { transition } = await client().status({ timeoutMs: 1000 });
+      return transition?.state === 'idle';
+    });
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ nodes: 1, restartDelayMs: 100 });
@@ -38,6 +43,8 @@ describe('a service whose process is killed', () => {
   }, 60_000);
 
   test('is so after the daemon was started again, too', async () => {
+    // The process of the last test exists before its start has ended, and an interrupted start is another case.
+    await recovered();
     const { node } = processOf(cluster, 'sleeper')!;
     const before = cluster.supervisor.pidOf(node);
     killMember(cluster.record, node);
@@ -63,10 +70,7 @@ describe('a service whose process is killed', () => {
     for (const delayMs of DELAYS_MS) {
       await maintain(false);
       const { pid } = await until('the service', 30_000, () => processOf(cluster, 'sleeper'));
-      await until('the end of its recovery', 60_000, async () => {
-        const { transition } = await client().status({ timeoutMs: 1000 });
-        return transition?.state === 'idle';
-      });
+      await recovered();
       await maintain(true);
       await pause(delayMs);
       const killedMs = Date.now();
@@ -75,7 +79,7 @@ describe('a service whose process is killed', () => {
         happened('process-ended', killedMs),
         happened('operation-ended', killedMs, { resource: 'sleeper', failed: true }),
       ]);
-      await until('its end', 5000, () => processOf(cluster, 'sleeper') === undefined);
+      await until('its end', 30_000, () => processOf(cluster, 'sleeper') === undefined);
     }
   }, 180_000);
 });

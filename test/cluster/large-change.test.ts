@@ -5,7 +5,7 @@ import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
 import type { DevMember } from '../../packages/cli/src/dev/dev-layout.ts';
 import { largeChange } from '../bench/main-loop/large-change.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
-import { pause } from './namespaces/run-command.ts';
+import { pause, until } from './namespaces/run-command.ts';
 
 /** A change that large takes seconds on a busy machine; suspecting somebody over it is what must not happen. */
 const DETECTION_MS = 4000;
@@ -94,7 +94,11 @@ describe('a configuration of thousands of resources', () => {
       const text = JSON.stringify(await clientOf(member).configuration({ timeoutMs: 30_000 }));
       expect(text.split(LARGE.description)).toHaveLength(LARGE.resources + 1);
     }
-    const status = await clientOf(reader).status({ timeoutMs: 30_000 });
+    // A follower has the leader's last report, and reports of this size are seconds apart.
+    const status = await until('a report with the new resources', 60_000, async () => {
+      const now = await clientOf(reader).status({ timeoutMs: 30_000 });
+      return now.resources.length >= LARGE.resources && now;
+    });
     expect(status.nodes.every(({ state }) => state === 'online')).toBe(true);
     expect(status.resources).toHaveLength(LARGE.resources);
   }, 180_000);

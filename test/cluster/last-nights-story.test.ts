@@ -86,6 +86,10 @@ function isReplaced(name: string, before: StatusReport): (status: StatusReport) 
   return (status) => lifeOf(status) > lifeOf(before);
 }
 
+function isFenced(name: string): (status: StatusReport) => boolean {
+  return ({ nodes }) => nodes.some((node) => node.name === name && node.state === 'fenced');
+}
+
 /** The paragraph of the history that has this text. */
 function paragraph(history: string, wanted: RegExp): string {
   return (
@@ -107,7 +111,8 @@ test('five faults of a night are told with cause and effect, although a member w
   const before = await atRest();
   const leader = before.leader ?? '';
   await cutMember(record, leader);
-  await told('another leader', ({ leader: next }) => next !== null && next !== leader);
+  // A former leader that is heard again before its successor has judged it is neither lost nor fenced.
+  await told(`the fencing of ${leader}`, isFenced(leader));
   // Its daemon may be about to start again, and the cut outlasts that.
   await until('the end of the cut', 30_000, () =>
     healMember(record, leader).then(
@@ -119,7 +124,11 @@ test('five faults of a night are told with cause and effect, although a member w
   await atRest();
   // 4. Somebody changes what should not have been changed.
   holdfast('configure property stop-all-resources=true');
-  await pause(3000);
+  await told(
+    'the stop of everything',
+    ({ transition, resources }) =>
+      transition?.state === 'idle' && resources.every(({ nodes }) => nodes.length === 0),
+  );
   holdfast('configure property stop-all-resources=false');
   await atRest();
   // 5. A service that cannot start where it is sent.
@@ -165,9 +174,12 @@ test('five faults of a night are told with cause and effect, although a member w
 async function replace(name: string, by: string): Promise<void> {
   const member = findMember(cluster.record, name);
   const pid = cluster.supervisor.pidOf(name);
+  killMember(cluster.record, name);
+  // A daemon that still runs writes new files into the folder while that is removed.
+  await until('the end of the old machine', 30_000, () => cluster.supervisor.pidOf(name) !== pid);
   rmSync(join(member.directory, 'state'), { recursive: true, force: true });
-  if (pid !== undefined) process.kill(pid, 'SIGKILL');
-  mkdirSync(member.directory, { recursive: true });
+  // The fencing of the old machine ends whatever daemon has its name, also one that is in the middle of joining.
+  await told(`the fencing of ${name}`, isFenced(name));
   const token = await until('a token', 30_000, async () =>
     clientOf(findMember(cluster.record, by))
       .token({ name })
@@ -186,6 +198,11 @@ test('a change is undone by its number, in one transaction, with the plan first'
   const { version } = JSON.parse(holdfast('configure versions --json')).at(-1) as { version: number };
   holdfast('configure property cluster-delay=30s');
   holdfast('configure delete db-on-n1 web');
+  // The plan of the restore has a start only after the deleted service has stopped.
+  await told(
+    'the stop of web',
+    ({ transition, resources }) => transition?.state === 'idle' && resources.every(({ id }) => id !== 'web'),
+  );
   expect(holdfast('configure versions')).toMatch(/root: holdfast configure delete db-on-n1 web/);
   expect(holdfast(`configure diff ${version}`)).toMatch(/^- primitive web /m);
   expect(holdfast(`configure restore ${version} --dry-run`)).toMatch(/web.*start/i);

@@ -55,7 +55,7 @@ describe.skipIf(reason)('the released version and this one in one cluster', () =
   /** A change through this member, which each member then knows. */
   async function change(machine: Machine, name: string): Promise<void> {
     await room.configure(dummy(name));
-    await until(`${name} at ${machine.name}`, 20_000, async () => {
+    await until(`${name} at ${machine.name}`, 60_000, async () => {
       const { resources } = await machine.client.status({ timeoutMs: 1000 });
       return resources.some(({ id, role }) => id === name && role === 'Started');
     });
@@ -101,12 +101,18 @@ describe.skipIf(reason)('two machines with the released version', () => {
       await machine.holdfast('cluster stop');
       await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
       await pause(3000);
+      // The other machine serves before this one is started again, however long the handover takes.
+      await until(`the service without ${machine.name}`, 60_000, () => {
+        const { servedBy, isAway } = viewSince(room.observer!, beganMs);
+        return !isAway && servedBy.at(-1) !== machine.name;
+      });
       machine.startDaemon(ROOT);
       await room.settled();
     }
     const { servedBy, awayMs } = viewSince(room.observer!, beganMs);
     expect(servedBy).toHaveLength(2);
-    expect(awayMs).toBeLessThan(5000);
+    // A handover takes a second; a wait for an unheard member would take 20 s.
+    expect(awayMs).toBeLessThan(15_000);
     expect(room.power.orders).toEqual([]);
-  }, 120_000);
+  }, 300_000);
 });

@@ -30,8 +30,11 @@ const DOCUMENT = readFileSync(
 );
 const WEB = addressOf('public', 100);
 const DATABASE = addressOf('public', 101);
-/** Longer than a request takes on a busy machine, shorter than any restart of a service with its address. */
-const AWAY_MS = 1000;
+/**
+ * Far longer than a request takes on a busy machine, and shorter than a change of the cluster manager. A restart of any
+ * length shows in the processes and in the number of connections.
+ */
+const AWAY_MS = 5000;
 
 const primitive = (id: string, agent: string, params: Readonly<Record<string, string>>): string => {
   const [agentClass, ...rest] = agent.split(':');

@@ -103,17 +103,17 @@ describe('the packages for npm', () => {
     cluster.stderr?.on('data', (data) => {
       printed += data;
     });
-    await until('the first cluster', 60_000, () => {
+    await until('the first cluster', 120_000, () => {
       if (printed.includes('npx holdfast dev kill n1')) return true;
       throw new Error(printed);
     });
-    await until('its service', 30_000, async () => (await fetch(`http://127.0.0.1:${OWN_PORT}/`)).ok);
+    await until('its service', 60_000, async () => (await fetch(`http://127.0.0.1:${OWN_PORT}/`)).ok);
     // An exported HOLDFAST_SOCKET takes precedence over the development cluster of the directory.
     const socket = process.env.HOLDFAST_SOCKET
       ? ['--socket', join(project, '.holdfast/dev/n1/holdfast.sock')]
       : [];
     expect(run('npx', 'holdfast', 'status', ...socket)).toContain('3 of 3 members online');
-  }, 120_000);
+  }, 240_000);
 
   test('bring the SDK for agents of one’s own', () => {
     expect(run('npx', 'holdfast', 'agent', 'new', 'counter')).toContain('npm install');

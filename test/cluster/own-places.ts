@@ -4,8 +4,11 @@
  */
 const OWN = process.pid;
 
+/** Differs between the files of one suite that run at once, which the remainders of their process ids need not. */
+const SLOT = Number(process.env.VITEST_POOL_ID ?? 0) % 4;
+
 /** From here on 20 ports are this test file's own; below those that Linux gives to whoever asks for any. */
-export const OWN_PORT = 18_000 + (OWN % 700) * 20;
+export const OWN_PORT = 18_000 + ((OWN % 175) * 4 + SLOT) * 20;
 
 let given = 0;
 

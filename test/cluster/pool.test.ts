@@ -58,7 +58,12 @@ describe.skipIf(reason)('a pool whose servers and balancers are members', () => 
     await room.configure(`${roomConfiguration(room)}${CONFIGURATION(room.directory)}`);
     await room.settled();
     client = askAllTheTime(room.network, `http://${VIRTUAL_ADDRESS}/`, answers);
-    await until('answers of all', 30_000, () => new Set(answers.slice(-20)).size === 3);
+    // A failure is a line of its own, and must not pass for the third server.
+    await until(
+      'answers of all',
+      60_000,
+      () => [...new Set(answers.slice(-20))].sort().join() === 'm1,m2,m3',
+    );
   }, 120_000);
 
   afterAll(async () => {
@@ -76,8 +81,10 @@ describe.skipIf(reason)('a pool whose servers and balancers are members', () => 
     const other = room.machines.find(({ name }) => name !== front)!.name;
     await room.machine(front).holdfast(`node standby ${other}`);
     await until('the others alone', 30_000, async () => !(await next(10)).includes(other));
-    const shown = await room.machine(front).holdfast('pool status balancers');
-    expect(shown).toContain(`balancer on ${front}: ${VIRTUAL_ADDRESS}:80, 2 of 2 servers get clients`);
+    // A server gets no new clients before it has left the pool.
+    await expect
+      .poll(() => room.machine(front).holdfast('pool status balancers'), { timeout: 60_000 })
+      .toContain(`balancer on ${front}: ${VIRTUAL_ADDRESS}:80, 2 of 2 servers get clients`);
     const slip = room.machine(front).holdfast('resource param balancer set servers 10.77.2.300:80');
     await expect(slip).rejects.toThrow('does not name an IP address');
     await room.machine(front).holdfast(`node online ${other}`);

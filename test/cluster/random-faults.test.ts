@@ -18,6 +18,11 @@ import { randomNumbers } from './random-numbers.ts';
 /** Time for which things are broken at random. */
 const DURATION_MS = Number(process.env.HOLDFAST_FAULT_SECONDS ?? 60) * 1000;
 
+/** The usual run has the same faults every time; a run of a chosen length explores others. */
+const SEED = Number(
+  process.env.HOLDFAST_SEED ?? (process.env.HOLDFAST_FAULT_SECONDS ? Date.now() % 1_000_000 : 987_852),
+);
+
 describe('random faults', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let poller: ServicePoller;
@@ -48,9 +53,8 @@ describe('random faults', () => {
   test(
     `for ${DURATION_MS / 1000} s never run two copies, stop no daemon by an error, and are healed from`,
     async () => {
-      await settled(30_000);
-      const seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000);
-      const random = randomNumbers(seed);
+      await settled(60_000);
+      const random = randomNumbers(SEED);
       const { record } = cluster;
       const trail: string[] = [];
       const faults: Readonly<Record<string, (name: string) => unknown>> = {
@@ -81,13 +85,14 @@ describe('random faults', () => {
         await pause(random() * 5_000);
       }
       for (const member of record.members) {
-        await until(`the heal of ${member.name}`, 20_000, async () => {
+        await until(`the heal of ${member.name}`, 60_000, async () => {
           await healMember(record, member.name);
           return true;
         });
       }
-      console.log(`seed ${seed}: ${trail.filter((line) => !line.startsWith(' ')).join(', ')}`);
-      await settled(60_000);
+      console.log(`seed ${SEED}: ${trail.filter((line) => !line.startsWith(' ')).join(', ')}`);
+      // A service that was killed while it started is tried again only after a back-off.
+      await settled(180_000);
       const violations = join(record.dataDirectory, 'web', 'violations');
       expect(existsSync(violations) ? readFileSync(violations, 'utf8') : '').toBe('');
       expect(findReturnedCopies(poller.samples)).toEqual([]);
@@ -96,6 +101,6 @@ describe('random faults', () => {
         expect(lines.filter((line) => line.includes('"daemon-failed"'))).toEqual([]);
       }
     },
-    DURATION_MS + 180_000,
+    DURATION_MS + 360_000,
   );
 });

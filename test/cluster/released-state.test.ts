@@ -123,11 +123,11 @@ describe.each(formats)('a stopped cluster of a released version, %s', (archive) 
       if (down.length > 0) throw new Error(`not started: ${down.join(', ')}`);
       return true;
     });
+    // Resources start on two members while the third one is still being probed.
+    const statesOf = ({ nodes }: StatusReport) => nodes.map(({ name, state }) => ({ name, state }));
+    await expect.poll(async () => statesOf(await status()), { timeout: 60_000 }).toEqual(statesOf(before));
     const after = await status();
     expect(after.cluster).toEqual(before.cluster);
-    expect(after.nodes.map(({ name, state }) => ({ name, state }))).toEqual(
-      before.nodes.map(({ name, state }) => ({ name, state })),
-    );
     // The whole cluster was down, so its tickets are known but not granted.
     expect(after.resources.filter(({ id, nodes }) => ticketed.includes(id) && nodes.length > 0)).toEqual([]);
     if (!existsSync(join(released, 'expected.json'))) return;

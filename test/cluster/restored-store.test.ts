@@ -59,9 +59,15 @@ describe('a member whose store is restored from a backup (rule 16)', () => {
       await until(`an end of start ${start}`, 30_000, () => endings().length === start && !isUp());
     }
     expect(endings()).toEqual(['STORE_OUTDATED', 'STORE_OUTDATED']);
-    const { warnings, votes } = await clientOf(n1).status();
-    expect(warnings.join()).toContain('The store of n3 is older than what it has promised');
-    expect(votes.total).toBe(2);
+    // The member ends without waiting for the leader to commit the finding and then to take its vote away.
+    await expect
+      .poll(() => clientOf(n1).status(), { timeout: 60_000 })
+      .toMatchObject({
+        warnings: expect.arrayContaining([
+          expect.stringContaining('The store of n3 is older than what it has promised'),
+        ]),
+        votes: { total: 2 },
+      });
     await write('after');
   }, 180_000);
 });

@@ -26,6 +26,9 @@ afterAll(async () => {
 const servicesOf = ({ resources }: StatusReport) =>
   resources.filter(({ agent }) => !agent.startsWith('stonith:'));
 
+const lifeOf = ({ nodes }: StatusReport, name: string) =>
+  nodes.find((node) => node.name === name)?.incarnation ?? 0;
+
 /** Every member is there, every service runs, and nothing is left to do. */
 async function atRest(): Promise<StatusReport> {
   return until('a cluster at rest', 60_000, async () => {
@@ -54,13 +57,18 @@ test('every daemon is restarted in maintenance, and a client that asks every 50 
     process.kill(pid, 'SIGTERM');
     await until(
       `the end of ${member.name}`,
-      20_000,
+      60_000,
       () => cluster.supervisor.pidOf(member.name) === undefined,
     );
     // It ended with 0: the supervisor leaves it alone.
     await pause(200);
     expect(cluster.supervisor.pidOf(member.name)).toBeUndefined();
     cluster.supervisor.start(member);
+    // The last report that a follower has may be from before the end, and show the former life online.
+    await until(`the next life of ${member.name}`, 60_000, async () => {
+      const status = await clientOf(cluster.record.members[0]!).status({ timeoutMs: 5000 });
+      return lifeOf(status, member.name) > lifeOf(before, member.name);
+    });
     await atRest();
   }
   await maintain('off');

@@ -22,12 +22,13 @@ test('the tour: a killed machine is detected, fenced, replaced, and comes back, 
     expect(result.violations).toEqual([]);
     expect(result.survivor).not.toBe(result.victim);
     expect(result.timeline.fencingProven).toBeLessThanOrEqual(result.timeline.started ?? 0);
-    expect(result.firstNewAnswerMs).toBeLessThan(10_000);
+    // A failover takes 3 s; one that waited for the killed member as for an unheard one would take more than 20 s.
+    expect(result.firstNewAnswerMs).toBeLessThan(20_000);
   } finally {
     console.log(lines.join('\n'));
     rmSync(directory, { recursive: true, force: true });
   }
-}, 120_000);
+}, 240_000);
 
 test.each(['Ctrl-C, and again', 'a reader that has seen enough'])(
   '%s ends a tour, and all that it has started',
@@ -44,7 +45,7 @@ test.each(['Ctrl-C, and again', 'a reader that has seen enough'])(
     const ended = new Promise((resolve) => tour.once('exit', resolve));
     let left: number[] = [];
     try {
-      const pids = await until('its daemons', 20_000, () =>
+      const pids = await until('its daemons', 60_000, () =>
         ['n1', 'n2', 'n3'].map((name) =>
           Number(readFileSync(join(directory, 'dev-tour', name, 'holdfastd.pid'), 'utf8')),
         ),
@@ -57,7 +58,7 @@ test.each(['Ctrl-C, and again', 'a reader that has seen enough'])(
       const code = await ended;
       const alive = () => pids.filter((pid) => existsSync(`/proc/${pid}/exe`));
       // What was killed may take a moment to end.
-      await until('the end of its daemons', 5000, () => alive().length === 0).catch(() => undefined);
+      await until('the end of its daemons', 30_000, () => alive().length === 0).catch(() => undefined);
       left = alive();
       expect({ code, left }).toEqual({ code: 130, left: [] });
     } finally {
@@ -66,5 +67,5 @@ test.each(['Ctrl-C, and again', 'a reader that has seen enough'])(
       rmSync(directory, { recursive: true, force: true });
     }
   },
-  60_000,
+  150_000,
 );

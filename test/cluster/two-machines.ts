@@ -19,6 +19,12 @@ const WATCHED_MS = 12_000;
 /** Time that the power control of most servers takes. Milliseconds. */
 const POWER_MS = 1000;
 
+/**
+ * Added to the times of the document, which hold for machines with processors of their own (test/bench measures them).
+ * It is half of the 20 s for which a leader waits for unheard members, so one such wait too many still fails.
+ */
+const BUSY_MS = 10_000;
+
 const OBJECT = 'watchdogs and object';
 const WITHOUT_POWER_CONTROL = ['neither', OBJECT];
 const STORE_PORT = 9000;
@@ -155,8 +161,9 @@ export function testTwoMachines(setup: string): void {
       const [, atMost] = /^moves, (\d+) s$/.exec(claim) ?? [];
       if (atMost) {
         const hasMoved = () => view().servedBy.at(-1) === idle.name && !view().isAway;
-        await until('the service elsewhere', 60_000, hasMoved);
-        expect(view().awayMs).toBeLessThan(Number(atMost) * 1000);
+        const limitMs = Number(atMost) * 1000 + BUSY_MS;
+        await until('the service elsewhere', limitMs + 30_000, hasMoved);
+        expect(view().awayMs).toBeLessThan(limitMs);
         expect(view().servedBy.slice(-2)).toEqual([runner.name, idle.name].slice(-view().servedBy.length));
         return;
       }
@@ -169,7 +176,7 @@ export function testTwoMachines(setup: string): void {
     async function confirmOff(dead: Machine, left: Machine): Promise<void> {
       const [, command = ''] = /^ {4}m1 +holdfast (node confirm .*)$/m.exec(DOCUMENT) ?? [];
       await left.holdfastByHand(command.replace('m2', dead.name));
-      await until('the service after a word', 20_000, () => !viewSince(room.observer!, beganMs).isAway);
+      await until('the service after a word', 60_000, () => !viewSince(room.observer!, beganMs).isAway);
       expect(await left.holdfast('audit')).toContain('seen by Ann');
     }
 
@@ -188,7 +195,7 @@ export function testTwoMachines(setup: string): void {
           await repair?.(now);
         }
         await room.settled();
-        await until('the service', 20_000, () => !viewSince(observer, beganMs).isAway);
+        await until('the service', 60_000, () => !viewSince(observer, beganMs).isAway);
         if (claim === 'serves on')
           expect(viewSince(observer, beganMs)).toMatchObject({ servedBy: [now.runner.name], awayMs: 0 });
         const reset = room.power.orders.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
@@ -198,7 +205,7 @@ export function testTwoMachines(setup: string): void {
         expect(observer.running).toBe(true);
         expect(observer.overlapsSince(beganMs)).toEqual([]);
       },
-      150_000,
+      300_000,
     );
 
     test.runIf(setup === 'power control').each([100, 20_000])(
@@ -261,8 +268,8 @@ export function testTwoMachines(setup: string): void {
         );
         await runner.holdfast(`configure load ${file}`);
         const provable = async () =>
-          (await room.status()).forecast?.filter(({ proof }) => proof).map(({ member }) => member);
-        await until('the trial', 20_000, async () => (await provable())?.join() === idle.name);
+          (await runner.client.status()).forecast?.filter(({ proof }) => proof).map(({ member }) => member);
+        await until('the trial', 60_000, async () => (await provable())?.join() === idle.name);
         const told = await runner.holdfast('status');
         expect(told).toContain(`${idle.name} does not reach the fence device far`);
         expect(told).not.toContain('You can lose any');
@@ -272,7 +279,7 @@ export function testTwoMachines(setup: string): void {
         await runner.holdfast('configure delete near far');
         expect(room.power.orders).toEqual([]);
       },
-      60_000,
+      150_000,
     );
 
     // It leaves one of them behind, so it comes last.
@@ -281,7 +288,7 @@ export function testTwoMachines(setup: string): void {
       async () => {
         const { runner, idle } = await scene();
         await idle.holdfast('cluster stop');
-        await until(`the end of the daemon on ${idle.name}`, 30_000, () => !idle.daemonRuns());
+        await until(`the end of the daemon on ${idle.name}`, 60_000, () => !idle.daemonRuns());
         beganMs = Date.now();
         await room.powerOff(runner);
         idle.startDaemon();
@@ -289,7 +296,7 @@ export function testTwoMachines(setup: string): void {
         const help = /^ +> holdfast (cluster recover --survivor .*?)\s*$/m;
         const command = await until(
           'what helps',
-          20_000,
+          60_000,
           async () => help.exec(await idle.holdfast('status'))?.[1],
         );
         const [, told = ''] = /^ {4}m1 +holdfast (cluster recover .*)$/m.exec(DOCUMENT) ?? [];
@@ -297,7 +304,7 @@ export function testTwoMachines(setup: string): void {
         await idle.holdfast(command);
         await confirmOff(runner, idle);
       },
-      90_000,
+      240_000,
     );
   });
 }

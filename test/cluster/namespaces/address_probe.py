@@ -1,6 +1,8 @@
 #!/usr/bin/python3 -S
 """Asks "who has ADDRESS?" and pings it, every 50 ms; prints "EPOCH_MS arp MAC" and "EPOCH_MS ping" per reply.
 
+It also prints "EPOCH_MS asked" per round, so that a reader can tell a silent address from a probe that did not run.
+
 Usage: address_probe.py INTERFACE SOURCE_ADDRESS ADDRESS. Every ARP request is a broadcast, so whoever holds the address
 answers: two different answers to one request mean that two machines hold it.
 """
@@ -35,6 +37,7 @@ while True:
                 sender(packet)
             except OSError:
                 pass
+        print('%d asked' % (time.time() * 1000), flush=True)
         due = now + 0.05
     for ready in select.select([arp, icmp], [], [], max(0, due - time.monotonic()))[0]:
         try:

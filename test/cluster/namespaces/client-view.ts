@@ -26,6 +26,6 @@ export function viewSince(observer: AddressObserver, sinceMs: number): ClientVie
   return {
     servedBy: machines.filter((name, at) => name !== machines[at - 1]),
     awayMs: longestMs < AWAY_MS ? 0 : longestMs,
-    isAway: Date.now() - (observer.pings.at(-1) ?? 0) >= AWAY_MS,
+    isAway: observer.presentSilenceMs() >= AWAY_MS,
   };
 }

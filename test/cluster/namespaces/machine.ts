@@ -93,7 +93,7 @@ export class Machine {
       { stdio: 'ignore' },
     );
     this.#init = init;
-    await until(`power on ${name}`, 10_000, () => existsSync(ready));
+    await until(`power on ${name}`, 30_000, () => existsSync(ready));
     this.#pid = Number(
       readFileSync(`/proc/${init.pid}/task/${init.pid}/children`, 'utf8').trim().split(' ')[0],
     );
@@ -178,7 +178,7 @@ export class Machine {
   }
 
   /** Waits until the daemon answers. */
-  async answering(timeoutMs = 15_000): Promise<void> {
+  async answering(timeoutMs = 60_000): Promise<void> {
     await until(`the daemon of ${this.name}`, timeoutMs, async () => {
       await this.client.daemon({ timeoutMs: 1000 });
       return true;

@@ -19,7 +19,7 @@ export class Switch extends Networks {
     this.#holder = spawn('unshare', ['-n', 'sh', '-c', 'touch "$0"; exec sleep 100000', readyFile], {
       stdio: 'ignore',
     });
-    await until('the switch', 5_000, () => existsSync(readyFile));
+    await until('the switch', 30_000, () => existsSync(readyFile));
     await this.lay();
   }
 

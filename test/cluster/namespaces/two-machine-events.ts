@@ -30,9 +30,19 @@ async function heal({ room, idle }: Scene): Promise<void> {
   await room.network.heal(idle, ['link0', 'link1']);
 }
 
+/** Waits until each of the two machines has all members online and no fencing pending. */
+async function reunited({ runner, idle }: Scene): Promise<void> {
+  for (const { name, client } of [runner, idle]) {
+    await until(`all members at ${name}`, 60_000, async () => {
+      const { quorate, nodes, fencing } = await client.status({ timeoutMs: 1000 });
+      return quorate && nodes.every(({ state }) => state === 'online') && fencing.pending.length === 0;
+    });
+  }
+}
+
 async function stopAndStart(machine: Machine): Promise<void> {
   await machine.holdfast('cluster stop');
-  await until(`the end of the daemon on ${machine.name}`, 30_000, () => !machine.daemonRuns());
+  await until(`the end of the daemon on ${machine.name}`, 60_000, () => !machine.daemonRuns());
   await pause(3000);
   machine.startDaemon();
 }
@@ -85,7 +95,8 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
     },
     repair: async (scene) => {
       await heal(scene);
-      await pause(3000);
+      // A power control that returns before the link is in use again may rightly reset a machine.
+      await Promise.all([pause(3000), reunited(scene)]);
       powerControlDead(false)(scene);
     },
   },
