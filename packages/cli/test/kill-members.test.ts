@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { DevMember } from '../src/dev/dev-layout.ts';
 import { killMembers } from '../src/dev/dev-supervisor.ts';
-import { listMarkedProcesses } from '../src/dev/marked-processes.ts';
+import { listMarkedProcesses, signalProcess } from '../src/dev/marked-processes.ts';
 
 test('what a member starts while it is being killed does not outlive it', async () => {
   const marker = `test-${randomUUID()}`;
@@ -19,3 +19,7 @@ test('what a member starts while it is being killed does not outlive it', async 
     expect(listMarkedProcesses([marker])).toEqual([]);
   }
 }, 30_000);
+
+test("an empty pid file does not cause a signal to the caller's process group", () => {
+  expect(signalProcess(Number(''), 'SIGCONT')).toBe(false);
+});

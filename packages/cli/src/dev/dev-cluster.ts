@@ -14,7 +14,7 @@ import {
 } from './dev-layout.ts';
 import { DevSupervisor, killMembers } from './dev-supervisor.ts';
 import { answering, formCluster, STEP_MS } from './form-cluster.ts';
-import { freePort, freeSubnet } from './free-address.ts';
+import { freePort, reserveSubnet } from './free-address.ts';
 import { demandAddresses, digestOf, type KeptCluster, keepCluster, readKeptCluster } from './kept-cluster.ts';
 import { loadConfiguration } from './load-configuration.ts';
 import { startOf } from './marked-processes.ts';
@@ -72,7 +72,9 @@ export async function startDevCluster(options: DevClusterOptions): Promise<DevCl
   refuseSecondCluster(directory);
   killMembers(layOutMembers({ directory, nodes: MOST_MEMBERS, subnet: 0 }));
   const kept = options.resume ? readKeptCluster(directory) : undefined;
-  const record = kept ? await takeUp(kept, options) : await layOut(directory, options);
+  const { record, release } = kept
+    ? { record: await takeUp(kept, options) }
+    : await layOut(directory, options);
   for (const member of record.members) prepareMember(member, options);
   writeDevRecord(directory, record);
   const exampleDigest = digestOf(options.example ? readExample(options.example) : '');
@@ -89,6 +91,7 @@ export async function startDevCluster(options: DevClusterOptions): Promise<DevCl
     supervisor.stopRestarting();
     if (await stopOrderly(record)) await supervisor.allEnded(ORDERLY_STOP_MS);
     await supervisor.stopAll(1_000);
+    release?.();
     rmSync(join(directory, 'cluster.json'), { force: true });
   };
   try {
@@ -109,16 +112,19 @@ export async function startDevCluster(options: DevClusterOptions): Promise<DevCl
 }
 
 /** Plans a new cluster in an empty directory. @throws HoldfastError USAGE when something else is there */
-async function layOut(directory: string, options: DevClusterOptions): Promise<DevClusterRecord> {
+async function layOut(
+  directory: string,
+  options: DevClusterOptions,
+): Promise<{ record: DevClusterRecord; release: () => void }> {
   const { nodes = 3, links = 1 } = options;
   clearDirectory(directory);
-  const subnet = await freeSubnet(directory, { nodes, links, port: PORT });
+  const { subnet, release } = await reserveSubnet(directory, { nodes, links, port: PORT });
   const members = layOutMembers({ directory, nodes, subnet, links });
   const httpPort = await freePort(options.httpPort ?? 8080);
   const service = `127.0.0.1:${await freePort(httpPort + 1)}`;
   const dataDirectory = join(directory, 'data');
   mkdirSync(dataDirectory, { recursive: true });
-  return {
+  const record = {
     clusterName: CLUSTER_NAME,
     ...supervisor(),
     members,
@@ -126,6 +132,7 @@ async function layOut(directory: string, options: DevClusterOptions): Promise<De
     service,
     dataDirectory,
   };
+  return { record, release };
 }
 
 /** Plans the next life of a cluster: every machine is switched on. @throws HoldfastError USAGE, NOT_CONNECTED */

@@ -1,38 +1,61 @@
 import { createHash } from 'node:crypto';
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { HoldfastError } from '@holdfast/model';
 
 /** True when nobody listens on the address. */
-export function isFree(host: string, port: number): Promise<boolean> {
+export async function isFree(host: string, port: number): Promise<boolean> {
+  const server = await occupy(host, port);
+  if (server) await new Promise((resolve) => server.ref().close(resolve));
+  return server !== undefined;
+}
+
+/** Listens on an address without keeping the process alive. Undefined if the address is taken. */
+function occupy(host: string, port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(true)));
+    const server = createServer((socket) => socket.destroy());
+    server.once('error', () => resolve(undefined));
+    server.listen({ host, port, exclusive: true }, () => resolve(server.unref()));
   });
 }
 
 /** Third octets of loopback addresses that clusters may have: from 10, so many. */
 const SUBNETS = 240;
 
+/** The last octet of the address that marks a network as reserved. No node has it. */
+const RESERVATION_HOST = 254;
+
+/** Loopback networks that no other development cluster takes until they are released or this process exits. */
+export interface SubnetReservation {
+  /** The third octet of the first network. */
+  readonly subnet: number;
+  release(): void;
+}
+
 /**
- * A third octet N so that 127.0.N.1 and so on are free on the port, for as many networks in a row as there are links.
- * @param directory of the cluster: each begins its search elsewhere, so that two that start at once do not meet, and
- *   one that comes back finds its addresses free
+ * Reserves one free network 127.0.N.* for each link, with consecutive numbers. A check alone would not do, because the
+ * daemons bind their addresses seconds later and free them at each restart.
+ * @param directory of the cluster: each begins its search elsewhere, so that one that comes back finds its addresses free
  */
-export async function freeSubnet(
+export async function reserveSubnet(
   directory: string,
   { nodes, links, port }: { readonly nodes: number; readonly links: number; readonly port: number },
-): Promise<number> {
+): Promise<SubnetReservation> {
   const places = Math.floor(SUBNETS / links);
   const first = createHash('sha256').update(directory).digest().readUInt32LE(0);
   for (let turn = 0; turn < places; turn += 1) {
     const subnet = 10 + ((first + turn) % places) * links;
-    const checks: Promise<boolean>[] = [];
-    for (let link = 0; link < links; link += 1) {
-      for (let node = 1; node <= nodes; node += 1)
-        checks.push(isFree(`127.0.${subnet + link}.${node}`, port));
-    }
-    if ((await Promise.all(checks)).every(Boolean)) return subnet;
+    const networks = Array.from({ length: links }, (_, link) => `127.0.${subnet + link}`);
+    const held = await Promise.all(networks.map((network) => occupy(`${network}.${RESERVATION_HOST}`, port)));
+    const release = (): void => {
+      for (const server of held) server?.close();
+    };
+    const hosts = networks.flatMap((network) =>
+      Array.from({ length: nodes }, (_, at) => `${network}.${at + 1}`),
+    );
+    const isUsable =
+      held.every(Boolean) && (await Promise.all(hosts.map((host) => isFree(host, port)))).every(Boolean);
+    if (isUsable) return { subnet, release };
+    release();
   }
   throw new HoldfastError('NOT_CONNECTED', {
     socket: `127.0.*:${port}`,

@@ -24,6 +24,8 @@ export function listMarkedProcesses(markers: readonly string[]): MarkedProcess[]
 
 /** Sends a signal; a process that has ended meanwhile is as good as signalled. Returns whether it was there. */
 export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
+  // A pid file that is still empty reads as 0, which would signal the caller's own process group.
+  if (!(pid > 0)) return false;
   try {
     process.kill(pid, signal);
     return true;
