@@ -1,8 +1,8 @@
 /**
- * Whole clusters that need the machine for themselves: one shows what holds while no member is silent for a second, the
- * others build and install the package.
+ * Whole clusters that need the machine for themselves: one shows what holds while no member is silent for a second, one
+ * loads all processors, and the others build and install the package.
  */
-const ALONE = ['copied-machine', 'installed', 'moving-from-pacemaker', 'package'].map(
+const ALONE = ['copied-machine', 'installed', 'lost-leader', 'moving-from-pacemaker', 'package'].map(
   (name) => `test/cluster/${name}.test.ts`,
 );
 

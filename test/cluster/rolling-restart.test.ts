@@ -26,7 +26,7 @@ afterAll(async () => {
 const servicesOf = ({ resources }: StatusReport) =>
   resources.filter(({ agent }) => !agent.startsWith('stonith:'));
 
-const lifeOf = ({ nodes }: StatusReport, name: string) =>
+const incarnationOf = ({ nodes }: StatusReport, name: string) =>
   nodes.find((node) => node.name === name)?.incarnation ?? 0;
 
 /** Every member is there, every service runs, and nothing is left to do. */
@@ -64,10 +64,10 @@ test('every daemon is restarted in maintenance, and a client that asks every 50 
     await pause(200);
     expect(cluster.supervisor.pidOf(member.name)).toBeUndefined();
     cluster.supervisor.start(member);
-    // The last report that a follower has may be from before the end, and show the former life online.
-    await until(`the next life of ${member.name}`, 60_000, async () => {
+    // The last report that a follower has may be from before the end, and show the old incarnation online.
+    await until(`the next incarnation of ${member.name}`, 60_000, async () => {
       const status = await clientOf(cluster.record.members[0]!).status({ timeoutMs: 5000 });
-      return lifeOf(status, member.name) > lifeOf(before, member.name);
+      return incarnationOf(status, member.name) > incarnationOf(before, member.name);
     });
     await atRest();
   }
