@@ -34,7 +34,7 @@ export interface SubnetReservation {
 /**
  * Reserves one free network 127.0.N.* for each link, with consecutive numbers. A check alone would not do, because the
  * daemons bind their addresses seconds later and free them at each restart.
- * @param directory of the cluster: each begins its search elsewhere, so that one that comes back finds its addresses free
+ * @param directory of the cluster, which decides where the search begins: a resumed cluster needs its old addresses
  */
 export async function reserveSubnet(
   directory: string,
