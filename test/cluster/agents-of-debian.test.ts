@@ -85,7 +85,7 @@ describe.skipIf(reason)("Debian's agents, unchanged", () => {
     expect(await attributeOf('cable', 'ethmonitor-eth2')).toBe('1');
     for (const id of ['page', 'new-page']) {
       const { disk } = room.machine((await room.holderOf(id)) ?? '');
-      // The file is empty for a moment whenever it is written anew.
+      // The file is empty for a moment whenever it is rewritten.
       await until('the page', 30_000, () => {
         const text = readFileSync(join(disk, `${id}.html`), 'utf8');
         expect(text).toContain('<h2>Cluster Summary</h2>');

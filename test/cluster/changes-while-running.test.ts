@@ -211,9 +211,9 @@ clone deaf-clone deaf meta notify=true clone-max=1
     );
     // The members report their probes one after the other.
     await until('its failure', 30_000, async () => {
-      const told = (await room.status()).resources.find(({ id }) => id === 'typo');
-      expect(told).toMatchObject({ role: 'Stopped', failed: true, blocked: true, nodes: [] });
-      expect(told?.reason).toContain('parameter place is required');
+      const report = (await room.status()).resources.find(({ id }) => id === 'typo');
+      expect(report).toMatchObject({ role: 'Stopped', failed: true, blocked: true, nodes: [] });
+      expect(report?.reason).toContain('parameter place is required');
       return true;
     });
     await pause(10_000);

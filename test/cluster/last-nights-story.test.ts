@@ -72,7 +72,7 @@ async function atRest(): Promise<StatusReport> {
 }
 
 /** Waits until any member's status says so: what has just been broken may look well for a while. */
-async function told(what: string, isSo: (status: StatusReport) => boolean): Promise<void> {
+async function awaitStatus(what: string, isSo: (status: StatusReport) => boolean): Promise<void> {
   await until(what, 60_000, async () => {
     const all = cluster.record.members.map((member) => clientOf(member).status({ timeoutMs: 1000 }));
     const answers = await Promise.allSettled(all);
@@ -102,17 +102,17 @@ test('five faults of a night are told with cause and effect, although a member w
   const { record } = cluster;
   // 1. A service dies.
   failResource(record, 'web');
-  await told('the failure', ({ failures }) => failures.some(({ resource }) => resource === 'web'));
+  await awaitStatus('the failure', ({ failures }) => failures.some(({ resource }) => resource === 'web'));
   const whole = await atRest();
   // 2. A machine that runs something dies.
   killMember(record, 'n2');
-  await told('the next life of n2', isReplaced('n2', whole));
+  await awaitStatus('the next life of n2', isReplaced('n2', whole));
   // 3. The leader is cut off.
   const before = await atRest();
   const leader = before.leader ?? '';
   await cutMember(record, leader);
   // A former leader that is heard again before its successor has judged it is neither lost nor fenced.
-  await told(`the fencing of ${leader}`, isFenced(leader));
+  await awaitStatus(`the fencing of ${leader}`, isFenced(leader));
   // Its daemon may be about to start again, and the cut outlasts that.
   await until('the end of the cut', 30_000, () =>
     healMember(record, leader).then(
@@ -120,11 +120,11 @@ test('five faults of a night are told with cause and effect, although a member w
       () => undefined,
     ),
   );
-  await told(`the next life of ${leader}`, isReplaced(leader, before));
+  await awaitStatus(`the next life of ${leader}`, isReplaced(leader, before));
   await atRest();
   // 4. Somebody changes what should not have been changed.
   holdfast('configure property stop-all-resources=true');
-  await told(
+  await awaitStatus(
     'the stop of everything',
     ({ transition, resources }) =>
       transition?.state === 'idle' && resources.every(({ nodes }) => nodes.length === 0),
@@ -135,7 +135,7 @@ test('five faults of a night are told with cause and effect, although a member w
   holdfast(
     'configure primitive broken ocf:holdfast:service params command=/nonexistent ready_command=false op start timeout=5s',
   );
-  await told('its failure', ({ failures }) => failures.some(({ resource }) => resource === 'broken'));
+  await awaitStatus('its failure', ({ failures }) => failures.some(({ resource }) => resource === 'broken'));
   holdfast('configure delete broken');
 
   // A member that was there is replaced by another machine.
@@ -179,7 +179,7 @@ async function replace(name: string, by: string): Promise<void> {
   await until('the end of the old machine', 30_000, () => cluster.supervisor.pidOf(name) !== pid);
   rmSync(join(member.directory, 'state'), { recursive: true, force: true });
   // The fencing of the old machine ends whatever daemon has its name, also one that is in the middle of joining.
-  await told(`the fencing of ${name}`, isFenced(name));
+  await awaitStatus(`the fencing of ${name}`, isFenced(name));
   const token = await until('a token', 30_000, async () =>
     clientOf(findMember(cluster.record, by))
       .token({ name })
@@ -199,7 +199,7 @@ test('a change is undone by its number, in one transaction, with the plan first'
   holdfast('configure property cluster-delay=30s');
   holdfast('configure delete db-on-n1 web');
   // The plan of the restore has a start only after the deleted service has stopped.
-  await told(
+  await awaitStatus(
     'the stop of web',
     ({ transition, resources }) => transition?.state === 'idle' && resources.every(({ id }) => id !== 'web'),
   );

@@ -95,7 +95,7 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
     },
     repair: async (scene) => {
       await heal(scene);
-      // A power control that returns before the link is in use again may rightly reset a machine.
+      // If the fence device recovers before the link does, fencing a node is correct.
       await Promise.all([pause(3000), reunited(scene)]);
       powerControlDead(false)(scene);
     },

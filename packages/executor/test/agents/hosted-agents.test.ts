@@ -13,16 +13,16 @@ import { createInterface } from 'node:readline';
 const [, , action] = process.argv;
 const tell = (answer) => writeSync(3, JSON.stringify(answer) + '\\n');
 async function monitor(environment, hosted) {
-  const { OCF_RESKEY_do: deed, OCF_RESOURCE_INSTANCE: name, HA_RSCTMP: folder } = environment;
+  const { OCF_RESKEY_do: action, OCF_RESOURCE_INSTANCE: name, HA_RSCTMP: folder } = environment;
   appendFileSync(folder + '/' + name, process.pid + (hosted ? ' hosted' : ' forked') + '\\n');
-  if (deed === 'spin') while (true);
-  if (deed === 'crash') process.exit(9);
-  if (deed.startsWith('hang')) {
+  if (action === 'spin') while (true);
+  if (action === 'crash') process.exit(9);
+  if (action.startsWith('hang')) {
     spawn('sleep', ['77.7'], { env: environment, detached: true });
-    if (hosted && deed === 'hang-and-kill-spawner') process.kill(process.ppid, 'SIGKILL');
+    if (hosted && action === 'hang-and-kill-spawner') process.kill(process.ppid, 'SIGKILL');
     await new Promise(() => setInterval(() => {}, 1000));
   }
-  return deed === 'fail' ? 1 : 0;
+  return action === 'fail' ? 1 : 0;
 }
 if (action === 'meta-data')
   console.log('<resource-agent name="h"><parameters/><actions/><?holdfast hosted="1"?></resource-agent>');
@@ -71,8 +71,8 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-function monitor(resource: string, deed = '', timeoutMs = 20_000): Promise<AgentResult> {
-  const attributes = { do: deed };
+function monitor(resource: string, action = '', timeoutMs = 20_000): Promise<AgentResult> {
+  const attributes = { do: action };
   return host.run('ocf:test:h', 'monitor', { resource, intervalMs: 10_000, timeoutMs, attributes });
 }
 

@@ -60,7 +60,7 @@ const HOSTED_NOTE = NOTE.replace('?>', ' hosted="1"?>');
 const web = { resource: 'web' };
 
 describe('the process of a service', () => {
-  test('whose agent notes its pid file is watched from its start, and its end is told without a monitor', async () => {
+  test('whose agent notes its pid file is watched from its start, and its exit is reported without a monitor', async () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
