@@ -1,6 +1,5 @@
 import type { ChangeOperation, EntityKey } from '@holdfast/model';
 import type { StatusReport } from '@holdfast/protocol';
-import type { SentLists } from '../policy/configuration-transfer.ts';
 import type { Permission } from './access-rules.ts';
 
 /** A user whom the rules bind, and what they let it do. */
@@ -32,21 +31,8 @@ export type AccessQuestion =
       readonly node?: string;
     };
 
-/** One question on its way to the thread. */
-export interface AccessTask {
-  readonly id: number;
-  readonly bound: BoundUser;
-  readonly lists: SentLists;
-  readonly question: AccessQuestion;
-}
-
 /** `refused` says what the user may not do; `error` is one of the catalogue. */
 export type AccessVerdict =
   | { readonly kind: 'answer'; readonly value: unknown }
   | { readonly kind: 'refused'; readonly problem: string }
   | { readonly kind: 'error'; readonly error: unknown };
-
-export interface AccessTaskDone {
-  readonly id: number;
-  readonly verdict: AccessVerdict;
-}

@@ -1,13 +1,20 @@
 import { Worker } from 'node:worker_threads';
 import { type Configuration, HoldfastError } from '@holdfast/model';
-import { ConfigurationSender } from '../policy/configuration-transfer.ts';
-import type {
-  AccessQuestion,
-  AccessTask,
-  AccessTaskDone,
-  AccessVerdict,
-  BoundUser,
-} from './access-questions.ts';
+import { ConfigurationSender, type SentLists } from '../policy/configuration-transfer.ts';
+import type { AccessQuestion, AccessVerdict, BoundUser } from './access-questions.ts';
+
+/** One question on its way to the thread. */
+export interface AccessTask {
+  readonly id: number;
+  readonly bound: BoundUser;
+  readonly lists: SentLists;
+  readonly question: AccessQuestion;
+}
+
+export interface AccessTaskDone {
+  readonly id: number;
+  readonly verdict: AccessVerdict;
+}
 
 interface Waiting {
   readonly configuration: Configuration;

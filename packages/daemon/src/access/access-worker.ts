@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import { giveUpPriority } from '@holdfast/executor';
 import { assert } from '@holdfast/ports';
 import { ConfigurationReceiver } from '../policy/configuration-transfer.ts';
-import type { AccessTask, AccessTaskDone } from './access-questions.ts';
+import type { AccessTask, AccessTaskDone } from './access-thread.ts';
 import { answerQuestion } from './answer-question.ts';
 
 const port = parentPort;

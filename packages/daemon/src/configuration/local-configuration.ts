@@ -4,6 +4,7 @@ import { isAbsolute } from 'node:path';
 import { HoldfastError, isMemberName } from '@holdfast/model';
 import type { LogLevel } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
+import type { ListenAddress } from '../listening/late-address.ts';
 
 /** Port of a link when the configuration names only a host. */
 export const DEFAULT_PORT = 7420;
@@ -22,13 +23,6 @@ export interface LinkSettings {
   readonly listen: string;
   /** `host:port` others connect to. @default `listen` */
   readonly advertise: string;
-}
-
-/** Address on which something listens. */
-export interface ListenAddress {
-  /** An IP address, without brackets. */
-  readonly host: string;
-  readonly port: number;
 }
 
 /** The page on the network. */

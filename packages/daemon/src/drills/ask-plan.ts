@@ -1,6 +1,24 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import type { PlanDone, PlanJob } from '../policy/policy-messages.ts';
+import type { ClusterInformation } from '@holdfast/model';
+import type { InjectedEvents, Plan } from '@holdfast/simulate';
+
+/** The plan for an imagined event is wanted. Put to a thread of its own, by drills. */
+export interface PlanJob {
+  readonly kind: 'plan';
+  readonly token: number;
+  readonly now: ClusterInformation;
+  /** The cluster after a change of the configuration; absent: as it is now. */
+  readonly after?: ClusterInformation;
+  readonly events: InjectedEvents;
+}
+
+export interface PlanDone {
+  readonly kind: 'plan';
+  readonly plan: Plan;
+  /** The same as sentences. */
+  readonly lines: readonly string[];
+}
 
 const TIMEOUT_MS = 60_000;
 const MEMORY_MB = 512;

@@ -18,7 +18,7 @@ import type {
   StatusReport,
 } from '@holdfast/protocol';
 import { isStoppedOnPurpose } from '@holdfast/protocol';
-import type { PlanDone } from '../policy/policy-messages.ts';
+import type { PlanDone } from './ask-plan.ts';
 import { askPlan } from './ask-plan.ts';
 import { type DrillHands, edited } from './drill-hands.ts';
 import { drillRecords } from './drill-records.ts';

@@ -1,6 +1,12 @@
 import type { Server } from 'node:net';
 import type { Logger } from '@holdfast/ports';
-import type { ListenAddress } from '../configuration/local-configuration.ts';
+
+/** Address on which something listens. */
+export interface ListenAddress {
+  /** An IP address, without brackets. */
+  readonly host: string;
+  readonly port: number;
+}
 
 export interface LateAddressOptions extends ListenAddress {
   readonly server: Server;

@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/node';
 import type { LostService } from '@holdfast/protocol';
-import type { InjectedEvents, Plan } from '@holdfast/simulate';
+import type { PlanDone, PlanJob } from '../drills/ask-plan.ts';
 import type { SentLists } from './configuration-transfer.ts';
 import type { SentStatus } from './status-transfer.ts';
 
@@ -42,23 +42,6 @@ export interface KeepDone {
   readonly kind: 'keep';
   readonly transition: string;
   readonly packed: Uint8Array;
-}
-
-/** The plan for an imagined event is wanted. Put to a thread of its own, by drills. */
-export interface PlanJob {
-  readonly kind: 'plan';
-  readonly token: number;
-  readonly now: ClusterInformation;
-  /** The cluster after a change of the configuration; absent: as it is now. */
-  readonly after?: ClusterInformation;
-  readonly events: InjectedEvents;
-}
-
-export interface PlanDone {
-  readonly kind: 'plan';
-  readonly plan: Plan;
-  /** The same as sentences. */
-  readonly lines: readonly string[];
 }
 
 /** A transition to be computed. */
