@@ -7,8 +7,8 @@ import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from '@holdfa
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import { afterEach, describe, expect, test } from 'vitest';
 import { ControlClient } from '../../client/src/index.ts';
+import { errorResponse } from '../../protocol/src/api-error.ts';
 import { parseLocalConfiguration } from '../src/configuration/local-configuration.ts';
-import { errorResponse } from '../src/control/api-error.ts';
 import { decodeJoinToken, encodeJoinToken } from '../src/join/join-token.ts';
 import { Daemon } from '../src/lifecycle/daemon.ts';
 import { hostAdapters } from '../src/lifecycle/host-adapters.ts';

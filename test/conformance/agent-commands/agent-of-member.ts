@@ -1,6 +1,6 @@
 import { AgentContext, type CommandResult } from '@holdfast/agent-sdk';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
 import type { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 /** An agent of a member, whose commands that member answers. */

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
-import type { Cluster } from '../../../packages/daemon/src/agent-commands/programs/cluster.ts';
 import { TestExecutor } from '../../../packages/executor/test/agents/run-agents.ts';
 import { ConfigurationDraft, readStatements } from '../../../packages/formats/src/index.ts';
 import { bootCluster } from '../../../packages/node/test/small-cluster.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
+import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import { readRecording, wordsOf } from './recorded-calls.ts';
 import { viewOf } from './small-cluster-view.ts';
 

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from 'vitest';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
-import type { Cluster } from '../../../packages/daemon/src/agent-commands/programs/cluster.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
+import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import { readRecording } from './recorded-calls.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { TOOL_NAMES } from '../../../packages/cli/src/crm/translate-tool.ts';
-import { PROGRAMS, runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { PROGRAMS, runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import type { ApiRequest, FenceReport } from '../../../packages/protocol/src/index.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';

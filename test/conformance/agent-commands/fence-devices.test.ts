@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { FenceQuestions } from '../../../packages/daemon/src/agent-commands/fence-questions.ts';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
-import type { Cluster } from '../../../packages/daemon/src/agent-commands/programs/cluster.ts';
 import { TestExecutor } from '../../../packages/executor/test/agents/run-agents.ts';
 import { ConfigurationDraft, readStatements } from '../../../packages/formats/src/index.ts';
 import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/model/src/index.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
+import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
+import { FenceQuestions } from '../../../packages/pacemaker-tools/src/fencing/fence-questions.ts';
 import { errorText, readRecording, wordsOf } from './recorded-calls.ts';
 
 const CONFIGURATION = `

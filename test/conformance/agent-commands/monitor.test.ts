@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
-import type { Cluster } from '../../../packages/daemon/src/agent-commands/programs/cluster.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
+import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

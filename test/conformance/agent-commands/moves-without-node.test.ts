@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

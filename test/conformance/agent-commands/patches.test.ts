@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { errorText, readRecording, wordsOf } from './recorded-calls.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';

@@ -1,8 +1,8 @@
 import { ReplicationBoard } from '@holdfast/agent-sdk';
 import { isReplicationRecord, promotedRecord } from '@holdfast/model';
 import { beforeAll, expect, test } from 'vitest';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { AgentOfMember } from './agent-of-member.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';

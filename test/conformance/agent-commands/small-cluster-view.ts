@@ -1,6 +1,6 @@
-import type { Cluster } from '../../../packages/daemon/src/agent-commands/programs/cluster.ts';
 import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/model/src/index.ts';
 import type { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../packages/protocol/src/index.ts';
 
 /** A cluster with a virtual clock, as the daemon of one member shows it to the commands. */

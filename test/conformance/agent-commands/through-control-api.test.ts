@@ -1,7 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
 import { ClientCluster } from '../../../packages/cli/src/tool/client-cluster.ts';
 import { ControlClient } from '../../../packages/client/src/index.ts';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
 import { API_REQUESTS } from '../../../packages/daemon/src/control/api-requests.ts';
 import { RequestFields } from '../../../packages/daemon/src/control/request-fields.ts';
 import {
@@ -10,6 +9,7 @@ import {
   revisionedConfigurationToJson,
 } from '../../../packages/model/src/index.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

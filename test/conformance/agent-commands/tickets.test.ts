@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { answerHere } from '../../../packages/cli/src/tool/answer-here.ts';
-import { runProgram } from '../../../packages/daemon/src/agent-commands/programs/all-programs.ts';
 import { ConfigurationDraft, formatCib, readStatements } from '../../../packages/formats/src/index.ts';
 import { bootCluster } from '../../../packages/node/test/small-cluster.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { errorText, readRecording, wordsOf } from './recorded-calls.ts';
 import { viewOf } from './small-cluster-view.ts';
 

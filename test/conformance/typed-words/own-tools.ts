@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { PROGRAMS } from '@holdfast/pacemaker-tools';
 import { answerHere } from '../../../packages/cli/src/tool/answer-here.ts';
-import { PROGRAMS } from '../../../packages/daemon/src/agent-commands/index.ts';
 import { Caller } from './caller.ts';
 import { splitWords } from './split-words.ts';
 import { isAside, OUR_TOOLS, withoutColours } from './typed-shell.ts';

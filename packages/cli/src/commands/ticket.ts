@@ -1,6 +1,6 @@
 import { listed } from '@holdfast/client';
-import { timeText } from '@holdfast/daemon/agent-commands';
 import { HoldfastError } from '@holdfast/model';
+import { timeText } from '@holdfast/pacemaker-tools';
 import { Args, Flags } from '@oclif/core';
 import { commandLine } from '../command/command-line.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';

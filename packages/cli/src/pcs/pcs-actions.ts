@@ -1,4 +1,3 @@
-import { isExpired } from '@holdfast/daemon/agent-commands';
 import {
   banNode,
   type ConfigurationDraft,
@@ -8,6 +7,7 @@ import {
   preferNode,
 } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
+import { isExpired } from '@holdfast/pacemaker-tools';
 import { endOf } from '../command/lifetime.ts';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 import { STATUS } from './pcs-cluster.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type CommandAnswer, type CommandCall, isXmlAsked, resultXml } from '@holdfast/daemon/agent-commands';
 import { formatXml, readXml, type XmlElement } from '@holdfast/formats';
+import { type CommandAnswer, type CommandCall, isXmlAsked, resultXml } from '@holdfast/pacemaker-tools';
 import { cibFileOf } from '../command/chosen-file.ts';
 import { connectHere } from '../command/connect-here.ts';
 import { installedAgents } from '../configuration/installed-agents.ts';

@@ -1,14 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { HoldfastError } from '@holdfast/model';
 import {
   answerInForm,
   type CommandAnswer,
   type ConfigurationCopies,
   isStandalone,
   runProgram,
-} from '@holdfast/daemon/agent-commands';
-import { HoldfastError } from '@holdfast/model';
+} from '@holdfast/pacemaker-tools';
 import { cibFileOf, type Destination } from '../command/chosen-file.ts';
 import { connectHere } from '../command/connect-here.ts';
 import { shadowFile, writeShadow } from '../crm/shadow-copies.ts';

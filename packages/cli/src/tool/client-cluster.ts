@@ -1,6 +1,6 @@
 import type { ApiResponse, ControlClient, StatusReport } from '@holdfast/client';
-import type { Cluster, ClusterNode, CommandRequest } from '@holdfast/daemon/agent-commands';
 import { type ClusterInformation, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
+import type { Cluster, ClusterNode, CommandRequest } from '@holdfast/pacemaker-tools';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 

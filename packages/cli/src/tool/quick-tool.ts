@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { PROGRAMS } from '@holdfast/daemon/agent-commands';
+import { PROGRAMS } from '@holdfast/pacemaker-tools';
 import type { Destination } from '../command/chosen-file.ts';
 import { endQuietlyWithoutReader } from '../command/end-quietly.ts';
 import { isAsked } from '../crm/translate-tool.ts';

@@ -1,3 +1,11 @@
+import type { AccessQuestion, BoundUser } from '@holdfast/access';
+import {
+  boundVisitor,
+  FREE_USERS,
+  permissionsOf,
+  refuseUnreadableRules,
+  TextReading,
+} from '@holdfast/access';
 import {
   type ChangeOperation,
   type Configuration,
@@ -14,12 +22,7 @@ import { ConfigurationFacts, nodeAttributeChange } from '@holdfast/node';
 import { type ApiRequest, type ApiResponse, PAGE_ROLES, type StatusReport } from '@holdfast/protocol';
 import type { PeerIdentity } from '../control/peer-identity.ts';
 import type { SystemUsers } from '../control/system-users.ts';
-import type { AccessQuestion, BoundUser } from './access-questions.ts';
-import { FREE_USERS, permissionsOf } from './access-rules.ts';
 import type { AccessThread } from './access-thread.ts';
-import { TextReading } from './text-reading.ts';
-import { refuseUnreadableRules } from './unreadable-rules.ts';
-import { boundVisitor } from './visitor-rights.ts';
 
 export interface AccessControlOptions {
   /** Configuration as this member holds it now; undefined before it runs. */

@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
+import type { AccessQuestion, AccessVerdict, BoundUser } from '@holdfast/access';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { ConfigurationSender, type SentLists } from '../policy/configuration-transfer.ts';
-import type { AccessQuestion, AccessVerdict, BoundUser } from './access-questions.ts';
 
 /** One question on its way to the thread. */
 export interface AccessTask {

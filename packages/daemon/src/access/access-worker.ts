@@ -1,10 +1,10 @@
 // Entry of the access thread: one question per message, one answer per question.
 import { parentPort } from 'node:worker_threads';
+import { answerQuestion } from '@holdfast/access';
 import { giveUpPriority } from '@holdfast/executor';
 import { assert } from '@holdfast/ports';
 import { ConfigurationReceiver } from '../policy/configuration-transfer.ts';
 import type { AccessTask, AccessTaskDone } from './access-thread.ts';
-import { answerQuestion } from './answer-question.ts';
 
 const port = parentPort;
 assert(port, 'the access worker runs as a thread');

@@ -1,11 +1,10 @@
 import { constants, openSync, readSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
+import type { Cluster } from '@holdfast/pacemaker-tools';
+import { type CommandAnswer, EXIT, runProgram } from '@holdfast/pacemaker-tools';
 import { answerCaller, type Caller, findCaller } from './caller.ts';
 import { CALLS, closedForCalls, openForCalls, prepareCommandFolder } from './command-folder.ts';
-import { runProgram } from './programs/all-programs.ts';
-import type { Cluster } from './programs/cluster.ts';
-import { type CommandAnswer, EXIT } from './programs/command-call.ts';
 
 /** Calls that are answered at a time; more wait in the pipe. */
 const MOST_CALLS = 64;

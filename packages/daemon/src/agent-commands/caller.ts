@@ -11,8 +11,8 @@ import {
 } from 'node:fs';
 import { Socket } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
+import type { CommandAnswer, CommandCall } from '@holdfast/pacemaker-tools';
 import { ANSWER_DESCRIPTOR, APART, CALLS, CALLS_DESCRIPTOR, CLIENT } from './command-folder.ts';
-import type { CommandAnswer, CommandCall } from './programs/command-call.ts';
 
 /** A pipe takes so many bytes at once, whoever reads it. */
 const AT_ONCE_BYTES = 4096;

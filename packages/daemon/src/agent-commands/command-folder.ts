@@ -3,7 +3,7 @@ import { chmodSync, existsSync, lstatSync, mkdirSync, rmSync, symlinkSync, write
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { shellWord } from '@holdfast/model';
-import { PROGRAMS, STANDALONE } from './programs/all-programs.ts';
+import { PROGRAMS, STANDALONE } from '@holdfast/pacemaker-tools';
 
 /** The pipe on which callers say their process id. */
 export const CALLS = 'calls';

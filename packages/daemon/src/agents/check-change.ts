@@ -1,7 +1,7 @@
 import { checkAgents, knownAgents } from '@holdfast/formats';
 import { type Configuration, type Finding, HoldfastError, namedAgents } from '@holdfast/model';
 import type { AgentsReport, AgentsRequest, ApiRequest, ApiResponse, PreviewAnswer } from '@holdfast/protocol';
-import { errorResponse } from '../control/api-error.ts';
+import { errorResponse } from '@holdfast/protocol';
 
 /** Surroundings of the check. */
 export interface ChangeCheckHost {

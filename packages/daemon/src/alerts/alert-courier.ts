@@ -1,7 +1,6 @@
 import { BUILT_IN_ALERTS } from '@holdfast/model';
+import { type Cluster, nodeNumber, PACEMAKER_VERSION } from '@holdfast/pacemaker-tools';
 import type { AlertRunner } from '@holdfast/ports';
-import { type Cluster, nodeNumber } from '../agent-commands/programs/cluster.ts';
-import { PACEMAKER_VERSION } from '../agent-commands/programs/command-call.ts';
 import { alertEnvironment } from './alert-environment.ts';
 import type { AlertEvent } from './alert-event.ts';
 import type { AlertTarget } from './alert-targets.ts';

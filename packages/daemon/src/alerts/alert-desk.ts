@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { EMPTY_REVISIONED_CONFIGURATION, type RawElement } from '@holdfast/model';
+import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
 import type { AlertTest, TypedEvent } from '@holdfast/protocol';
-import type { Cluster } from '../agent-commands/programs/cluster.ts';
 import type { AlertCourier } from './alert-courier.ts';
 import { type AlertEvent, type AlertFacts, alertsOf, nodeAlert, openKey } from './alert-event.ts';
 import { ALERTS_TOPIC, type AlertNotes, type AlertTrouble, notesIn, OthersAlerts } from './alert-notes.ts';

@@ -1,5 +1,5 @@
+import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { NodeReport, TypedEvent } from '@holdfast/protocol';
-import type { Cluster } from '../agent-commands/programs/cluster.ts';
 import { type AlertFacts, nodeAlert } from './alert-event.ts';
 
 /** An election is over sooner, and so is a leader's restart. */

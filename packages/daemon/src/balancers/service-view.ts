@@ -1,6 +1,6 @@
 import { copyReportFromText, privateAttribute, replicationRecordName } from '@holdfast/model';
+import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { StatusReport } from '@holdfast/protocol';
-import type { Cluster } from '../agent-commands/programs/cluster.ts';
 import type { Replication, ServiceView } from './service-answer.ts';
 
 /** Facts for one answer, from what this member knows by itself: a balancer waits for nobody else. Null: no member. */

@@ -6,9 +6,14 @@ import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { ConfigurationReading, HoldfastError } from '@holdfast/model';
 import type { Logger } from '@holdfast/ports';
-import { type ApiResponse, CONTROL_PATHS, type PageVisitor } from '@holdfast/protocol';
+import {
+  type ApiResponse,
+  CONTROL_PATHS,
+  errorResponse,
+  httpStatus,
+  type PageVisitor,
+} from '@holdfast/protocol';
 import { paceRequests, socketOf } from '../listening/pace-requests.ts';
-import { errorResponse, httpStatus } from './api-error.ts';
 import { BodyReader } from './body-reader.ts';
 import { ClientPlaces } from './client-places.ts';
 import { JsonText } from './json-text.ts';

@@ -1,5 +1,6 @@
 import { ConfigurationDraft, movesOf } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
+import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Logger, Transport } from '@holdfast/ports';
 import {
   type ApiResponse,
@@ -12,10 +13,9 @@ import {
   type DrillRequest,
   type DrillsReport,
   type DrillWish,
+  errorResponse,
   type PlannedDrill,
 } from '@holdfast/protocol';
-import type { Cluster } from '../agent-commands/programs/cluster.ts';
-import { errorResponse } from '../control/api-error.ts';
 import { dueNow, nextTime } from './drill-calendar.ts';
 import { DrillHands } from './drill-hands.ts';
 import { type CalendarRecord, drillRecords, withCalendar, withRunning } from './drill-records.ts';

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
+import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { ApiRequest, ApiResponse, DrillAuthor, StatusReport } from '@holdfast/protocol';
-import type { Cluster } from '../agent-commands/programs/cluster.ts';
 
 /** Errors of a cluster that is about to have another leader, or where somebody else was faster. */
 const PASSING: ReadonlySet<string> = new Set([

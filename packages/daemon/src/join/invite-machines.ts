@@ -1,7 +1,12 @@
 import { HoldfastError } from '@holdfast/model';
-import { type ApiResponse, type Author, TOKEN_LIMITS, type TokenGrant } from '@holdfast/protocol';
+import {
+  type ApiResponse,
+  type Author,
+  errorResponse,
+  TOKEN_LIMITS,
+  type TokenGrant,
+} from '@holdfast/protocol';
 import { type LocalConfiguration, timingToShare } from '../configuration/local-configuration.ts';
-import { errorResponse } from '../control/api-error.ts';
 import type { RequestFields } from '../control/request-fields.ts';
 import type { Member } from '../lifecycle/member.ts';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';

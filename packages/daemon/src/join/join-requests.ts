@@ -1,6 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
-import { type ApiResponse, isContact, type JoinRequest } from '@holdfast/protocol';
-import { errorResponse } from '../control/api-error.ts';
+import { type ApiResponse, errorResponse, isContact, type JoinRequest } from '@holdfast/protocol';
 
 /** Level of those that do not tell theirs. */
 const UNTOLD_LEVEL = 2;

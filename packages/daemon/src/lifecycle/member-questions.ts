@@ -7,6 +7,7 @@ import {
   type ApiRequest,
   type ApiResponse,
   DRILL_PROTOCOL,
+  errorResponse,
   HISTORY_PROTOCOL,
   JOIN_PROTOCOL,
   MACHINE_PROTOCOL,
@@ -19,7 +20,6 @@ import {
 import { AgentDirectory } from '../agents/agent-directory.ts';
 import { decodeAgentsReport, decodeAgentsRequest } from '../agents/agents-messages.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
-import { errorResponse } from '../control/api-error.ts';
 import type { DrillDesk } from '../drills/drill-desk.ts';
 import type { History } from '../history/history.ts';
 import { answerJoin, encodeJson } from '../join/join-requests.ts';

@@ -1,5 +1,7 @@
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { type FirstRecord, hasBootedSince } from '@holdfast/node';
+import type { Cluster } from '@holdfast/pacemaker-tools';
+import { FenceQuestions } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, Store, StoredState, Transport, TransportPeer } from '@holdfast/ports';
 import type {
   AgentsReport,
@@ -14,15 +16,13 @@ import type {
   StoreTrialRequest,
   StoreTrialsReport,
 } from '@holdfast/protocol';
+import { errorResponse } from '@holdfast/protocol';
 import { CallPort } from '../agent-commands/call-port.ts';
-import { FenceQuestions } from '../agent-commands/fence-questions.ts';
-import type { Cluster } from '../agent-commands/programs/cluster.ts';
 import { AlertCourier } from '../alerts/alert-courier.ts';
 import { AlertDesk } from '../alerts/alert-desk.ts';
 import { LeaderlessWatch } from '../alerts/leaderless-watch.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import { errorResponse } from '../control/api-error.ts';
 import { DrillDesk } from '../drills/drill-desk.ts';
 import { MonitorMemory } from '../drills/monitor-memory.ts';
 import type { EventSource } from '../events/event-source.ts';

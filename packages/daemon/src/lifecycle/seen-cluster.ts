@@ -1,10 +1,10 @@
 import { EMPTY_REVISIONED_CONFIGURATION, HoldfastError } from '@holdfast/model';
 import type { FirstRecord } from '@holdfast/node';
+import type { FenceQuestions } from '@holdfast/pacemaker-tools';
+import { type Cluster, lastChangeIn } from '@holdfast/pacemaker-tools';
 import type { ApiRequest, ApiResponse, MemberReach } from '@holdfast/protocol';
-import type { FenceQuestions } from '../agent-commands/fence-questions.ts';
+import { errorResponse } from '@holdfast/protocol';
 import { newestStatus } from '../agent-commands/newest-status.ts';
-import { type Cluster, lastChangeIn } from '../agent-commands/programs/cluster.ts';
-import { errorResponse } from '../control/api-error.ts';
 import { refuseUnwritableTexts } from '../control/unwritable-texts.ts';
 import type { MonitorMemory } from '../drills/monitor-memory.ts';
 import type { NodeCore } from '../member/node-core.ts';

@@ -1,7 +1,7 @@
 import type { ConfigurationFacts } from '@holdfast/node';
+import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState } from '@holdfast/ports';
 import type { StatusReport } from '@holdfast/protocol';
-import type { Cluster } from '../agent-commands/programs/cluster.ts';
 
 /** All that one scrape tells is from one moment. */
 export interface ClusterView {

@@ -1,7 +1,7 @@
 import { ConfigurationFacts, STATUS_TOPIC } from '@holdfast/node';
+import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState, Store } from '@holdfast/ports';
 import { type AuditRecord, isOutdated, type StatusReport, type TypedEvent } from '@holdfast/protocol';
-import type { Cluster } from '../agent-commands/programs/cluster.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { measuredStore } from '../member/measured-store.ts';
 import { AgentMeter } from './agent-meter.ts';

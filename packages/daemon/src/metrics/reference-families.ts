@@ -1,7 +1,6 @@
 import { INFINITY_SCORE, integerOr, isSecretName, metaValues, parseScore } from '@holdfast/model';
+import { nodeFlags, nodeNumber, shownAttributes } from '@holdfast/pacemaker-tools';
 import type { CopyReport, ResourceReport } from '@holdfast/protocol';
-import { nodeNumber } from '../agent-commands/programs/cluster.ts';
-import { nodeFlags, shownAttributes } from '../agent-commands/programs/node-view.ts';
 import { type ClusterView, knowsResources, linksUp } from './cluster-view.ts';
 import type { Labels, MetricFamily, Sample } from './metric-family.ts';
 

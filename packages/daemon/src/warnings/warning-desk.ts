@@ -1,7 +1,7 @@
 import { parseBoolean } from '@holdfast/model';
 import { ConfigurationFacts } from '@holdfast/node';
+import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
-import type { Cluster } from '../agent-commands/programs/cluster.ts';
 import type { AlertFacts } from '../alerts/alert-event.ts';
 import { measuredStore } from '../member/measured-store.ts';
 import type { MetricFamily } from '../metrics/metric-family.ts';

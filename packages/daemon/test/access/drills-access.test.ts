@@ -1,8 +1,8 @@
 import { readConfiguration } from '@holdfast/formats';
 import { diffConfigurations } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { permissionsOf } from '../../src/access/access-rules.ts';
-import { answerQuestion } from '../../src/access/answer-question.ts';
+import { permissionsOf } from '../../../access/src/access-rules.ts';
+import { answerQuestion } from '../../../access/src/answer-question.ts';
 import { withCalendar } from '../../src/drills/drill-records.ts';
 
 const configuration = readConfiguration(`

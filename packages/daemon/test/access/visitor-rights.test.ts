@@ -2,7 +2,7 @@ import { readConfiguration } from '@holdfast/formats';
 import type { HoldfastError } from '@holdfast/model';
 import type { PageToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { boundVisitor } from '../../src/access/visitor-rights.ts';
+import { boundVisitor } from '../../../access/src/visitor-rights.ts';
 import { refuseUnknown, visitorWith } from '../../src/dashboard/page-token-routes.ts';
 
 const configuration = readConfiguration(`

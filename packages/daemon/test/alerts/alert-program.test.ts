@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { readConfiguration } from '@holdfast/formats';
 import type { AlertRun, AlertRunner } from '@holdfast/ports';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Cluster } from '../../src/agent-commands/programs/cluster.ts';
+import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 import { AlertCourier } from '../../src/alerts/alert-courier.ts';
 import { nodeAlert } from '../../src/alerts/alert-event.ts';
 import { alertTargets } from '../../src/alerts/alert-targets.ts';

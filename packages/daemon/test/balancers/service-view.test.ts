@@ -1,6 +1,6 @@
 import { type CopyReport, copyReportToText, privateAttribute, replicationRecordName } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import type { Cluster } from '../../src/agent-commands/programs/cluster.ts';
+import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 import { viewOfServices } from '../../src/balancers/service-view.ts';
 
 /** Lag of a replica that says this of itself, as a balancer is told it. */

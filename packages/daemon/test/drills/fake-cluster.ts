@@ -6,7 +6,7 @@ import {
   revisionedConfiguration,
 } from '@holdfast/model';
 import type { ApiRequest, ApiResponse, StatusReport } from '@holdfast/protocol';
-import type { Cluster } from '../../src/agent-commands/programs/cluster.ts';
+import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 
 /** A cluster that has a configuration, and in which nothing ever happens. */
 export class FakeCluster implements Cluster {

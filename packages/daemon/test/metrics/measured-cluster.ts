@@ -1,7 +1,7 @@
 import { readConfiguration } from '@holdfast/formats';
 import { revisionedConfiguration } from '@holdfast/model';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
-import type { Cluster } from '../../src/agent-commands/programs/cluster.ts';
+import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 import { parseLocalConfiguration } from '../../src/configuration/local-configuration.ts';
 import { DaemonMetrics, type MeasuredMember } from '../../src/metrics/daemon-metrics.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
 import type { AgentRun, Store } from '@holdfast/ports';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { Cluster } from '../../src/agent-commands/programs/cluster.ts';
+import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 import { GOSSIP_TOPICS } from '../../src/lifecycle/gossip-topics.ts';
 import { WARNINGS_TOPIC, WarningDesk } from '../../src/warnings/warning-desk.ts';
 

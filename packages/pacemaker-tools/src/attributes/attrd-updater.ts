@@ -1,0 +1,94 @@
+import { parseDurationMs, privateAttribute } from '@holdfast/model';
+import { ask, type Cluster, nodeName } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { claim } from '../programs/claim.ts';
+import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
+import { resultXml } from '../result-xml.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['name', 'n'], value: 'text' },
+  { names: ['update', 'U', 'v'], value: 'text' },
+  { names: ['update-both', 'B'], value: 'text' },
+  { names: ['update-delay', 'Y'], value: 'none' },
+  { names: ['query', 'Q'], value: 'none' },
+  { names: ['delete', 'D'], value: 'none' },
+  { names: ['refresh', 'R'], value: 'none' },
+  { names: ['delay', 'd'], value: 'text' },
+  { names: ['set', 's', 'S', 'section'], value: 'text' },
+  { names: ['node', 'N'], value: 'text' },
+  { names: ['all', 'A'], value: 'none' },
+  { names: ['lifetime', 'l'], value: 'text' },
+  { names: ['private', 'p'], value: 'none' },
+  { names: ['output-as'], value: 'text' },
+  { names: ['claim'], value: 'none' },
+  { names: ['quiet', 'q'], value: 'none' },
+  { names: ['verbose', 'V'], value: 'none' },
+];
+
+/** `attrd_updater`: what members say of themselves until their next boot, with dampening. */
+export async function attrdUpdater(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const given = readOptions(call.args, RULES);
+  const command =
+    lastOf(given, ['update', 'update-both', 'update-delay', 'delete', 'refresh', 'query']) ?? 'query';
+  // Every value is on its way already.
+  if (command === 'refresh') return say('');
+  const name = given.get('name');
+  if (name === undefined) throw new CommandFailure(EXIT.usage, 'Command requires --name argument');
+  if (given.has('claim')) return claim(call, cluster, { command, name, value: given.get('update') ?? '' });
+  const wanted = given.get('node');
+  if (command === 'query') {
+    // Agents ask about their own machine; elsewhere the reference answers for all.
+    const asked = given.has('all') ? undefined : (wanted ?? call.environment.OCF_RESKEY_CRM_meta_on_node);
+    return query(given.get('output-as') === 'xml' ? call : undefined, cluster, name, asked);
+  }
+  const delay = given.get('delay');
+  if (delay === undefined && (command === 'update-both' || command === 'update-delay')) {
+    const letter = command === 'update-both' ? 'B' : 'Y';
+    return say(`Warning: '${letter}' command given without required --delay\n`);
+  }
+  const node = wanted === undefined ? cluster.self : (nodeName(cluster, wanted) ?? wanted);
+  const key = keyOf(cluster, name, given.has('private'));
+  const known = cluster.attributesOf(node)[key] ?? null;
+  const value = { update: given.get('update'), 'update-both': given.get('update-both') };
+  const next = command === 'delete' ? null : command === 'update-delay' ? known : (value[command] ?? '');
+  const dampenMs = delay === undefined ? undefined : parseDurationMs(delay);
+  const dampening = dampenMs === undefined ? {} : { dampenMs };
+  const attribute = { node, name: key, value: next, lifetime: 'reboot', ...dampening } as const;
+  // Nobody to tell it, as for a node that was removed: the reference's daemon takes any name.
+  if (cluster.nodes().some((each) => each.name === node))
+    await ask(cluster, { kind: 'attribute', ...attribute, origin: 'agent' });
+  return say('');
+}
+
+/** An attribute that was private when it was made stays so, whatever later calls say. */
+function keyOf(cluster: Cluster, name: string, isPrivate: boolean): string {
+  const own = privateAttribute(name);
+  const has = (key: string) =>
+    cluster.nodes().some((node) => cluster.attributesOf(node.name)[key] !== undefined);
+  return has(own) || (isPrivate && !has(name)) ? own : name;
+}
+
+/** Of one node, or of all that have it. @param call where XML is wanted */
+function query(
+  call: CommandCall | undefined,
+  cluster: Cluster,
+  name: string,
+  wanted: string | undefined,
+): CommandAnswer {
+  const key = keyOf(cluster, name, false);
+  const names = cluster.nodes().map((each) => each.name);
+  const holders = names.filter((each) => cluster.attributesOf(each)[key] !== undefined);
+  if (holders.length === 0) {
+    throw new CommandFailure(EXIT.config, `Could not query value of ${name}: attribute does not exist`);
+  }
+  const shown = wanted === undefined ? holders : [nodeName(cluster, wanted) ?? wanted];
+  const found = shown.map((host) => ({ name, host, value: cluster.attributesOf(host)[key] ?? '' }));
+  if (call)
+    return say(
+      resultXml(
+        call,
+        found.map((attributes) => ({ name: 'attribute', attributes, children: [] })),
+      ),
+    );
+  return say(found.map((each) => `name="${name}" host="${each.host}" value="${each.value}"\n`).join(''));
+}

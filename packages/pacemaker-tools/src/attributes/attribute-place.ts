@@ -1,0 +1,141 @@
+import { findPair, type PairIds, setInBlocks } from '@holdfast/formats';
+import type { AttributeBlock, ConfigurationChange, ConfiguredNode, Entity } from '@holdfast/model';
+import { changeToJson, entityKey, nextAttributeValue } from '@holdfast/model';
+import { ask, type Cluster, failure, hearOfIt, nodeNumber } from '../cluster.ts';
+
+/** Lists of named values in the configuration that commands read and write, by the name of the section. */
+export const OPTION_SECTIONS = {
+  crm_config: { list: 'options', kind: 'options', set: 'cib-bootstrap-options' },
+  rsc_defaults: { list: 'resourceDefaults', kind: 'resource-defaults', set: 'rsc_defaults-options' },
+  op_defaults: { list: 'operationDefaults', kind: 'operation-defaults', set: 'op_defaults-options' },
+} as const;
+
+/** Name of a section of options. */
+export type OptionSection = keyof typeof OPTION_SECTIONS;
+
+/** Place of a value in the configuration. With ids only that pair is meant, or the one in that set. */
+export type AttributePlace = { readonly ids?: PairIds } & (
+  | { readonly section: OptionSection }
+  | { readonly section: 'nodes'; readonly node: string; readonly utilization: boolean }
+);
+
+/** A value with its id, as people are told it. */
+export interface FoundPair {
+  readonly id: string;
+  readonly name: string;
+  readonly value: string;
+}
+
+function blocksOf(cluster: Cluster, place: AttributePlace): readonly AttributeBlock[] {
+  const { configuration } = cluster.configuration();
+  if (place.section !== 'nodes') return configuration[OPTION_SECTIONS[place.section].list];
+  const node = configuration.nodes.find(({ name }) => name === place.node);
+  return (place.utilization ? node?.utilization : node?.attributes) ?? [];
+}
+
+function isPlain({ rules, idRef }: AttributeBlock): boolean {
+  return rules.length === 0 && idRef === undefined;
+}
+
+/** All values of a place that always apply, the first of each name. */
+export function pairsAt(cluster: Cluster, place: AttributePlace): FoundPair[] {
+  const { set } = place.ids ?? {};
+  const blocks = blocksOf(cluster, place).filter((each) =>
+    set === undefined ? isPlain(each) : each.id === set,
+  );
+  const names = new Set(blocks.flatMap(({ pairs }) => pairs.flatMap(({ name }) => name ?? [])));
+  return [...names].flatMap((name) => pairAt(cluster, place, name) ?? []);
+}
+
+/** The pair of a name at a place, or the one that its id alone names. */
+export function pairAt(
+  cluster: Cluster,
+  place: AttributePlace,
+  name: string | undefined,
+): FoundPair | undefined {
+  const { block, pair } = findPair(blocksOf(cluster, place), name, place.ids) ?? {};
+  if (pair?.name === undefined || pair.value === undefined) return undefined;
+  return { id: pair.id ?? `${block?.id ?? ''}-${pair.name}`, name: pair.name, value: pair.value };
+}
+
+/** Attempts to write when somebody else was faster. */
+const ATTEMPTS = 5;
+
+/** Sets a value, or with null removes it, and waits until the cluster has it. @throws CommandFailure */
+export async function writeAt(
+  cluster: Cluster,
+  place: AttributePlace,
+  name: string,
+  text: string | null,
+): Promise<void> {
+  const value = text === null ? null : nextAttributeValue(text, pairAt(cluster, place, name)?.value);
+  const { set, pair } = place.ids ?? {};
+  if (place.section === 'nodes' && !place.utilization && set === undefined && pair === undefined) {
+    const { node } = place;
+    await ask(cluster, { kind: 'attribute', node, name, value, lifetime: 'forever', origin: 'agent' });
+    await hearOfIt(cluster);
+    return;
+  }
+  for (let attempt = 1; ; attempt++) {
+    const entity = changed(cluster, place, name, value);
+    const expectedRevision = cluster.configuration().revisions.get(entityKey(entity)) ?? 0;
+    const change: ConfigurationChange = { operations: [{ kind: 'put', entity, expectedRevision }] };
+    const request = { kind: 'change', change: changeToJson(change), origin: 'agent' } as const;
+    const response = await cluster.request(request);
+    if (!response.ok && (response.error.code !== 'CONFIG_CONFLICT' || attempt >= ATTEMPTS))
+      throw failure(response.error);
+    await hearOfIt(cluster);
+    if (response.ok) return;
+  }
+}
+
+function changed(cluster: Cluster, place: AttributePlace, name: string, value: string | null): Entity {
+  const { configuration } = cluster.configuration();
+  const blocks = blocksOf(cluster, place);
+  const { ids } = place;
+  if (place.section === 'nodes') {
+    const known = configuration.nodes.find((each) => each.name === place.node);
+    const node: ConfiguredNode = known ?? {
+      id: place.node,
+      name: place.node,
+      attributes: [],
+      utilization: [],
+    };
+    const [list, usual] = place.utilization
+      ? (['utilization', '-utilization'] as const)
+      : (['attributes', ''] as const);
+    const next = setInBlocks(blocks, name, value, undefined, ids);
+    const own = withIds(next, `nodes-${nodeNumber(cluster, place.node)}${usual}`);
+    return { kind: 'node', value: { ...node, [list]: own } };
+  }
+  const { kind, set } = OPTION_SECTIONS[place.section];
+  const found = findPair(blocks, name, ids)?.block;
+  const id = found?.id ?? ids?.set ?? usualSet(blocks, set);
+  const block = found ?? blocks.find((each) => each.id === id) ?? { id, rules: [], pairs: [] };
+  // A set whose last value is removed stays, without any.
+  const [next = { ...block, pairs: [] }] = withIds(
+    setInBlocks([block], name, value, undefined, { ...ids, set: id }),
+    id,
+  );
+  return { kind, value: next };
+}
+
+/** The set for new values: the usual one, or another that always applies where that has rules. */
+function usualSet(blocks: readonly AttributeBlock[], usual: string): string {
+  const known = blocks.find((each) => each.id === usual);
+  if (!known || isPlain(known)) return usual;
+  const other = blocks.find(isPlain)?.id;
+  if (other !== undefined) return other;
+  let id = usual;
+  for (let number = 1; blocks.some((each) => each.id === id); number++) id = `${usual}-${number}`;
+  return id;
+}
+
+/** Names what is new the way the reference does. */
+function withIds(blocks: readonly AttributeBlock[], id: string): AttributeBlock[] {
+  return blocks.map((block) => {
+    if (block.idRef !== undefined) return block;
+    const pairs = block.pairs.map((pair) => ({ ...pair, id: pair.id ?? `${block.id ?? id}-${pair.name}` }));
+    return { ...block, id: block.id ?? id, pairs };
+  });
+}

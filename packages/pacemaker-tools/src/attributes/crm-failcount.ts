@@ -1,0 +1,78 @@
+import { formatScore, INFINITY_SCORE, parseDurationMs, parseScore } from '@holdfast/model';
+import { ask, type Cluster, nodeName } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['query', 'G', 'get-value'], value: 'none' },
+  { names: ['delete', 'D', 'delete-attr'], value: 'none' },
+  // The old way to forget failures was to set their number to 0.
+  { names: ['update', 'v', 'attr-value'], value: 'text' },
+  { names: ['id', 'i'], value: 'text' },
+  { names: ['resource', 'r', 'resource-id'], value: 'text' },
+  { names: ['operation', 'n'], value: 'text' },
+  { names: ['interval', 'I'], value: 'text' },
+  { names: ['node', 'N', 'U'], value: 'text' },
+  { names: ['quiet', 'q', 'Q'], value: 'none' },
+  { names: ['verbose', 'V'], value: 'none' },
+];
+
+/** `crm_failcount`: how often a resource has failed on a node, and forgetting it. */
+export async function crmFailcount(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const given = readOptions(call.args, RULES);
+  const resource = given.get('resource');
+  if (resource === undefined) throw new CommandFailure(EXIT.usage, 'error: resource name required');
+  const command = given.get('update') === '0' ? 'delete' : lastOf(given, ['query', 'delete']);
+  if (command === undefined) throw new CommandFailure(EXIT.usage, 'one of -G, -D is needed');
+  const wanted = given.get('node') ?? cluster.self;
+  const node = nodeName(cluster, wanted);
+  if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);
+  const operation = given.get('operation');
+  const interval = given.get('interval');
+  // An operation without an interval is one that does not come again.
+  const isAny = interval === undefined && operation === undefined;
+  const intervalMs = isAny ? undefined : (parseDurationMs(interval ?? '0') ?? 0);
+  if (command === 'delete') {
+    const only = operation === undefined ? {} : { operation };
+    await ask(cluster, { kind: 'cleanup', resource, node, ...only, origin: 'agent' });
+    return say(`Cleaned up ${resource} on ${node}\n`);
+  }
+  const count = formatScore(await countOf(cluster, { resource, node, operation, intervalMs }));
+  const name = `fail-count-${resource}${operation === undefined ? '' : `#${operation}_${intervalMs ?? 0}`}`;
+  return say(given.has('quiet') ? `${count}\n` : `scope=status  name=${name} value=${count}\n`);
+}
+
+interface Counted {
+  readonly resource: string;
+  readonly node: string;
+  readonly operation: string | undefined;
+  /** Undefined: whatever it is. */
+  readonly intervalMs: number | undefined;
+}
+
+/** The member's own word is the newest; what others have counted the leader tells. */
+async function countOf(
+  cluster: Cluster,
+  { resource, node, operation, intervalMs }: Counted,
+): Promise<number> {
+  const isAsked = (each: string) => operation === undefined || each === operation;
+  if (node !== cluster.self) {
+    const { failures } = await cluster.status();
+    const own = failures.filter((each) => each.resource === resource && each.node === node);
+    return sum(own.filter((each) => isAsked(each.operation)).map(({ failCount }) => failCount));
+  }
+  const prefix = `fail-count-${resource}#`;
+  const own = Object.entries(cluster.attributesOf(node)).filter(([name]) => name.startsWith(prefix));
+  const asked = own.filter(([name]) => {
+    const [, done = '', ms] = /^(.*)_(\d+)$/.exec(name.slice(prefix.length)) ?? [];
+    return isAsked(done) && (intervalMs === undefined || Number(ms) === intervalMs);
+  });
+  return sum(asked.map(([, value]) => parseScore(value) ?? 0));
+}
+
+function sum(counts: readonly number[]): number {
+  return Math.min(
+    INFINITY_SCORE,
+    counts.reduce((total, count) => total + count, 0),
+  );
+}

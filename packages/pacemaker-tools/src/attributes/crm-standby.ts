@@ -1,0 +1,55 @@
+import { type Cluster, nodeName } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT } from '../command-call.ts';
+import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
+import { pairAt } from './attribute-place.ts';
+import { crmAttribute } from './crm-attribute.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['query', 'G', 'get-value'], value: 'none' },
+  { names: ['delete', 'D', 'delete-attr'], value: 'none' },
+  { names: ['update', 'v', 'attr-value'], value: 'text' },
+  { names: ['lifetime', 'l'], value: 'text' },
+  { names: ['id', 'i'], value: 'text' },
+  { names: ['node', 'N', 'U'], value: 'text' },
+  { names: ['quiet', 'q', 'Q'], value: 'none' },
+  { names: ['verbose', 'V'], value: 'none' },
+];
+
+/** `crm_standby`: whether a node may run resources, for good or until its next boot. */
+export async function crmStandby(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const words: string[] = [];
+  const given = readOptions(call.args, RULES, undefined, words);
+  // A name without its option would leave the command to this machine.
+  if (words.length > 0)
+    throw new CommandFailure(
+      EXIT.usage,
+      `Name the node with --node: "${words.join(' ')}" belongs to no option`,
+    );
+  const command = lastOf(given, ['query', 'delete', 'update']) ?? 'query';
+  const node = nodeName(cluster, given.get('node') ?? cluster.self) ?? given.get('node') ?? '';
+  const isStored = pairAt(cluster, { section: 'nodes', node, utilization: false }, 'standby') !== undefined;
+  // Asked without a lifetime, what is stored comes first.
+  const lifetime = given.get('lifetime') ?? (command === 'query' && !isStored ? 'reboot' : 'forever');
+  const pair = given.get('id');
+  const about = [
+    '--name',
+    'standby',
+    '--node',
+    node,
+    '--lifetime',
+    lifetime,
+    ...(pair ? ['--id', pair] : []),
+  ];
+  const what = {
+    // Who asks about one lifetime wants to know whether it is said there.
+    query: [
+      '--query',
+      ...(given.has('lifetime') ? [] : ['--default', 'off']),
+      ...(given.has('quiet') ? ['--quiet'] : []),
+    ],
+    delete: ['--delete'],
+    update: ['--update', given.get('update') ?? ''],
+  };
+  const args = [...about, ...what[command]];
+  return crmAttribute({ ...call, program: 'crm_attribute', args }, cluster);
+}

@@ -1,0 +1,218 @@
+import { AccessDocument, selectNodes } from '@holdfast/access';
+import { formatXml, parseCib, readXml, type XmlElement } from '@holdfast/formats';
+import {
+  type Configuration,
+  changeToJson,
+  diffConfigurations,
+  isRuntimeRecord,
+  withRecordsOf,
+} from '@holdfast/model';
+import { ask, type Cluster, hearOfIt } from '../cluster.ts';
+import { type CommandAnswer, CommandFailure, EXIT, say } from '../command-call.ts';
+import type { GivenOptions } from '../read-options.ts';
+import { applyPatch } from './apply-patch.ts';
+import { cibDocument, configurationDocument, findElement } from './cib-document.ts';
+
+/** Change that is to be made to the document. */
+interface Edit {
+  readonly command: 'create' | 'modify' | 'replace' | 'patch' | 'delete' | 'delete-all' | 'erase';
+  readonly given: GivenOptions;
+  /** XML that the command is given. */
+  readonly text: string | undefined;
+}
+
+/** Changes the document and has the cluster take the difference, as one change. @throws CommandFailure */
+export async function editCib(cluster: Cluster, { command, given, text }: Edit): Promise<CommandAnswer> {
+  const xpath = given.get('xpath');
+  const element = text === undefined ? undefined : readGiven(text);
+  if (command === 'replace' && element?.name === 'cib') refuseOutdated(await cibDocument(cluster), element);
+  const whole = command === 'patch' ? await cibDocument(cluster) : undefined;
+  const before = cluster.configuration();
+  const root = whole ?? configurationDocument(cluster);
+  if (command === 'erase') erase(root);
+  else if (command === 'delete-all' || (command === 'delete' && xpath !== undefined)) {
+    if (xpath === undefined) throw new CommandFailure(EXIT.usage, '--delete-all needs --xpath');
+    removeSelected(root, xpath, command === 'delete-all');
+  } else if (element === undefined)
+    throw new CommandFailure(EXIT.usage, 'The XML is given with --xml-text, --xml-file or --xml-pipe');
+  else if (command === 'patch') patch(root, element);
+  else EDITS[command](root, element, given);
+  // A whole document brings along what was so when it was read.
+  if (element?.name !== 'cib' && command !== 'patch')
+    refuseState(root, command.startsWith('delete') ? (xpath ?? element?.name) : given.get('scope'));
+  const edited = read(root, () => configurationDocument(cluster));
+  const isExplicit = command.startsWith('delete') || (element !== undefined && isRecordOnly(element));
+  const configuration = isExplicit ? edited : withRecordsOf(before.configuration, edited);
+  const { revisions } = before;
+  const change = diffConfigurations(before.configuration, configuration, (key) => revisions.get(key) ?? 0);
+  if (change.operations.length === 0) return say('');
+  await ask(cluster, { kind: 'change', change: changeToJson(change), origin: 'agent' });
+  await hearOfIt(cluster);
+  return say('');
+}
+
+/** True for a single pair, or a set of nothing but runtime records: the caller means exactly what it names. */
+function isRecordOnly({ name, children }: XmlElement): boolean {
+  const isRecord = (each: XmlElement) => each.name === 'nvpair' && isRuntimeRecord(each.attributes.name);
+  return name === 'nvpair' || (children.length > 0 && children.every(isRecord));
+}
+
+/** Parts of the document that tell what is so, and not what is wanted. */
+const STATE = /\b(status|node_state|lrm\w*|transient_attributes|tickets|ticket_state)\b/;
+
+/** Refuses to write the state, which members report: it must not look as if it had been. @throws CommandFailure */
+function refuseState(root: XmlElement, subject: string | undefined): void {
+  const status = root.children.find(({ name }) => name === 'status');
+  if (!STATE.test(subject ?? '') && (status?.children.length ?? 0) === 0) return;
+  throw stateRefused();
+}
+
+function stateRefused(): CommandFailure {
+  const instead = 'crm_attribute, crm_resource --cleanup and crm_ticket change it';
+  return new CommandFailure(EXIT.unimplemented, `The status is what the members report: ${instead}`);
+}
+
+/** XML as it was given. @throws CommandFailure */
+export function readGiven(text: string): XmlElement {
+  try {
+    return readXml(text);
+  } catch (error) {
+    throw new CommandFailure(EXIT.config, (error as Error).message);
+  }
+}
+
+/** The configuration in a changed document. @throws CommandFailure for what would be left out */
+function read(root: XmlElement, unchanged: () => XmlElement): Configuration {
+  const problems: string[] = [];
+  const parse = (document: XmlElement, found: string[]) =>
+    parseCib(formatXml(document), { onStructure: ({ problem }) => found.push(problem) });
+  try {
+    const { configuration } = parse(root, problems);
+    const known: string[] = [];
+    if (problems.length > 0) parse(unchanged(), known);
+    const news = problems.find((each) => !known.includes(each));
+    if (news === undefined) return configuration;
+    throw new Error(news);
+  } catch (error) {
+    const told = `Update does not conform to the configured schema: ${(error as Error).message}`;
+    throw new CommandFailure(EXIT.config, told);
+  }
+}
+
+/** A patch was made of whole documents, of which only the configuration can be changed. @throws CommandFailure */
+function patch(root: XmlElement, changes: XmlElement): void {
+  const paths = changes.children.map(({ attributes }) => attributes.path ?? '');
+  if (paths.some((path) => path.startsWith('/cib/status'))) throw stateRefused();
+  applyPatch(root, changes, true);
+}
+
+function erase(root: XmlElement): void {
+  const configuration = findElement(root, ({ name }) => name === 'configuration');
+  for (const section of configuration?.children ?? []) section.children.length = 0;
+}
+
+const EDITS: Readonly<
+  Record<
+    Exclude<Edit['command'], 'erase' | 'delete-all' | 'patch'>,
+    (root: XmlElement, given: XmlElement, o: GivenOptions) => void
+  >
+> = {
+  create: (root, element, options) => {
+    const section = sectionFor(root, options.get('scope'));
+    // A whole section is what is in it.
+    for (const each of element.name === section.name ? element.children : [element]) {
+      if (same(root, each)) throw exists(each);
+      section.children.push(each);
+    }
+  },
+  modify: (root, element, options) => {
+    const present = same(root, element);
+    const xpath = options.get('xpath');
+    // So agents write only in the place of what they have read.
+    if (xpath !== undefined && !(present && isSelected(root, xpath, present))) throw missing('cib_modify');
+    if (present) merge(present, element);
+    else if (options.has('allow-create')) sectionFor(root, options.get('scope')).children.push(element);
+    else throw missing('cib_modify');
+  },
+  replace: (root, element) => {
+    if (element.name === 'cib') refuseOutdated(root, element);
+    const present = same(root, element);
+    if (!present) throw missing('cib_replace');
+    Object.assign(present, { attributes: element.attributes, children: element.children });
+  },
+  delete: (root, { name, attributes }) => {
+    const wanted = Object.entries(attributes);
+    const isMeant = (each: XmlElement) =>
+      each.name === name && wanted.every(([key, value]) => each.attributes[key] === value);
+    const present = findElement(root, isMeant);
+    if (present) remove(root, present);
+  },
+};
+
+/** A whole document that was read before the last change would take that back. @throws CommandFailure */
+function refuseOutdated(present: XmlElement, next: XmlElement): void {
+  const versions = ['admin_epoch', 'epoch'].map((name) => {
+    const [known, given] = [present, next].map(({ attributes }) => Number(attributes[name] ?? 0));
+    return (given ?? 0) - (known ?? 0);
+  });
+  const first = versions.find((each) => each !== 0) ?? 0;
+  if (first >= 0) return;
+  const told = 'Call cib_replace failed: Update was older than existing configuration';
+  throw new CommandFailure(EXIT.outdated, told);
+}
+
+/** The element that another one is about: of the same name, and of the same id where it has one. */
+function same(root: XmlElement, { name, attributes }: XmlElement): XmlElement | undefined {
+  return findElement(root, (each) => each.name === name && each.attributes.id === attributes.id);
+}
+
+function sectionFor(root: XmlElement, scope: string | undefined): XmlElement {
+  const section = scope === undefined ? undefined : findElement(root, ({ name }) => name === scope);
+  if (section) return section;
+  throw new CommandFailure(EXIT.noSuchObject, 'The section is given with --scope');
+}
+
+function merge(present: XmlElement, { attributes, children }: XmlElement): void {
+  Object.assign(present.attributes, attributes);
+  for (const child of children) {
+    const known = present.children.find(
+      (each) => each.name === child.name && each.attributes.id === child.attributes.id,
+    );
+    if (known) merge(known, child);
+    else present.children.push(child);
+  }
+}
+
+function remove(root: XmlElement, element: XmlElement): void {
+  const parent = findElement(root, ({ children }) => children.includes(element));
+  parent?.children.splice(parent.children.indexOf(element), 1);
+}
+
+function removeSelected(root: XmlElement, xpath: string, isAll: boolean): void {
+  const selected = selectNodes(new AccessDocument(root), xpath);
+  for (const { nodeName, id } of isAll ? selected : selected.slice(0, 1)) {
+    const found = findElement(root, (each) => each.name === nodeName && each.attributes.id === id);
+    if (found) remove(root, found);
+  }
+}
+
+function isSelected(root: XmlElement, xpath: string, { name, attributes }: XmlElement): boolean {
+  const selected = selectNodes(new AccessDocument(root), xpath);
+  return selected.some(({ nodeName, id }) => nodeName === name && id === attributes.id);
+}
+
+function exists(element: XmlElement): CommandFailure {
+  const attributes = {
+    id: element.attributes.id,
+    object_type: element.name,
+    operation: 'cib_create',
+    reason: 'File exists',
+  };
+  const update = { name: 'failed_update', attributes, children: [element] };
+  const told = formatXml({ name: 'failed', attributes: {}, children: [update] });
+  return new CommandFailure(EXIT.exists, 'Call cib_create failed: File exists', told);
+}
+
+function missing(call: string): CommandFailure {
+  return new CommandFailure(EXIT.noSuchObject, `Call ${call} failed: No such device or address`);
+}

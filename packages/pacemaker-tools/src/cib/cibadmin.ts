@@ -1,0 +1,163 @@
+import { AccessDocument, type AccessNode, selectNodes } from '@holdfast/access';
+import { formatXml, type XmlElement, type XmlOutput } from '@holdfast/formats';
+import type { Cluster } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, inputOf, say } from '../command-call.ts';
+import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
+import { cibDocument, findElement } from './cib-document.ts';
+import { editCib, readGiven } from './cib-edit.ts';
+import { digestOf, fileDigestOf } from './make-patch.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['query', 'Q'], value: 'none' },
+  { names: ['create', 'C'], value: 'none' },
+  { names: ['modify', 'M'], value: 'none' },
+  { names: ['replace', 'R'], value: 'none' },
+  { names: ['patch', 'P'], value: 'none' },
+  { names: ['delete', 'D'], value: 'none' },
+  { names: ['delete-all', 'd'], value: 'none' },
+  { names: ['erase', 'E'], value: 'none' },
+  { names: ['upgrade', 'u'], value: 'none' },
+  { names: ['bump', 'B'], value: 'none' },
+  { names: ['empty', 'a'], value: 'maybe' },
+  { names: ['md5-sum', '5'], value: 'none' },
+  { names: ['md5-sum-versioned', '6'], value: 'none' },
+  { names: ['show-access', 'S'], value: 'maybe' },
+  { names: ['scope', 'o'], value: 'text' },
+  { names: ['xpath', 'A'], value: 'text' },
+  { names: ['node-path', 'e'], value: 'none' },
+  { names: ['no-children', 'n'], value: 'none' },
+  { names: ['xml-text', 'X'], value: 'text' },
+  { names: ['xml-file', 'x'], value: 'text' },
+  { names: ['xml-pipe', 'p'], value: 'none' },
+  { names: ['timeout', 't'], value: 'text' },
+  { names: ['user', 'U'], value: 'text' },
+  { names: ['node', 'N'], value: 'text' },
+  { names: ['local', 'l'], value: 'none' },
+  { names: ['sync-call', 's'], value: 'none' },
+  { names: ['force', 'f'], value: 'none' },
+  { names: ['allow-create', 'c'], value: 'none' },
+  { names: ['verbose', 'V'], value: 'none' },
+];
+
+const COMMANDS = [
+  'query',
+  'create',
+  'modify',
+  'replace',
+  'patch',
+  'delete',
+  'delete-all',
+  'erase',
+  'upgrade',
+  'bump',
+  'empty',
+  'md5-sum',
+  'md5-sum-versioned',
+] as const;
+/** Commands that are carried out only with --force. */
+const DANGEROUS: readonly string[] = ['delete-all', 'erase', 'upgrade'];
+
+/** `cibadmin`: reads the configuration with the state of the nodes as XML, and changes the configuration. */
+export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const words: string[] = [];
+  const given = readOptions(call.args, RULES, undefined, words);
+  if (words.length > 0)
+    throw new CommandFailure(EXIT.usage, `These words belong to no option: ${words.join(' ')}`);
+  const command = lastOf(given, COMMANDS);
+  if (command === undefined) throw new CommandFailure(EXIT.usage, 'Must specify a command option');
+  if (DANGEROUS.includes(command) && !given.has('force')) {
+    const problem =
+      'The supplied command is considered dangerous.  To prevent accidental destruction of the cluster, ';
+    throw new CommandFailure(EXIT.unsafe, `${problem}the --force flag is required in order to proceed.`);
+  }
+  if (given.has('show-access'))
+    throw new CommandFailure(EXIT.usage, 'Rights are not drawn here: "pcs acl" tells who has which');
+  switch (command) {
+    case 'empty':
+      return say(emptyCib(given.get('empty')));
+    case 'md5-sum':
+    case 'md5-sum-versioned':
+      return say(digestText(textOf(call, given), command === 'md5-sum'));
+    case 'upgrade':
+    case 'bump':
+      // Always of the newest form, and each change is counted.
+      return say('');
+    case 'query': {
+      const root = await cibDocument(cluster);
+      const xpath = given.get('xpath');
+      return say(xpath === undefined ? shown(scopeIn(root, given), given) : selected(root, xpath, given));
+    }
+    default:
+      return editCib(cluster, { command, given, text: textOf(call, given) });
+  }
+}
+
+/** XML that is given in one of three ways. */
+function textOf(call: CommandCall, given: GivenOptions): string | undefined {
+  if (given.has('xml-pipe')) return inputOf(call, '-');
+  const file = given.get('xml-file');
+  return file === undefined ? given.get('xml-text') : inputOf(call, file);
+}
+
+/** Digest of a given document, by which two of them are compared. @throws CommandFailure */
+function digestText(text: string | undefined, isOfFile: boolean): string {
+  if (text === undefined)
+    throw new CommandFailure(EXIT.usage, 'Please supply XML to process with -X, -x or -p');
+  const document = readGiven(text);
+  return `${isOfFile ? fileDigestOf(document) : digestOf(document)}\n`;
+}
+
+/** That of the version whose commands these follow. */
+const FEATURE_SET = '3.16.1';
+
+/** A document without anything in it. @param schema that it names */
+export function emptyCib(schema: string | undefined): string {
+  const section = (name: string, children: readonly XmlOutput[] = []): XmlOutput => ({
+    name,
+    attributes: {},
+    children,
+  });
+  const parts = ['crm_config', 'nodes', 'resources', 'constraints'].map((name) => section(name));
+  const root = section('cib', [section('configuration', parts), section('status')]);
+  const versions = { crm_feature_set: FEATURE_SET, epoch: '1', num_updates: '0', admin_epoch: '0' };
+  return formatXml({ ...root, attributes: { 'validate-with': schema || 'pacemaker-3.9', ...versions } });
+}
+
+function scopeIn(root: XmlElement, given: GivenOptions): XmlElement {
+  const scope = given.get('scope');
+  if (scope === undefined || scope === 'all') return root;
+  const found = findElement(root, ({ name }) => name === scope);
+  if (found) return found;
+  throw notFound('cib_query');
+}
+
+function selected(root: XmlElement, xpath: string, given: GivenOptions): string {
+  const document = new AccessDocument(root);
+  const nodes = selectNodes(document, xpath);
+  if (nodes.length === 0) throw notFound('cib_query');
+  if (given.has('node-path')) return nodes.map((node) => `${pathOf(node)}\n`).join('');
+  const elements = nodes.map((node) => elementOf(root, node));
+  const [only] = elements;
+  if (elements.length === 1 && only) return shown(only, given);
+  return formatXml({ name: 'xpath-query', attributes: {}, children: elements });
+}
+
+/** The element of the document behind a node of the tree that was asked. */
+function elementOf(root: XmlElement, node: AccessNode): XmlElement {
+  const parent = node.parentElement;
+  if (!parent) return root;
+  return elementOf(root, parent).children[parent.childNodes.indexOf(node)] as XmlElement;
+}
+
+function pathOf(node: AccessNode): string {
+  const own = node.id === undefined ? node.nodeName : `${node.nodeName}[@id='${node.id}']`;
+  return `${node.parentElement ? pathOf(node.parentElement) : ''}/${own}`;
+}
+
+function shown(element: XmlElement, given: GivenOptions): string {
+  return formatXml(given.has('no-children') ? { ...element, children: [] } : element);
+}
+
+function notFound(call: string): CommandFailure {
+  return new CommandFailure(EXIT.noSuchObject, `Call ${call} failed: No such device or address`);
+}

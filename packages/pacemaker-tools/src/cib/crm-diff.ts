@@ -1,0 +1,51 @@
+import { readXml, type XmlElement } from '@holdfast/formats';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, inputOf, say } from '../command-call.ts';
+import { type OptionRule, readOptions } from '../read-options.ts';
+import { applyPatch } from './apply-patch.ts';
+import { makePatch, patchText } from './make-patch.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['original', 'o'], value: 'text' },
+  { names: ['original-string', 'O'], value: 'text' },
+  { names: ['new', 'n'], value: 'text' },
+  { names: ['new-string', 'N'], value: 'text' },
+  { names: ['patch', 'p'], value: 'text' },
+  { names: ['cib', 'c'], value: 'none' },
+  { names: ['stdin', 's'], value: 'none' },
+  { names: ['no-version', 'u'], value: 'none' },
+  { names: ['verbose', 'V'], value: 'none' },
+];
+
+/** `crm_diff`: what makes one configuration of another, as a patch, and a configuration after a patch. */
+export async function crmDiff(call: CommandCall): Promise<CommandAnswer> {
+  const given = readOptions(call.args, RULES);
+  const [asCib, withoutVersion] = [given.has('cib'), given.has('no-version')];
+  if (asCib && withoutVersion)
+    throw new CommandFailure(EXIT.usage, '-u/--no-version incompatible with -c/--cib');
+  const read = (file: string | undefined, text: string | undefined, which: string): XmlElement => {
+    try {
+      return readXml(text ?? inputOf(call, file ?? ''));
+    } catch (error) {
+      if (file !== undefined && !call.readInput) throw error;
+      const told = `Could not parse the ${which} XML fragment: ${(error as Error).message}`;
+      throw new CommandFailure(EXIT.data, told);
+    }
+  };
+  // Standard input is the one that is not named.
+  const piped = given.has('stdin') ? '-' : undefined;
+  const before = read(given.get('original') ?? piped, given.get('original-string'), 'first');
+  const patch = given.get('patch');
+  const after = read(
+    patch ?? given.get('new') ?? piped,
+    patch ? undefined : given.get('new-string'),
+    'second',
+  );
+  if (patch !== undefined) {
+    applyPatch(before, after, asCib);
+    return say(patchText(before));
+  }
+  if (before.name !== after.name)
+    throw new CommandFailure(EXIT.data, `A ${before.name} cannot be compared with a ${after.name}`);
+  const made = makePatch(before, after, { asCib, withoutVersion });
+  return made ? { code: EXIT.error, stdout: patchText(made), stderr: '' } : say('');
+}

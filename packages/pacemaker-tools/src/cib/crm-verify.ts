@@ -1,0 +1,140 @@
+import { formatCib, formatXml, isXml, readConfiguration, readXml } from '@holdfast/formats';
+import {
+  type Configuration,
+  HoldfastError,
+  LIMITS,
+  primitivesOf,
+  validateConfiguration,
+} from '@holdfast/model';
+import { ConfigurationFacts } from '@holdfast/node';
+import type { Cluster } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, inputOf } from '../command-call.ts';
+import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
+import { cibDocument } from './cib-document.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['live-check', 'L'], value: 'none' },
+  { names: ['xml-file', 'x'], value: 'text' },
+  { names: ['xml-pipe', 'p'], value: 'none' },
+  { names: ['xml-text', 'X'], value: 'text' },
+  { names: ['save-xml', 'S'], value: 'text' },
+  { names: ['output-as'], value: 'text' },
+  { names: ['verbose', 'V'], value: 'none' },
+  { names: ['quiet', 'Q'], value: 'none' },
+];
+
+/**
+ * `crm_verify`: silent about a configuration that can be used, as scripts expect. What is wrong is told as an error,
+ * and with `-V` also what is worth a thought.
+ * @param cluster needed only for `--live-check`
+ */
+export async function crmVerify(call: CommandCall, cluster?: Cluster): Promise<CommandAnswer> {
+  const given = readOptions(call.args, RULES);
+  const text = await sourceOf(call, given, cluster);
+  const { errors, warnings } = findingsIn(text);
+  const file = given.get('save-xml');
+  // A process of the caller writes the file.
+  if (file !== undefined && !call.readInput) return { code: EXIT.ok, stdout: '', stderr: '', apart: true };
+  const isVerbose = given.has('verbose');
+  const told = [
+    ...errors.map((each) => `error: ${each}\n`),
+    ...(isVerbose ? warnings.map((each) => `warning: ${each}\n`) : []),
+    ...(errors.length > 0 ? ['crm_verify: Errors found during check: config not valid\n'] : []),
+    ...(errors.length > 0 && !isVerbose ? ['-V may provide more details\n'] : []),
+  ];
+  const answer = { code: errors.length > 0 ? EXIT.config : EXIT.ok, stdout: '', stderr: told.join('') };
+  if (file === undefined) return answer;
+  return { ...answer, stdout: documentOf(text), report: { file, everySeconds: 0, pidFile: '' } };
+}
+
+/** True if the call is about the cluster, and not about a text that it names. */
+export function isLiveCheck(args: readonly string[]): boolean {
+  let isLive = false;
+  try {
+    readOptions(args, RULES, (name) => {
+      isLive ||= name === 'live-check';
+    });
+  } catch {
+    // The program itself tells about it.
+    return false;
+  }
+  return isLive;
+}
+
+async function sourceOf(
+  call: CommandCall,
+  given: GivenOptions,
+  cluster: Cluster | undefined,
+): Promise<string> {
+  switch (lastOf(given, ['live-check', 'xml-file', 'xml-pipe', 'xml-text'])) {
+    case 'live-check':
+      if (cluster) return formatXml(await cibDocument(cluster));
+      throw new CommandFailure(EXIT.disconnected, 'Could not connect to the cluster');
+    case 'xml-text':
+      return given.get('xml-text') ?? '';
+    case 'xml-pipe':
+      return inputOf(call, '-');
+    case 'xml-file':
+      return fileText(call, given.get('xml-file') ?? '');
+    default:
+      throw new CommandFailure(EXIT.error, 'No configuration source specified: -L, -x FILE, -p or -X TEXT');
+  }
+}
+
+/** The reference has a code of its own for a file that cannot be read. */
+function fileText(call: CommandCall, path: string): string {
+  try {
+    return inputOf(call, path);
+  } catch (error) {
+    if (error instanceof CommandFailure) throw new CommandFailure(EXIT.error, error.message);
+    throw error;
+  }
+}
+
+interface Findings {
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** @throws CommandFailure for a document that is no configuration */
+function findingsIn(text: string): Findings {
+  const told: string[] = [];
+  const notes: string[] = [];
+  try {
+    if (isXml(text) && readXml(text).name !== 'cib')
+      throw new CommandFailure(EXIT.protocol, 'Only whole configurations can be checked: <cib>...</cib>');
+    const configuration = readConfiguration(text, {
+      onStructure: (problem) => {
+        if (told.length < LIMITS.reportedProblems) told.push(problem);
+      },
+      onNote: (note) => notes.push(note),
+    });
+    const { errors, warnings } = validateConfiguration(configuration);
+    return {
+      errors: [...told, ...errors.map(({ problem }) => problem), ...withoutFencing(configuration)],
+      warnings: [...notes, ...warnings.map(({ problem }) => problem)],
+    };
+  } catch (error) {
+    if (error instanceof HoldfastError) return { errors: [error.message], warnings: [] };
+    throw error;
+  }
+}
+
+/** Scripts ask for this before they let a cluster go to work. */
+function withoutFencing(configuration: Configuration): string[] {
+  const { resources, templates } = configuration;
+  const isFencing = new ConfigurationFacts(configuration).flag('fencing-enabled', true);
+  const classOf = (name: string | undefined) => templates.find(({ id }) => id === name)?.class;
+  const isDevice = resources
+    .flatMap(primitivesOf)
+    .some((each) => (each.class ?? classOf(each.template)) === 'stonith');
+  if (!isFencing || isDevice) return [];
+  return ['fencing is enabled, and there is no fence device: configure one, or set stonith-enabled=false'];
+}
+
+/** The text as a CIB, also where it has statements. */
+function documentOf(text: string): string {
+  if (isXml(text)) return formatXml(readXml(text));
+  const header = { 'validate-with': 'pacemaker-3.9' };
+  return formatCib({ header, configuration: readConfiguration(text), status: { nodes: [], tickets: [] } });
+}

@@ -1,0 +1,85 @@
+import type { MemberReach } from '@holdfast/protocol';
+import { type Cluster, nodeNumber } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
+import { readCorosyncOptions } from './corosync-options.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['status', 's'], value: 'none' },
+  { names: ['nodes', 'n'], value: 'none' },
+  { names: ['brief', 'b'], value: 'none' },
+  { names: ['address', 'a'], value: 'text' },
+];
+
+const INSTEAD = {
+  'if i': 'all links are told without it',
+  'reload R': 'nothing; the daemon reads its file when it starts',
+  'reopen L': 'nothing, the log is the journal',
+  'kill k': 'holdfast node fence NODE',
+  'shutdown H force': 'systemctl stop holdfastd',
+};
+
+/** Protocol of the members' links. */
+const TRANSPORT = 'tcp';
+
+interface Member extends MemberReach {
+  readonly id: number;
+  readonly isSelf: boolean;
+}
+
+/** `corosync-cfgtool`: the links of this member to the others. */
+export async function corosyncCfgtool(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const given = readCorosyncOptions(call, RULES, INSTEAD);
+  const command = lastOf(given, ['status', 'nodes', 'address']);
+  // Without a command it tells how it is used.
+  if (command === undefined) readOptions(['--help'], RULES);
+  const members = ((await cluster.reach?.()) ?? [])
+    .map((each): Member => {
+      return { ...each, id: Number(nodeNumber(cluster, each.name)), isSelf: each.name === cluster.self };
+    })
+    .sort((a, b) => a.id - b.id);
+  if (command === 'address') {
+    const member = members.find(({ id }) => id === Number(given.get('address')));
+    if (member) return say(`${member.addresses.map(withoutPort).join(' ')}\n`);
+    const told = `Could not get node address for nodeid ${given.get('address')}`;
+    throw new CommandFailure(EXIT.error, told);
+  }
+  const self = members.find(({ isSelf }) => isSelf);
+  if (!self)
+    throw new CommandFailure(EXIT.error, 'Could not get the local node id: its daemon tells no links');
+  const head = `Local node ID ${self.id}, transport ${TRANSPORT}\n`;
+  const text = command === 'nodes' ? nodesText(self, members) : linksText(self, members, given.has('brief'));
+  return say(`${head}${text}`);
+}
+
+/** Each link with its state to every member. */
+function linksText({ addresses }: Member, members: readonly Member[], isBrief: boolean): string {
+  const links = addresses.map((address, link) => {
+    const states = members.map(({ id, isSelf, connected }) => {
+      const isUp = connected[link] === true;
+      if (isBrief) return isSelf ? 'n' : isUp ? '3' : '1';
+      const state = isSelf ? 'localhost' : isUp ? 'connected' : 'disconnected';
+      return `\t\tnodeid: ${String(id).padStart(10)}:\t${state}\n`;
+    });
+    const status = isBrief ? `\tstatus\t= ${states.join('')}\n` : `\tstatus:\n${states.join('')}`;
+    return `LINK ID ${link} ${TRANSPORT}\n\taddr\t= ${withoutPort(address)}\n${status}`;
+  });
+  return links.join('');
+}
+
+/** Each member that is reached, with its links. */
+function nodesText(self: Member, members: readonly Member[]): string {
+  const reached = members.filter(({ isSelf, connected }) => !isSelf && connected.includes(true));
+  const texts = reached.map(({ id, addresses, connected }) => {
+    const links = addresses.map((address, link) => {
+      const ends = `${withoutPort(self.addresses[link] ?? '')}->${withoutPort(address)}`;
+      return `   LINK: ${link} ${TRANSPORT} (${ends}) enabled${connected[link] ? ' connected' : ''}\n`;
+    });
+    return `nodeid: ${id} reachable\n${links.join('')}\n`;
+  });
+  return texts.join('');
+}
+
+function withoutPort(address: string): string {
+  return address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+}

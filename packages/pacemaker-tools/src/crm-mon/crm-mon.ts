@@ -1,0 +1,177 @@
+import { formatXml } from '@holdfast/formats';
+import { parseDurationMs } from '@holdfast/model';
+import type { Cluster } from '../cluster.ts';
+import {
+  type CommandAnswer,
+  type CommandCall,
+  CommandFailure,
+  EXIT,
+  PACEMAKER_VERSION,
+  type Report,
+  say,
+} from '../command-call.ts';
+import { type GivenOptions, type OptionRule, readOptions } from '../read-options.ts';
+import { resultXml } from '../result-xml.ts';
+import { onlyAbout } from './crm-mon-choice.ts';
+import { statusPage } from './crm-mon-page.ts';
+import { ChosenSections } from './crm-mon-sections.ts';
+import { shortText, statusText } from './crm-mon-text.ts';
+import { monitorXml } from './crm-mon-xml.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['one-shot', '1'], value: 'none' },
+  { names: ['as-xml', 'X'], value: 'none' },
+  { names: ['as-html', 'h'], value: 'text' },
+  { names: ['output-as'], value: 'text' },
+  { names: ['output-to'], value: 'text' },
+  { names: ['daemonize', 'd'], value: 'none' },
+  { names: ['interval', 'i'], value: 'text' },
+  { names: ['pid-file', 'p'], value: 'text' },
+  { names: ['group-by-node', 'n'], value: 'none' },
+  { names: ['inactive', 'r'], value: 'none' },
+  { names: ['include', 'I'], value: 'text' },
+  { names: ['exclude', 'U'], value: 'text' },
+  { names: ['node'], value: 'text' },
+  { names: ['simple-status', 's'], value: 'none' },
+  { names: ['show-node-attributes', 'A'], value: 'none' },
+  { names: ['failcounts', 'f'], value: 'none' },
+  { names: ['operations', 'o'], value: 'none' },
+  { names: ['timing-details', 't'], value: 'none' },
+  { names: ['tickets', 'c'], value: 'none' },
+  { names: ['neg-locations', 'L'], value: 'maybe' },
+  { names: ['fence-history', 'm'], value: 'maybe' },
+  { names: ['hide-headers', 'D'], value: 'none' },
+  { names: ['resource'], value: 'text' },
+  { names: ['brief', 'b'], value: 'none' },
+  { names: ['disable-ncurses', 'N'], value: 'none' },
+  { names: ['web-cgi', 'w', 'html-cgi'], value: 'none' },
+  { names: ['html-title'], value: 'text' },
+  { names: ['html-stylesheet'], value: 'text' },
+  { names: ['external-agent', 'E'], value: 'text' },
+  { names: ['external-recipient', 'e'], value: 'text' },
+  { names: ['verbose', 'V'], value: 'none' },
+  { names: ['quiet', 'Q'], value: 'none' },
+  { names: ['show-detail', 'R'], value: 'none' },
+];
+
+/** How often a report is written unless it is told. */
+const INTERVAL_MS = 5000;
+
+/**
+ * `crm_mon`: as text, as XML, as a page, or as one line for monitoring systems; once, unless it writes a file in the
+ * background.
+ */
+export async function crmMon(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const given = readOptions(call.args, RULES);
+  const sections = sectionsOf(call.args, isXml(given));
+  secondsOf(given);
+  const show = () => shown(call, cluster, { given, sections });
+  const report = reportOf(given);
+  if (report && report.everySeconds > 0 && given.has('external-agent'))
+    throw new CommandFailure(EXIT.usage, 'The cluster itself calls programs: crm configure alert NAME PATH');
+  // A process of the caller writes the file itself, once.
+  if (report?.everySeconds === 0 && call.readInput) return { ...(await show()), report };
+  return report ? { ...say(''), report } : show();
+}
+
+async function shown(
+  call: CommandCall,
+  cluster: Cluster,
+  { given, sections }: { readonly given: GivenOptions; readonly sections: ChosenSections },
+): Promise<CommandAnswer> {
+  const isOld = given.has('as-xml');
+  const isPage = given.has('as-html') || given.has('web-cgi');
+  const form = isOld ? 'xml' : isPage ? 'html' : (given.get('output-as') ?? 'text');
+  if (!['xml', 'html', 'text', 'console'].includes(form))
+    throw new CommandFailure(EXIT.usage, `${form} is not written here, only text, html and xml`);
+  const choice = {
+    nodes: named(given.get('node'), cluster),
+    resources: named(given.get('resource'), cluster),
+  };
+  const status = await cluster.status();
+  // An unknown state must not look like a cluster in which nothing runs.
+  if (status.ageMs === null)
+    throw new CommandFailure(EXIT.disconnected, 'nothing was heard from a leader yet');
+  if (given.has('simple-status')) return say(await shortText(cluster, status));
+  if (form !== 'xml') {
+    const text = await statusText(cluster, status, {
+      sections,
+      inactive: given.has('inactive'),
+      byNode: given.has('group-by-node'),
+      brief: given.has('brief'),
+      timed: given.has('timing-details'),
+      detailed: given.has('show-detail'),
+      eachNode: form === 'html',
+      ...choice,
+    });
+    if (form !== 'html') return say(text);
+    const page = statusPage(text, {
+      refreshSeconds: given.has('daemonize') ? secondsOf(given) : undefined,
+      title: given.get('html-title'),
+      stylesheet: given.get('html-stylesheet'),
+    });
+    return say(given.has('web-cgi') ? `Content-Type: text/html\n\n${page}` : page);
+  }
+  const whole = await monitorXml(cluster, status, sections);
+  const parts = onlyAbout(whole, choice);
+  if (!isOld) return say(resultXml(call, parts));
+  return say(formatXml({ name: 'crm_mon', attributes: { version: PACEMAKER_VERSION }, children: parts }));
+}
+
+/** The id itself, and those that a tag of its name has. */
+function named(id: string | undefined, cluster: Cluster): readonly string[] | undefined {
+  if (id === undefined) return undefined;
+  const tag = cluster.configuration().configuration.tags.find((each) => each.id === id);
+  return [id, ...(tag?.members ?? [])];
+}
+
+/** Options that show a part of their own. */
+const SHOWS: Readonly<Record<string, Parameters<ChosenSections['take']>>> = {
+  failcounts: ['include', 'failcounts'],
+  operations: ['include', 'operations'],
+  'timing-details': ['include', 'operations'],
+  tickets: ['include', 'tickets'],
+  'show-node-attributes': ['include', 'attributes'],
+  'hide-headers': ['exclude', 'summary'],
+  quiet: ['exclude', 'times'],
+};
+/** Parts that levels of `--fence-history` stand for. */
+const FENCE_LEVELS: readonly string[] = ['', 'fencing-failed,fencing-pending', 'fencing', 'fencing'];
+
+function sectionsOf(args: readonly string[], isWhole: boolean): ChosenSections {
+  const sections = new ChosenSections(isWhole);
+  readOptions(args, RULES, (name, value) => {
+    const shown = SHOWS[name];
+    if (shown) sections.take(...shown);
+    else if (name === 'include' || name === 'exclude') sections.take(name, value);
+    else if (name === 'neg-locations') sections.take('include', `bans:${value}`);
+    else if (name === 'fence-history') {
+      sections.take('exclude', 'fencing');
+      const level = FENCE_LEVELS[Number(value || 2)];
+      if (level) sections.take('include', level);
+    }
+  });
+  return sections;
+}
+
+function isXml(given: GivenOptions): boolean {
+  return given.has('as-xml') || given.get('output-as') === 'xml';
+}
+
+/** The file that is wanted; undefined: standard output. */
+function reportOf(given: GivenOptions): Report | undefined {
+  const file = given.get('output-to') ?? given.get('as-html') ?? '-';
+  const stays = given.has('daemonize') && !given.has('one-shot');
+  if (file === '-' && stays) throw new CommandFailure(EXIT.usage, '--daemonize requires --output-to');
+  const pidFile = given.get('pid-file') ?? '';
+  if (`${file}${pidFile}`.includes('\n'))
+    throw new CommandFailure(EXIT.usage, 'A file name has a line break');
+  return file === '-' ? undefined : { file, pidFile, everySeconds: stays ? secondsOf(given) : 0 };
+}
+
+function secondsOf(given: GivenOptions): number {
+  const text = given.get('interval');
+  const intervalMs = text === undefined ? INTERVAL_MS : parseDurationMs(text);
+  if (intervalMs === undefined) throw new CommandFailure(EXIT.usage, `Invalid value for --interval: ${text}`);
+  return Math.max(1, Math.round(intervalMs / 1000));
+}

@@ -1,0 +1,384 @@
+import { setTimeout } from 'node:timers/promises';
+import { ConfigurationDraft } from '@holdfast/formats';
+import { type Configuration, parseDurationMs, type Resource } from '@holdfast/model';
+import { isXmlAsked } from '../answer-form.ts';
+import { editCib } from '../cib/cib-edit.ts';
+import { ask, type Cluster, nodeName } from '../cluster.ts';
+import {
+  answerApart,
+  type CommandAnswer,
+  type CommandCall,
+  CommandFailure,
+  EXIT,
+  failedAnswer,
+  say,
+} from '../command-call.ts';
+import { commit } from '../commit.ts';
+import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } from '../read-options.ts';
+import { resultXml } from '../result-xml.ts';
+import { digests } from './resource-digests.ts';
+import { activeCopies, aimOf, clearConstraints, restrict, withMembers } from './resource-moves.ts';
+import { type OperationFilter, operationLines, operationsXml } from './resource-operations.ts';
+import { reasonLines, reasonsXml } from './resource-reasons.ts';
+import { RUN_OPTIONS, type RunOption, runResource, validateAgent } from './resource-runs.ts';
+import { changeValues, showValue } from './resource-values.ts';
+import { constraintLines, instanceNames, resourceList, resourceXmlText } from './resource-views.ts';
+import { QUESTIONS_IN_XML, questionXml } from './resource-xml.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['resource', 'r'], value: 'text' },
+  { names: ['node', 'N', 'H', 'host-uname'], value: 'text' },
+  { names: ['locate', 'W'], value: 'none' },
+  { names: ['ban', 'B'], value: 'none' },
+  { names: ['move', 'M'], value: 'none' },
+  { names: ['clear', 'U', 'un-move', 'un-migrate'], value: 'none' },
+  { names: ['get-parameter', 'g'], value: 'text' },
+  { names: ['set-parameter', 'p'], value: 'text' },
+  { names: ['delete-parameter', 'd'], value: 'text' },
+  { names: ['parameter-value', 'v'], value: 'text' },
+  { names: ['set-name', 's'], value: 'text' },
+  { names: ['nvpair', 'i'], value: 'text' },
+  { names: ['fail', 'F'], value: 'none' },
+  { names: ['cleanup', 'C'], value: 'none' },
+  { names: ['refresh', 'R'], value: 'none' },
+  { names: ['operation', 'n'], value: 'text' },
+  { names: ['interval', 'I'], value: 'text' },
+  { names: ['list', 'L'], value: 'none' },
+  { names: ['list-raw', 'l'], value: 'none' },
+  { names: ['list-operations', 'O'], value: 'none' },
+  { names: ['list-all-operations', 'o'], value: 'none' },
+  { names: ['query-xml', 'q'], value: 'none' },
+  { names: ['query-xml-raw', 'w'], value: 'none' },
+  { names: ['constraints', 'a', 'stack', 'A'], value: 'none' },
+  { names: ['recursive'], value: 'none' },
+  { names: ['delete', 'D'], value: 'none' },
+  { names: ['why', 'Y'], value: 'none' },
+  { names: ['list-standards'], value: 'none' },
+  { names: ['list-ocf-providers'], value: 'none' },
+  { names: ['list-ocf-alternatives'], value: 'text' },
+  { names: ['list-agents'], value: 'text' },
+  { names: ['show-metadata'], value: 'text' },
+  { names: ['restart'], value: 'none' },
+  { names: ['wait'], value: 'none' },
+  { names: ['timeout', 'T'], value: 'text' },
+  { names: ['resource-type', 't'], value: 'text' },
+  { names: ['lifetime', 'u'], value: 'text' },
+  { names: ['expired', 'e'], value: 'none' },
+  { names: ['meta', 'm'], value: 'none' },
+  { names: ['utilization', 'z'], value: 'none' },
+  { names: ['promoted', 'master'], value: 'none' },
+  { names: ['quiet', 'Q'], value: 'none' },
+  { names: ['force', 'f'], value: 'none' },
+  ...RUN_OPTIONS.map((name) => ({ names: [name], value: 'none' }) as const),
+  { names: ['digests'], value: 'none' },
+  { names: ['class'], value: 'text' },
+  { names: ['provider'], value: 'text' },
+  { names: ['agent'], value: 'text' },
+  { names: ['option'], value: 'text' },
+  { names: ['output-as'], value: 'text' },
+  { names: ['verbose', 'V'], value: 'none' },
+];
+
+/** Answered by the command line. */
+const APART = [
+  'why',
+  'restart',
+  'list-standards',
+  'list-ocf-providers',
+  'list-ocf-alternatives',
+  'list-agents',
+  'show-metadata',
+] as const;
+const COMMANDS = [
+  'locate',
+  'ban',
+  'move',
+  'clear',
+  'get-parameter',
+  'set-parameter',
+  'delete-parameter',
+  'fail',
+  'cleanup',
+  'refresh',
+  'list',
+  'list-raw',
+  'list-operations',
+  'list-all-operations',
+  'query-xml',
+  'query-xml-raw',
+  'constraints',
+  'delete',
+  'wait',
+  'digests',
+  ...RUN_OPTIONS,
+  ...APART,
+] as const;
+
+/** `crm_resource`: where something runs, moves and bans, single values, forgetting failures. */
+export async function crmResource(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const parameters: Record<string, string> = {};
+  const note = (name: string, value: string) =>
+    name === 'option' && void Object.assign(parameters, parameterOf(value));
+  const words: string[] = [];
+  const given = withQuiet(readOptions(call.args, RULES, note, words));
+  const command = lastOf(given, COMMANDS) ?? 'list';
+  if (command === 'digests') for (const each of words) Object.assign(parameters, parameterOf(each));
+  else if (words.length > 0)
+    throw new CommandFailure(EXIT.usage, `These words belong to no option: ${words.join(' ')}`);
+  const form = given.get('output-as') ?? 'text';
+  const asked = { given, command, parameters };
+  const isOwnDocument = isRun(command) || OWN_DOCUMENTS.includes(command);
+  if (form === 'text' || (form === 'xml' && isOwnDocument)) return carryOut(call, cluster, asked);
+  if (form !== 'xml' || isApart(command))
+    throw new CommandFailure(EXIT.usage, `--${command} is answered in text, not as ${form}`);
+  return inDocument(call, cluster, asked);
+}
+
+/** A call of the command, as its options say it. */
+interface Asked {
+  readonly given: GivenOptions;
+  readonly command: (typeof COMMANDS)[number];
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+/** Commands that write their documents themselves. */
+const OWN_DOCUMENTS: readonly string[] = ['digests', 'list-operations', 'list-all-operations', 'why'];
+
+/** Answers in a document what `carryOut` says; a change has only how it ended. */
+async function inDocument(call: CommandCall, cluster: Cluster, asked: Asked): Promise<CommandAnswer> {
+  const { given, command } = asked;
+  const answer = await carryOut(call, cluster, asked).catch((error: unknown) => {
+    if (error instanceof CommandFailure) return failedAnswer(call.program, error);
+    throw error;
+  });
+  const id = given.get('resource') ?? '';
+  const question = QUESTIONS_IN_XML.find((each) => each === command);
+  const resource = id === '' || answer.code !== EXIT.ok ? undefined : find(cluster, id);
+  const top = resource && topOf(cluster.configuration().configuration, resource);
+  const parameter = given.get('get-parameter') ?? '';
+  const children =
+    question && answer.code === EXIT.ok
+      ? await questionXml(cluster, { question, id, resource, top, parameter, told: answer.stdout })
+      : [];
+  const isAnswered = answer.stderr === '' || (command === 'locate' && answer.code === EXIT.ok);
+  const errors = isAnswered ? [] : [answer.stderr.trimEnd()];
+  return { ...answer, stdout: resultXml(call, children, { code: answer.code, errors }), stderr: '' };
+}
+
+/** Answers in text, or as the command itself is asked to. */
+async function carryOut(
+  call: CommandCall,
+  cluster: Cluster,
+  { given, command, parameters }: Asked,
+): Promise<CommandAnswer> {
+  const id = given.get('resource');
+  if (command === 'why' && isXmlAsked(call)) {
+    const resource = id === undefined ? undefined : find(cluster, id);
+    return say(resultXml(call, await reasonsXml(cluster, { node: namedOf(given, cluster).node, resource })));
+  }
+  if (command === 'why' && id === undefined)
+    return say(await reasonLines(cluster, namedOf(given, cluster).node));
+  if (command === 'restart' && id === undefined)
+    throw new CommandFailure(EXIT.usage, 'Must supply a resource id with -r');
+  if (isApart(command)) return answerApart();
+  if (['class', 'provider', 'agent'].some((each) => given.has(each)) && !isRun(command))
+    throw new CommandFailure(EXIT.usage, '--class, --agent, and --provider can only be used with --validate');
+  switch (command) {
+    case 'list':
+      return say(await resourceList(cluster));
+    case 'list-raw':
+      return say(await instanceNames(cluster));
+    case 'list-operations':
+    case 'list-all-operations': {
+      const isAll = command === 'list-all-operations';
+      const resource = given.get('resource');
+      // What nobody knows has done nothing.
+      if (resource !== undefined && !isKnown(cluster, resource)) return say('');
+      const wanted = { ...namedOf(given, cluster), isAll };
+      if (!isXmlAsked(call)) return say(await operationLines(cluster, wanted));
+      return say(resultXml(call, await operationsXml(cluster, wanted)));
+    }
+    case 'wait':
+      return settle(given, cluster);
+    case 'cleanup':
+    case 'refresh':
+      return forget(given, cluster, command === 'refresh');
+  }
+  if (command === 'validate' && given.has('agent'))
+    return validateAgent(call, cluster, { given, parameters });
+  if (id === undefined && command === 'clear' && given.has('expired')) return clearAll(given, cluster);
+  if (id === undefined) throw new CommandFailure(EXIT.usage, 'Must supply a resource id with -r');
+  const resource = find(cluster, id);
+  if (isRun(command)) return runResource(call, cluster, { given, option: command, id, resource });
+  switch (command) {
+    case 'fail':
+      return declareFailed(call, cluster, { id, resource, node: given.get('node') });
+    case 'digests':
+      return digests(call, cluster, { given, resource, parameters, node: namedOf(given, cluster).node });
+    case 'locate':
+      return locate(given, cluster, resource);
+    case 'query-xml':
+    case 'query-xml-raw':
+      return say(await resourceXmlText(cluster, resource, command === 'query-xml-raw'));
+    case 'constraints': {
+      const { configuration } = cluster.configuration();
+      return say(constraintLines(configuration, topOf(configuration, resource)));
+    }
+    case 'get-parameter':
+      return showValue(given, cluster.configuration().configuration, resource);
+    case 'delete':
+      return deleteResource(given, cluster, resource);
+  }
+  const aim =
+    command === 'ban' || command === 'move' ? await aimOf(given, { cluster, resource, command }) : undefined;
+  // Begun when nothing is waited for any more: what others change meanwhile would be taken back.
+  const draft = new ConfigurationDraft(cluster.configuration().configuration);
+  const text =
+    command === 'clear'
+      ? clearConstraints(given, { cluster, draft, resource })
+      : aim
+        ? restrict(given, { draft, resource, ...aim })
+        : changeValues(given, { draft, resource, isSet: command === 'set-parameter' });
+  await commit(cluster, draft);
+  return say(given.has('quiet') ? '' : text);
+}
+
+/** Removes what has no effect any more, of all resources. */
+async function clearAll(given: GivenOptions, cluster: Cluster): Promise<CommandAnswer> {
+  const draft = new ConfigurationDraft(cluster.configuration().configuration);
+  const text = clearConstraints(given, { cluster, draft, resource: undefined });
+  await commit(cluster, draft);
+  return say(given.has('quiet') ? '' : text);
+}
+
+/** Beside another command `-q` asked for less text in versions before 0.5.0, and scripts may rely on it. */
+function withQuiet(given: GivenOptions): GivenOptions {
+  if (!given.has('query-xml') || !COMMANDS.some((each) => each !== 'query-xml' && given.has(each)))
+    return given;
+  return new Map([...given, ['quiet', ''] as const].filter(([name]) => name !== 'query-xml'));
+}
+
+function isApart(command: string): command is (typeof APART)[number] {
+  return (APART as readonly string[]).includes(command);
+}
+
+function isRun(command: string): command is RunOption {
+  return (RUN_OPTIONS as readonly string[]).includes(command);
+}
+
+/** Longest wait for a cluster to settle unless it is told, as in the reference. */
+const SETTLE_MS = 3_600_000;
+const LOOK_MS = 250;
+
+/** Waits until nothing is planned or under way. */
+async function settle(given: GivenOptions, cluster: Cluster): Promise<CommandAnswer> {
+  const endMs = performance.now() + (parseDurationMs(given.get('timeout') ?? '') ?? SETTLE_MS);
+  // A change that was made just before may not be planned for yet: it has to be quiet twice.
+  for (let quiet = 0; ; ) {
+    const { transition, leader } = await cluster.status();
+    const isQuiet = transition === null || transition.state === 'idle' || transition.state === 'blocked';
+    quiet = leader !== null && isQuiet ? quiet + 1 : 0;
+    if (quiet > 1) return say('');
+    if (performance.now() >= endMs)
+      throw new CommandFailure(EXIT.timeout, 'Error performing operation: Timer expired');
+    await setTimeout(LOOK_MS);
+  }
+}
+
+/** A resource by its id, or by that of one copy. @throws CommandFailure */
+function find(cluster: Cluster, id: string): Resource {
+  const plain = id.replace(/:\d+$/, '');
+  const found = allResources(cluster).find((each) => each.id === plain);
+  if (found) return found;
+  const problem = `Resource '${id}' not found\nError performing operation: No such object`;
+  throw new CommandFailure(EXIT.noSuchObject, problem);
+}
+
+function isKnown(cluster: Cluster, id: string): boolean {
+  return allResources(cluster).some((each) => each.id === id.replace(/:\d+$/, ''));
+}
+
+function allResources(cluster: Cluster): Resource[] {
+  return cluster.configuration().configuration.resources.flatMap(withMembers);
+}
+
+async function locate(given: GivenOptions, cluster: Cluster, resource: Resource): Promise<CommandAnswer> {
+  const { id } = resource;
+  const copies = await activeCopies(cluster, resource);
+  const isQuiet = given.has('quiet');
+  if (copies.length === 0)
+    return { code: EXIT.ok, stdout: '', stderr: isQuiet ? '' : `resource ${id} is NOT running\n` };
+  const lines = copies.map(({ node, role }) => {
+    if (isQuiet) return `${node}\n`;
+    return `resource ${id} is running on: ${node}${role === 'Promoted' ? ' Promoted' : ''}\n`;
+  });
+  return say([...new Set(lines)].join(''));
+}
+
+/** The outermost resource that it is in, to which constraints are written. */
+function topOf({ resources }: Configuration, { id }: Resource): Resource {
+  return resources.find((each) => withMembers(each).some((own) => own.id === id)) as Resource;
+}
+
+/** Deletes a resource that is of the type that is named; of another one it is left, as the reference leaves it. */
+async function deleteResource(
+  given: GivenOptions,
+  cluster: Cluster,
+  { id, kind }: Resource,
+): Promise<CommandAnswer> {
+  const type = given.get('resource-type');
+  if (type === undefined)
+    throw new CommandFailure(EXIT.noSuchObject, 'You need to specify a resource type with -t');
+  if (type !== kind) return say('');
+  // With all that is in it, and only if nothing names it: no constraint goes without a word.
+  return editCib(cluster, { command: 'delete', given: new Map(), text: `<${kind} id="${id}"/>` });
+}
+
+/** Resource and node that a question or a request is limited to. @throws CommandFailure */
+function namedOf(given: GivenOptions, cluster: Cluster): OperationFilter {
+  const id = given.get('resource');
+  const resource = id === undefined ? undefined : find(cluster, id).id;
+  const wanted = given.get('node');
+  const node = wanted === undefined ? undefined : nodeName(cluster, wanted);
+  if (wanted !== undefined && node === undefined)
+    throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);
+  return { resource, node };
+}
+
+/**
+ * A resource has failed, though its monitors may not say so. The reference wants to be told the node; an agent that
+ * names none, as `linbit:drbd-attr`, means its own.
+ */
+async function declareFailed(
+  { environment }: CommandCall,
+  cluster: Cluster,
+  { id, resource, node: wanted }: { id: string; resource: Resource; node: string | undefined },
+): Promise<CommandAnswer> {
+  const named = wanted ?? (environment.OCF_RESOURCE_INSTANCE === undefined ? undefined : cluster.self);
+  if (named === undefined) throw new CommandFailure(EXIT.usage, 'Must supply a node name with -N');
+  if (resource.kind !== 'primitive')
+    throw new CommandFailure(EXIT.software, `We can only process primitive resources, not ${id}`);
+  const node = nodeName(cluster, named);
+  if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${named}' not found`);
+  if (!cluster.nodes().some(({ name, online }) => name === node && online))
+    throw new CommandFailure(EXIT.disconnected, `Node ${node} is not online`);
+  await ask(cluster, { kind: 'fail', resource: id, node, origin: 'agent' });
+  return say('');
+}
+
+/** Failures are forgotten, and what runs is looked at anew. */
+async function forget(given: GivenOptions, cluster: Cluster, refresh: boolean): Promise<CommandAnswer> {
+  const { resource, node } = namedOf(given, cluster);
+  const operation = given.get('operation');
+  await ask(cluster, {
+    kind: 'cleanup',
+    ...(resource === undefined ? {} : { resource }),
+    ...(node === undefined ? {} : { node }),
+    ...(operation === undefined ? {} : { operation }),
+    ...(refresh ? { refresh } : {}),
+    origin: 'agent',
+  });
+  const nodes =
+    node === undefined ? cluster.nodes().flatMap((each) => (each.online ? [each.name] : [])) : [node];
+  return say(nodes.map((each) => `Cleaned up ${resource ?? 'all resources'} on ${each}\n`).join(''));
+}

@@ -1,0 +1,61 @@
+import type { Resource } from '@holdfast/model';
+import {
+  attributesByHand,
+  type ClusterState,
+  isParameter,
+  parameterDigest,
+  unpackCluster,
+} from '@holdfast/policy-engine';
+import type { Cluster } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { informationNow } from '../last-known.ts';
+import type { GivenOptions } from '../read-options.ts';
+import { resultXml } from '../result-xml.ts';
+
+/**
+ * `crm_resource --digests`: the digests by which a cluster sees that parameters of a resource have changed since it was
+ * started on a node. @throws CommandFailure
+ */
+export async function digests(
+  call: CommandCall,
+  cluster: Cluster,
+  asked: {
+    readonly given: GivenOptions;
+    readonly resource: Resource;
+    readonly node: string | undefined;
+    /** Values in place of the configured ones, to see what a change would do. */
+    readonly parameters: Readonly<Record<string, string>>;
+  },
+): Promise<CommandAnswer> {
+  const { given, resource, node, parameters: tried } = asked;
+  if (node === undefined) throw new CommandFailure(EXIT.usage, 'Must supply a node name with -N');
+  const inner = resource.kind === 'clone' ? resource.child : resource;
+  if (inner.kind !== 'primitive')
+    throw new CommandFailure(EXIT.software, `We can only process primitive resources, not ${resource.id}`);
+  const state = unpackCluster(await informationNow(cluster, await cluster.status()));
+  const attributes = attributesByHand(state, { resource: inner.id, node, task: 'start' }) ?? {};
+  const all = Object.entries({ ...attributes, ...tried }).filter(([name]) => isParameter(name));
+  const hidden = secretsOf(state, inner.id, node);
+  const sets = [
+    { type: 'all', text: 'all', parameters: all },
+    { type: 'nonprivate', text: 'non-private', parameters: all.filter(([name]) => !hidden.has(name)) },
+  ].map((each) => ({ ...each, hash: parameterDigest(new Map(each.parameters)) }));
+  if (given.get('output-as') !== 'xml')
+    return say(sets.map(({ hash, text }) => `${hash} (${text} parameters)\n`).join(''));
+  const children = sets.map(({ type, hash, parameters }) => ({
+    name: 'digest',
+    attributes: { type, hash },
+    children: [{ name: 'parameters', attributes: Object.fromEntries(parameters), children: [] }],
+  }));
+  const about = { resource: resource.id, node, task: 'start', interval: '0ms' };
+  return say(resultXml(call, [{ name: 'digests', attributes: about, children }]));
+}
+
+/** Parameters that the agent called private when it was last started there. */
+function secretsOf({ input }: ClusterState, resource: string, node: string): ReadonlySet<string> {
+  const histories = input.status.nodes.find(({ name }) => name === node)?.resources ?? [];
+  const records = histories
+    .filter(({ id }) => id.replace(/:\d+$/, '') === resource)
+    .flatMap(({ operations }) => operations);
+  return new Set(records.flatMap(({ opSecureParams = '' }) => opSecureParams.split(/\s+/)));
+}

@@ -1,0 +1,166 @@
+import {
+  banNode,
+  type ConfigurationDraft,
+  clearMoves,
+  commandTarget,
+  findInBlocks,
+  movesOf,
+  preferNode,
+  type Statement,
+  statementId,
+} from '@holdfast/formats';
+import { isTrue, primitivesOf, type Resource } from '@holdfast/model';
+import { addDuration, datePosition, formatUtc, parseCalendarDuration } from '@holdfast/policy-engine';
+import type { CopyReport } from '@holdfast/protocol';
+import { type Cluster, nodeName } from '../cluster.ts';
+import { CommandFailure, EXIT } from '../command-call.ts';
+import type { GivenOptions } from '../read-options.ts';
+
+/** Subject of a move or a ban. */
+interface Subject {
+  readonly cluster: Cluster;
+  readonly draft: ConfigurationDraft;
+  readonly resource: Resource;
+}
+
+/** Node that a resource is moved to or banned from. */
+export interface Aim {
+  readonly command: 'ban' | 'move';
+  readonly node: string;
+  /** The node that it is kept from beside a move that is forced. */
+  readonly from?: string | undefined;
+}
+
+/** The copies of a resource, or of what is inside it, that run or may run. */
+export async function activeCopies(cluster: Cluster, { id }: Resource): Promise<CopyReport[]> {
+  const { resources } = await cluster.status();
+  return resources
+    .filter((each) => each.id === id || each.parents.includes(id))
+    .flatMap((each) => each.copies ?? [])
+    .filter(({ role }) => role !== 'Stopped');
+}
+
+/**
+ * Finds the node that a move or a ban is about. Without one it is that of the running copy, of several that of the
+ * promoted one; a move without a node is a ban of it.
+ * @throws CommandFailure when no node, or more than one, could be meant
+ */
+export async function aimOf(
+  given: GivenOptions,
+  { cluster, resource, command }: Omit<Subject, 'draft'> & { readonly command: Aim['command'] },
+): Promise<Aim> {
+  const named = nodeOf(given, cluster);
+  const copies = await activeCopies(cluster, resource);
+  const active = [...new Set(copies.map(({ node }) => node))];
+  if (named !== undefined) {
+    const isThere = active.length === 1 && active[0] === named;
+    if (command === 'move' && isThere && !given.has('force'))
+      throw new CommandFailure(EXIT.exists, 'Error performing operation: Requested item already exists');
+  }
+  const promoted = [...new Set(copies.flatMap(({ node, role }) => (role === 'Promoted' ? [node] : [])))];
+  const [node, ...others] = active.length === 1 ? active : promoted;
+  if (named !== undefined) {
+    const isForced = command === 'move' && given.has('force') && others.length === 0 && node !== named;
+    return { command, node: named, from: isForced ? node : undefined };
+  }
+  if (node !== undefined && others.length === 0) return { command: 'ban', node };
+  const places = `active in ${active.length} locations (promoted in ${promoted.length})`;
+  const problem = `Resource '${resource.id}' not moved: ${places}.\nName the node that is meant with --node`;
+  throw new CommandFailure(EXIT.usage, problem);
+}
+
+/** Keeps a resource from a node, or prefers one with all weight. Returns what people are told. */
+export function restrict(
+  given: GivenOptions,
+  { draft, resource, command, node, from }: Omit<Subject, 'cluster'> & Aim,
+): string {
+  const { id } = resource;
+  const until = untilOf(given.get('lifetime'));
+  // A ban from being promoted takes nothing from what never is; without the role it would be stopped.
+  const isIgnored = given.has('promoted') && command === 'move' && !canBePromoted(draft, id);
+  const isAboutPromoted = given.has('promoted') && !isIgnored;
+  const options = { ...(isAboutPromoted ? { role: 'Promoted' } : {}), ...(until && { until }) };
+  const ignored = isIgnored ? `Ignoring --promoted option: ${id} is not promotable\n` : '';
+  const end = until === undefined ? ignored : `${ignored}Migration will take effect until: ${until}\n`;
+  if (command === 'move') {
+    // Else an earlier ban of that node would keep it from there.
+    clearMoves(draft, id, node);
+    preferNode(draft, id, { node, ...options });
+  }
+  const banned = command === 'move' ? from : node;
+  if (banned === undefined) return end;
+  banNode(draft, id, { node: banned, ...options });
+  const doing = isAboutPromoted ? 'being promoted' : 'running';
+  return [
+    end,
+    `WARNING: Creating rsc_location constraint 'cli-ban-${id}-on-${banned}' with a score of -INFINITY `,
+    `for resource ${id} on ${banned}.\n`,
+    `\tThis will prevent ${id} from ${doing} on ${banned} until the constraint is removed `,
+    'using the clear option or by editing the CIB with an appropriate tool\n',
+    `\tThis will be the case even if ${banned} is the last node in the cluster\n`,
+  ].join('');
+}
+
+/** The end of a time that begins now. @throws CommandFailure */
+function untilOf(lifetime: string | undefined): string | undefined {
+  if (lifetime === undefined) return undefined;
+  const duration = parseCalendarDuration(lifetime);
+  if (duration) return formatUtc(addDuration(Math.floor(Date.now() / 1000), duration));
+  throw new CommandFailure(EXIT.usage, `Invalid duration specified: ${lifetime}\nAn hour is PT1H, a day P1D`);
+}
+
+/**
+ * Takes back what moves and bans left, of one resource or of all; with `--expired` only what has no effect any more. A
+ * node keeps its own, unless forced: then a move to another one goes, too.
+ */
+export function clearConstraints(
+  given: GivenOptions,
+  { cluster, draft, resource }: Omit<Subject, 'resource'> & { readonly resource: Resource | undefined },
+): string {
+  const node = nodeOf(given, cluster);
+  const resources = resource ? [resource] : draft.configuration().resources.flatMap(withMembers);
+  const found = resources.flatMap(({ id }) => {
+    const own = movesOf(draft, id, node);
+    const isMove = (each: Statement): boolean => statementId(each) === `cli-prefer-${id}`;
+    const moves = given.has('force') && node !== undefined ? movesOf(draft, id).filter(isMove) : [];
+    return [...own.filter((each) => !isMove(each)).sort(byId), ...new Set([...own.filter(isMove), ...moves])];
+  });
+  const removed = found
+    .filter((each) => !given.has('expired') || isExpired(each))
+    .map((each) => statementId(each) ?? '');
+  if (removed.length > 0) draft.delete(removed);
+  return removed.map((id) => `Removing constraint: ${id}\n`).join('');
+}
+
+function byId(one: Statement, other: Statement): number {
+  return (statementId(one) ?? '') < (statementId(other) ?? '') ? -1 : 1;
+}
+
+/** A resource with all that is in it. */
+export function withMembers(resource: Resource): Resource[] {
+  if (resource.kind === 'group') return [resource, ...resource.members];
+  if (resource.kind === 'clone') return [resource, ...withMembers(resource.child)];
+  return [resource, ...primitivesOf(resource).filter((own) => own !== resource)];
+}
+
+/** True for what has copies in the promoted role. */
+function canBePromoted(draft: ConfigurationDraft, id: string): boolean {
+  const target = draft.get(commandTarget(draft, id));
+  return target.kind === 'clone' && isTrue(findInBlocks(target.clone.meta, 'promotable'));
+}
+
+/** True for a move or ban that has no effect any more. */
+export function isExpired(statement: Statement): statement is Extract<Statement, { kind: 'constraint' }> {
+  if (statement.kind !== 'constraint' || statement.constraint.kind !== 'location') return false;
+  const dates = statement.constraint.rules.flatMap(({ expressions }) => expressions);
+  const context = { nowSeconds: Math.floor(Date.now() / 1000) };
+  return dates.some((each) => each.kind === 'date' && datePosition(each, context) === 'after');
+}
+
+function nodeOf(given: GivenOptions, cluster: Cluster): string | undefined {
+  const wanted = given.get('node');
+  if (wanted === undefined) return undefined;
+  const node = nodeName(cluster, wanted);
+  if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);
+  return node;
+}

@@ -1,0 +1,208 @@
+import type { XmlOutput } from '@holdfast/formats';
+import { OP_STATUS, ocfCodeText, operationStatusText, parseDurationMs, type Resource } from '@holdfast/model';
+import { attributesByHand, unpackCluster } from '@holdfast/policy-engine';
+import type { AgentResult, AgentRun } from '@holdfast/ports';
+import type { Cluster } from '../cluster.ts';
+import {
+  answerByDaemon,
+  type CommandAnswer,
+  type CommandCall,
+  CommandFailure,
+  EXIT,
+} from '../command-call.ts';
+import { informationNow } from '../last-known.ts';
+import { errorTexts } from '../programs/error-texts.ts';
+import type { GivenOptions } from '../read-options.ts';
+import { resultXml } from '../result-xml.ts';
+import { activeCopies } from './resource-moves.ts';
+
+/** Options that have an agent run on this machine, with the actions they stand for. */
+const ACTIONS = {
+  'force-check': 'monitor',
+  'force-start': 'start',
+  'force-stop': 'stop',
+  'force-promote': 'promote',
+  'force-demote': 'demote',
+  validate: 'validate-all',
+} as const;
+
+/** One of these options. */
+export type RunOption = keyof typeof ACTIONS;
+
+/** All of them. */
+export const RUN_OPTIONS = Object.keys(ACTIONS) as readonly RunOption[];
+
+/** After these something is active that was not. */
+const RAISING: readonly RunOption[] = ['force-start', 'force-promote'];
+const DEFAULT_TIMEOUT_MS = 20_000;
+
+/** A run that a person wants, as the answer names it. */
+interface Wanted {
+  readonly option: RunOption;
+  /** Absent for an agent without a resource. */
+  readonly id?: string;
+  readonly agent: Pick<AgentRun, 'class' | 'provider' | 'type'>;
+  /** Given on the command line, in place of configured ones. */
+  readonly overrides: Readonly<Record<string, string>>;
+}
+
+/** Runs the agent of a resource here, whatever the cluster has decided. @throws CommandFailure */
+export async function runResource(
+  call: CommandCall,
+  cluster: Cluster,
+  { given, option, id, resource }: { given: GivenOptions; option: RunOption; id: string; resource: Resource },
+): Promise<CommandAnswer> {
+  const inner = resource.kind === 'clone' ? resource.child : resource;
+  if (inner.kind !== 'primitive') {
+    const kind = inner.kind === 'group' ? 'group' : 'bundled';
+    const problem = `Sorry, the ${option} option doesn't support ${kind} resources`;
+    return failed(call, given, { code: EXIT.unimplemented, stderr: `${problem}\n` });
+  }
+  if (!cluster.runAgent) return answerByDaemon();
+  if (RAISING.includes(option) && !given.has('force')) await demandSafety(cluster, option, resource);
+  const state = unpackCluster(await informationNow(cluster, await cluster.status()));
+  const about = { resource: inner.id, node: cluster.self, task: ACTIONS[option] };
+  const attributes = attributesByHand(state, about) ?? {};
+  const { class: standard = '', provider, type = '' } = inner;
+  const shown = resource.kind === 'clone' ? inner.id : id;
+  const agent = { class: standard, ...(provider ? { provider } : {}), type };
+  return run(call, cluster, { given, attributes, wanted: { option, id: shown, agent, overrides: {} } });
+}
+
+/** Asks an agent whether it can work with some parameters. @throws CommandFailure */
+export async function validateAgent(
+  call: CommandCall,
+  cluster: Cluster,
+  { given, parameters }: { given: GivenOptions; parameters: Readonly<Record<string, string>> },
+): Promise<CommandAnswer> {
+  if (!cluster.runAgent) return answerByDaemon();
+  const provider = given.get('provider');
+  const agent = { class: given.get('class') ?? '', type: given.get('agent') ?? '' };
+  const wanted: Wanted = {
+    option: 'validate',
+    agent: { ...agent, ...(provider ? { provider } : {}) },
+    overrides: {},
+  };
+  return run(call, cluster, { given, attributes: parameters, wanted });
+}
+
+/**
+ * A copy that the cluster does not know of is one too many as soon as it runs another. Where this member cannot know
+ * what runs elsewhere, something may.
+ */
+async function demandSafety(cluster: Cluster, option: RunOption, resource: Resource): Promise<void> {
+  const { quorate, leader } = await cluster.status();
+  const refuse = (problem: string): never => {
+    const advice = 'Try setting target-role=Stopped first or specifying the force option';
+    throw new CommandFailure(
+      EXIT.unsafe,
+      `It is not safe to ${option.replace('force-', '')} ${resource.id} here: ${problem}\n${advice}`,
+    );
+  };
+  if (!quorate || leader === null) refuse('without quorum nobody knows what runs elsewhere');
+  const copies = await activeCopies(cluster, resource);
+  const isTaken = ({ role, node }: (typeof copies)[number]) =>
+    option === 'force-start' || role === 'Promoted' || node !== cluster.self;
+  if (resource.kind === 'clone' ? copies.some(isTaken) : copies.length > 0)
+    refuse('the cluster claims it is already active');
+}
+
+async function run(
+  call: CommandCall,
+  cluster: Cluster,
+  asked: {
+    readonly given: GivenOptions;
+    readonly attributes: Readonly<Record<string, string>>;
+    readonly wanted: Wanted;
+  },
+): Promise<CommandAnswer> {
+  const { given, attributes, wanted } = asked;
+  const { option, id, agent } = wanted;
+  if (agent.class === 'stonith') {
+    const reason = 'Manual execution of the stonith standard is unsupported';
+    const result = { runId: 0, rcCode: 3, opStatus: OP_STATUS.error, exitReason: reason };
+    return answerOf(call, given, wanted, { ...result, execTimeMs: 0, queueTimeMs: 0 });
+  }
+  const configuredMs = Number(attributes.CRM_meta_timeout ?? DEFAULT_TIMEOUT_MS);
+  const timeoutMs = parseDurationMs(given.get('timeout') ?? '') ?? configuredMs;
+  const result = await cluster.runAgent?.({
+    ...agent,
+    resource: id ?? 'test',
+    operation: ACTIONS[option],
+    intervalMs: 0,
+    isWatched: true,
+    timeoutMs,
+    attributes: { ...attributes, CRM_meta_timeout: String(timeoutMs) },
+  });
+  return result ? answerOf(call, given, wanted, result) : answerByDaemon();
+}
+
+function answerOf(
+  call: CommandCall,
+  given: GivenOptions,
+  { option, id, agent }: Wanted,
+  result: AgentResult,
+): CommandAnswer {
+  const { rcCode, opStatus, exitReason } = result;
+  const [output, errorOutput] = [result.output, result.errorOutput].map((text) =>
+    text?.trim() ? `${text.trimEnd()}\n` : '',
+  ) as [string, string];
+  const isDone = opStatus === OP_STATUS.done;
+  if (isXml(given)) {
+    const reason = exitReason ? { reason: exitReason } : {};
+    const status = {
+      code: String(rcCode),
+      message: ocfCodeText(rcCode) ?? 'unknown',
+      execution_code: String(opStatus),
+      execution_message: operationStatusText(opStatus) ?? 'unknown',
+    };
+    const element = (name: string, attributes: XmlOutput['attributes'], children: XmlOutput[] = []) => ({
+      name,
+      attributes,
+      children,
+    });
+    const printed = (source: string, text: string) =>
+      text === '' ? [] : [{ ...element('output', { source }), text }];
+    const texts = [...printed('stdout', output), ...printed('stderr', errorOutput)];
+    const { class: standard, type, provider } = agent;
+    const names = { action: option, class: standard, type, ...(id ? { rsc: id } : {}), provider };
+    const children = [element('overrides', {}), element('agent-status', { ...status, ...reason })];
+    if (texts.length > 0) children.push(element('command', { code: String(rcCode) }, texts));
+    return failed(call, given, {
+      code: rcCode,
+      children: [element('resource-agent-action', names, children)],
+    });
+  }
+  const name = [agent.class, agent.provider, agent.type].filter(Boolean).join(':');
+  const begin = `Operation ${option}${id ? ` for ${id}` : ''} (${name})`;
+  if (!isDone) {
+    const why = [operationStatusText(opStatus) ?? 'Error', ...(exitReason ? [exitReason] : [])].join(': ');
+    return failed(call, given, { code: rcCode, stderr: `${begin} could not be executed (${why})\n` });
+  }
+  const outcome = `returned ${rcCode} (${ocfCodeText(rcCode) ?? 'unknown'}${exitReason ? `: ${exitReason}` : ''})`;
+  const text = [output, errorOutput].map((each) => each && `${each}\n`).join('');
+  return failed(call, given, { code: rcCode, stdout: `${begin} ${outcome}\n${text}` });
+}
+
+function isXml(given: GivenOptions): boolean {
+  return given.get('output-as') === 'xml';
+}
+
+/** An answer that ends with what its exit code means, unless that is 0. */
+function failed(
+  call: CommandCall,
+  given: GivenOptions,
+  told: {
+    readonly code: number;
+    readonly stdout?: string;
+    readonly stderr?: string;
+    readonly children?: readonly XmlOutput[];
+  },
+): CommandAnswer {
+  const { code, stdout = '', stderr = '', children = [] } = told;
+  const meaning = errorTexts('exit').find((each) => each.code === code)?.text ?? 'Unknown exit status';
+  const end = code === EXIT.ok ? [] : [`${call.program}: Error performing operation: ${meaning}`];
+  if (!isXml(given)) return { code, stdout, stderr: `${stderr}${end.map((each) => `${each}\n`).join('')}` };
+  const errors = [...stderr.split('\n').filter(Boolean), ...end];
+  return { code, stdout: resultXml(call, children, { code, errors }), stderr: '' };
+}

@@ -1,0 +1,97 @@
+import { formatCib, formatXml, readXml, type XmlElement } from '@holdfast/formats';
+import { type Configuration, EMPTY_CONFIGURATION, primitivesOf, type Resource } from '@holdfast/model';
+import { type ClusterState, unpackCluster } from '@holdfast/policy-engine';
+import type { PreviewAnswer } from '@holdfast/protocol';
+import { formatClusterStatus, formatPrimitive } from '@holdfast/simulate';
+import { configurationDocument, findElement } from '../cib/cib-document.ts';
+import { ask, type Cluster } from '../cluster.ts';
+
+async function stateOf(cluster: Cluster): Promise<ClusterState> {
+  const { now } = (await ask(cluster, { kind: 'preview' })) as PreviewAnswer;
+  return unpackCluster(now);
+}
+
+/** Every resource with its state; where a single copy runs the reference does not say here. */
+export async function resourceList(cluster: Cluster): Promise<string> {
+  const [, resources = ''] = formatClusterStatus(await stateOf(cluster), '').split('\n\n');
+  return resources
+    .replace(/^ {2}/gm, '')
+    .replace(/^\* /, '')
+    .replace(/(\):\t (?:FAILED )?(?:Started|Promoted|Unpromoted|FAILED)) [^(\s]+/g, '$1');
+}
+
+/** Names of all instances. */
+export async function instanceNames(cluster: Cluster): Promise<string> {
+  const { allResources } = await stateOf(cluster);
+  return allResources.flatMap((each) => (each.isPrimitive ? [`${each.id}\n`] : [])).join('');
+}
+
+/** A resource as it is written; of a primitive that is made from a template also with what that says. */
+export async function configuredXml(cluster: Cluster, { id }: Resource, isRaw: boolean): Promise<string> {
+  const merged = isRaw
+    ? undefined
+    : (await stateOf(cluster)).allResources.find(({ configured }) => configured.id === id)?.configured;
+  if (merged?.kind === 'primitive' && merged.template !== undefined) {
+    const { template: _, ...own } = merged;
+    const configuration = { ...EMPTY_CONFIGURATION, resources: [own] };
+    return elementText(
+      readXml(formatCib({ header: {}, configuration, status: { nodes: [], tickets: [] } })),
+      id,
+    );
+  }
+  return elementText(configurationDocument(cluster), id);
+}
+
+function elementText(document: XmlElement, id: string): string {
+  const element = findElement(document, ({ attributes }) => attributes.id === id);
+  return element ? formatXml(element) : '';
+}
+
+/** State of a resource, and how it is configured. */
+export async function resourceXmlText(cluster: Cluster, resource: Resource, isRaw: boolean): Promise<string> {
+  const ids = new Set(primitivesOf(resource).map(({ id }) => id));
+  const state = await stateOf(cluster);
+  // Of several, those that do not run are left out.
+  const lines = state.allResources
+    .filter((each) => each.isPrimitive && ids.has(each.configured.id))
+    .filter((each) => resource.kind === 'primitive' || each.runningOn.length > 0)
+    .map((each) => `${formatPrimitive(each, { state, pending: true })}\n`);
+  return `${lines.join('')}Resource XML:\n${await configuredXml(cluster, resource, isRaw)}`;
+}
+
+/** Constraints of a resource, or of what it is in: its places, and with what it runs. */
+export function constraintLines({ constraints }: Configuration, { id }: Resource): string {
+  const locations = (resource: string, indent: string): string[] => {
+    const own = constraints.flatMap((each) => {
+      if (each.kind !== 'location' || each.resource !== resource || each.node === undefined) return [];
+      return [`${indent}  * Node ${each.node} (score=${each.score}, id=${each.id}, rsc=${resource})`];
+    });
+    return own.length === 0 ? [] : [`${indent}${indent === '' ? '' : '* '}Locations:`, ...own];
+  };
+  const pairs = constraints.flatMap((each) => (each.kind === 'colocation' ? [each] : []));
+  const list = (title: string, lines: readonly string[]) => (lines.length === 0 ? [] : [title, ...lines]);
+  const role = (word: string, text: string | undefined) =>
+    text === undefined ? '' : `, ${word} role=${text}`;
+  const lines = [
+    ...locations(id, ''),
+    ...list(
+      `Resources ${id} is colocated with:`,
+      pairs
+        .filter((each) => each.resource === id)
+        .flatMap(({ withResource = '', withRole, score, id: name }) => [
+          `  * ${withResource} (score=${score}${role('with', withRole)}, id=${name})`,
+          ...locations(withResource, '    '),
+        ]),
+    ),
+    ...list(
+      `Resources colocated with ${id}:`,
+      pairs
+        .filter((each) => each.withResource === id)
+        .flatMap(({ resource = '', withRole, score, id: name }) => [
+          `  * ${resource} (score=${score}${role('needs', withRole)}, id=${name})`,
+          ...locations(resource, '    '),
+        ]),
+    ),
+  ];
+  return lines.map((line) => `${line}\n`).join('');
+}

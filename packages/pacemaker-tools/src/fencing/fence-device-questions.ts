@@ -1,0 +1,136 @@
+import { canFence, type FenceDevice, fenceDevices } from '@holdfast/fencing';
+import { parseDurationMs } from '@holdfast/model';
+import type { FenceResult } from '@holdfast/ports';
+import type { Cluster } from '../cluster.ts';
+import {
+  answerByDaemon,
+  type CommandAnswer,
+  type CommandCall,
+  CommandFailure,
+  EXIT,
+  say,
+} from '../command-call.ts';
+import type { GivenOptions } from '../read-options.ts';
+import { resultXml } from '../result-xml.ts';
+import type { FenceQuestion } from './fence-questions.ts';
+
+/** Questions of `stonith_admin` about devices. */
+export const DEVICE_QUESTIONS = ['list-registered', 'list', 'list-targets', 'query', 'validate'] as const;
+
+const DEFAULT_TIMEOUT_MS = 120_000;
+
+/** Answers one of them. @throws CommandFailure */
+export async function answerAboutDevices(
+  call: CommandCall,
+  cluster: Cluster,
+  asked: {
+    readonly question: (typeof DEVICE_QUESTIONS)[number];
+    readonly given: GivenOptions;
+    readonly parameters: Readonly<Record<string, string>>;
+  },
+): Promise<CommandAnswer> {
+  const { question, given, parameters } = asked;
+  const timeoutMs = parseDurationMs(given.get('timeout') ?? '') ?? DEFAULT_TIMEOUT_MS;
+  const isXml = given.get('output-as') === 'xml';
+  const devices = fenceDevices(cluster.configuration().configuration);
+  const list = (names: readonly string[], what: 'device' | 'target'): CommandAnswer => {
+    const title = what === 'device' ? 'registered fence devices' : 'fence targets';
+    const item = what === 'device' ? { name: 'device' } : {};
+    const children = names.map((text) => ({ name: 'item', attributes: item, children: [], text }));
+    const attributes = { name: title, count: String(names.length) };
+    if (isXml) return say(resultXml(call, [{ name: 'list', attributes, children }]));
+    const lines = names.map((name) => `${name}\n`).join('');
+    return say(`${lines}${names.length} fence ${what}${names.length === 1 ? '' : 's'} found\n`);
+  };
+  if (question === 'list-registered')
+    return list(
+      devices.map(({ id }) => id),
+      'device',
+    );
+  if (question === 'validate') return validate(call, cluster, { given, parameters, timeoutMs, isXml });
+  const subject = given.get(question) ?? '';
+  if (question === 'list') {
+    const able = await Promise.all(devices.map((each) => reaches(cluster, each, subject, timeoutMs)));
+    return list(
+      devices.flatMap(({ id }, at) => (able[at] ? [id] : [])),
+      'device',
+    );
+  }
+  const device = devices.find(({ id }) => id === subject);
+  const failing = question === 'query' ? `${subject} does not answer` : "Couldn't list targets";
+  if (!device) throw new CommandFailure(EXIT.noSuchObject, `${failing}: No such device`);
+  const { agent, parameters: own, monitor, questions } = device;
+  if (question === 'list-targets') {
+    const answer = await ask(cluster, { agent, parameters: own, action: questions.list, timeoutMs });
+    if (answer.rcCode === 0 && answer.output.trim() !== '') return list(targetsIn(answer), 'target');
+    throw new CommandFailure(EXIT.error, `${failing}: ${problemOf(answer)}`);
+  }
+  const action = monitor.agentAction;
+  const answer = await ask(cluster, {
+    agent,
+    parameters: own,
+    action,
+    timeoutMs,
+    attempts: monitor.attempts,
+  });
+  if (answer.rcCode === 0) return say(isXml ? resultXml(call, []) : '');
+  throw new CommandFailure(EXIT.error, `${failing}: ${problemOf(answer)}`);
+}
+
+/** True if a device can act on a target: one that its configuration does not name is asked for. */
+async function reaches(
+  cluster: Cluster,
+  device: FenceDevice,
+  target: string,
+  timeoutMs: number,
+): Promise<boolean> {
+  if (device.hostCheck !== 'dynamic-list' || !canFence(device, target)) return canFence(device, target);
+  const { agent, parameters, questions } = device;
+  const answer = await ask(cluster, { agent, parameters, action: questions.list, timeoutMs });
+  return answer.rcCode === 0 && targetsIn(answer).includes(target);
+}
+
+/** Asks an agent whether it can work with some parameters. */
+async function validate(
+  call: CommandCall,
+  cluster: Cluster,
+  options: {
+    readonly given: GivenOptions;
+    readonly parameters: Readonly<Record<string, string>>;
+    readonly timeoutMs: number;
+    readonly isXml: boolean;
+  },
+): Promise<CommandAnswer> {
+  const { given, parameters, timeoutMs, isXml } = options;
+  const agent = given.get('agent');
+  if (agent === undefined)
+    throw new CommandFailure(EXIT.usage, 'Please specify an agent to use with --agent');
+  const answer = await ask(cluster, { agent, parameters, action: 'validate-all', timeoutMs });
+  const isValid = answer.rcCode === 0;
+  const code = isValid ? EXIT.ok : EXIT.error;
+  const told = isValid ? '' : `${problemOf(answer)}\n`;
+  if (!isXml) {
+    const verdict = `Validation of ${agent} ${isValid ? 'succeeded' : 'failed'}\n`;
+    return { code, stdout: verdict + (told && `${told}\n`), stderr: '' };
+  }
+  const output = { name: 'output', attributes: { source: 'stderr' }, children: [], text: told };
+  const attributes = { code: String(answer.rcCode ?? EXIT.error) };
+  const command = { name: 'command', attributes, children: told ? [output] : [] };
+  const verdict = { name: 'validate', attributes: { agent, valid: String(isValid) }, children: [command] };
+  return { code, stdout: resultXml(call, [verdict], { code, errors: [] }), stderr: '' };
+}
+
+async function ask(cluster: Cluster, question: FenceQuestion): Promise<FenceResult> {
+  return cluster.askFenceAgent ? cluster.askFenceAgent(question) : answerByDaemon();
+}
+
+/** One a line, with further names after commas. */
+function targetsIn({ output }: FenceResult): string[] {
+  return output.split(/[\s,;]+/).filter((name) => name !== '');
+}
+
+function problemOf({ reason, output, timedOut, rcCode }: FenceResult): string {
+  if (timedOut) return reason ?? 'it took too long';
+  const said = output.trim();
+  return said || reason || (rcCode === 0 ? 'No data available' : `exit code ${rcCode}`);
+}

@@ -1,0 +1,130 @@
+import { userInfo } from 'node:os';
+import { parseDurationMs } from '@holdfast/model';
+import type { FenceReport } from '@holdfast/protocol';
+import { ask, type Cluster, nodeName, nodeNumber } from '../cluster.ts';
+import {
+  answerApart,
+  type CommandAnswer,
+  type CommandCall,
+  CommandFailure,
+  EXIT,
+  say,
+} from '../command-call.ts';
+import { fenceXml } from '../crm-mon/crm-mon-xml.ts';
+import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } from '../read-options.ts';
+import { resultXml } from '../result-xml.ts';
+import { timeText } from '../time-text.ts';
+import { answerAboutDevices, DEVICE_QUESTIONS } from './fence-device-questions.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['reboot', 'B'], value: 'text' },
+  { names: ['fence', 'F', 'off'], value: 'text' },
+  { names: ['history', 'H'], value: 'text' },
+  { names: ['tag', 'T'], value: 'text' },
+  { names: ['confirm', 'C'], value: 'text' },
+  { names: ['last', 'h'], value: 'text' },
+  { names: ['list-registered', 'L'], value: 'none' },
+  { names: ['list', 'l'], value: 'text' },
+  { names: ['list-targets', 's'], value: 'text' },
+  { names: ['query', 'Q'], value: 'text' },
+  { names: ['validate', 'K'], value: 'none' },
+  { names: ['list-installed', 'I'], value: 'none' },
+  { names: ['metadata', 'M'], value: 'none' },
+  { names: ['register', 'R'], value: 'text' },
+  { names: ['deregister', 'D'], value: 'text' },
+  { names: ['register-level', 'r'], value: 'text' },
+  { names: ['deregister-level', 'd'], value: 'text' },
+  { names: ['agent', 'a'], value: 'text' },
+  { names: ['option', 'o'], value: 'text' },
+  { names: ['device', 'v'], value: 'text' },
+  { names: ['index', 'i'], value: 'text' },
+  { names: ['as-node-id', 'n'], value: 'none' },
+  { names: ['tolerance'], value: 'text' },
+  { names: ['delay', 'y'], value: 'text' },
+  { names: ['cleanup', 'c'], value: 'none' },
+  { names: ['broadcast', 'b'], value: 'none' },
+  { names: ['timeout', 't'], value: 'text' },
+  { names: ['output-as'], value: 'text' },
+  { names: ['verbose', 'V'], value: 'none' },
+  { names: ['quiet', 'q'], value: 'none' },
+];
+
+const STATUS = { pending: 'pending', done: 'success', failed: 'failed' } as const;
+
+/** Answered by the command line. */
+const ABOUT_AGENTS = ['list-installed', 'metadata'] as const;
+
+const DEVICE =
+  'fence devices are resources here: "crm configure primitive NAME stonith:AGENT params ..." makes one';
+const LEVEL = 'levels are a part of the configuration: "crm configure fencing_topology ..." sets them';
+/** Commands whose effect would last until the next start of the reference. */
+const DEFINITIONS = {
+  register: DEVICE,
+  deregister: DEVICE,
+  'register-level': LEVEL,
+  'deregister-level': LEVEL,
+} as const;
+
+/** `stonith_admin`: has a machine fenced, and tells what was fenced. */
+export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const parameters: Record<string, string> = {};
+  const given = readOptions(call.args, RULES, (name, value) => {
+    if (name === 'option') Object.assign(parameters, parameterOf(value));
+  });
+  const question = lastOf(given, DEVICE_QUESTIONS);
+  if (question) return answerAboutDevices(call, cluster, { question, given, parameters });
+  if (lastOf(given, ABOUT_AGENTS)) return answerApart();
+  const definition = lastOf(given, Object.keys(DEFINITIONS) as (keyof typeof DEFINITIONS)[]);
+  if (definition) throw new CommandFailure(EXIT.unimplemented, DEFINITIONS[definition]);
+  const command = lastOf(given, ['reboot', 'fence', 'history', 'confirm', 'last']);
+  if (command === undefined)
+    throw new CommandFailure(EXIT.usage, 'one of --reboot, --fence, --confirm, --history, --last is needed');
+  const wanted = targetOf(cluster, given, given.get(command) ?? '');
+  if (command === 'reboot' || command === 'fence' || command === 'confirm') {
+    const node = nodeName(cluster, wanted);
+    if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);
+    if (command === 'confirm') {
+      const reason = 'stonith_admin --confirm';
+      await ask(cluster, { kind: 'confirmFenced', node, operator: userInfo().username, reason });
+    } else if (!(await wasFenced(cluster, node, given.get('tolerance')))) {
+      const action = command === 'reboot' ? 'reboot' : 'off';
+      await ask(cluster, { kind: 'fence', node, action, origin: given.get('tag') ?? 'agent' });
+    }
+    return say('');
+  }
+  const { fencing } = await cluster.status();
+  const isAsked = ({ target }: FenceReport) => wanted === '*' || target === nodeName(cluster, wanted);
+  const events = [...fencing.pending, ...fencing.history].filter(isAsked);
+  if (command === 'last') {
+    const done = events.filter(({ state }) => state === 'done').map(({ atMs }) => atMs);
+    if (done.length === 0) return say(`Node ${wanted} last fenced at: <never>\n`);
+    return say(`Node ${wanted} last fenced at: ${timeText(Math.floor(Math.max(...done) / 1000))}\n`);
+  }
+  if (given.get('output-as') === 'xml') return say(historyXml(events, call));
+  const lines = events.map(({ target, action, state, atMs }) => {
+    return `${action} of ${target}: ${STATUS[state]} at ${new Date(atMs).toISOString()}\n`;
+  });
+  return say(`${lines.join('')}${events.length} event${events.length === 1 ? '' : 's'} found\n`);
+}
+
+/** With `--as-node-id` the number of a node stands for it. */
+function targetOf(cluster: Cluster, given: GivenOptions, text: string): string {
+  if (!given.has('as-node-id')) return text;
+  return cluster.nodes().find(({ name }) => nodeNumber(cluster, name) === text)?.name ?? text;
+}
+
+/** True if a fencing of the node has ended so short a time ago that another one is not wanted. */
+async function wasFenced(cluster: Cluster, node: string, tolerance: string | undefined): Promise<boolean> {
+  const toleranceMs = parseDurationMs(tolerance ?? '0') ?? 0;
+  if (toleranceMs === 0) return false;
+  const { fencing } = await cluster.status();
+  return fencing.history.some(
+    ({ target, state, atMs }) => target === node && state === 'done' && Date.now() - atMs <= toleranceMs,
+  );
+}
+
+function historyXml(events: readonly FenceReport[], call: CommandCall): string {
+  const children = events.map(fenceXml);
+  const list = { name: 'fencing history', count: String(events.length) };
+  return resultXml(call, [{ name: 'list', attributes: list, children }]);
+}

@@ -1,0 +1,63 @@
+import type { XmlOutput } from '@holdfast/formats';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
+import { resultXml } from '../result-xml.ts';
+import { type ErrorKind, type ErrorText, errorTexts } from './error-texts.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['name', 'n'], value: 'none' },
+  { names: ['list', 'l'], value: 'none' },
+  { names: ['exit', 'X'], value: 'none' },
+  { names: ['rc', 'r'], value: 'none' },
+  { names: ['output-as'], value: 'text' },
+  { names: ['verbose', 'V'], value: 'none' },
+];
+
+/** `crm_error`: the names and meanings of error, result and exit codes. Agents put them into their reasons. */
+export async function crmError(call: CommandCall): Promise<CommandAnswer> {
+  const words: string[] = [];
+  const given = readOptions(call.args, RULES, undefined, words);
+  const form = given.get('output-as') ?? 'text';
+  if (form !== 'text' && form !== 'xml')
+    throw new CommandFailure(EXIT.error, `Error creating output format ${form}: Unknown output format`);
+  const chosen = lastOf(given, ['exit', 'rc']);
+  const kind: ErrorKind = chosen === 'exit' ? 'exit' : chosen === 'rc' ? 'result' : 'legacy';
+  const isList = given.has('list') || words.length === 0;
+  const found = isList
+    ? errorTexts(kind).filter(({ name }) => name !== '-')
+    : words.map((word) => errorText(kind, word));
+  const isNamed = given.has('name');
+  if (form === 'xml')
+    return say(
+      resultXml(
+        call,
+        found.map((each) => elementOf(each, isNamed)),
+      ),
+    );
+  return say(found.map((each) => `${isList ? listed(each, isNamed) : shown(each, isNamed)}\n`).join(''));
+}
+
+/** Numbers are read up to the first letter; what is none stands for a general error. */
+function errorText(kind: ErrorKind, word: string): ErrorText {
+  const number = Number.parseInt(word, 10);
+  const code = kind === 'legacy' ? Math.abs(number) : number;
+  const known = errorTexts(kind).find((each) => each.code === code);
+  if (known) return { ...known, name: known.name === '-' ? 'Unknown' : known.name };
+  if (kind === 'exit') return { code, name: 'CRM_EX_UNKNOWN', text: 'Unknown exit status' };
+  return { code, name: 'Unknown', text: code > 0 ? `Unknown error ${code}` : 'Error' };
+}
+
+function listed({ code, name, text }: ErrorText, isNamed: boolean): string {
+  const number = String(code).padStart(5);
+  return isNamed ? `${number}: ${name.padEnd(26)}  ${text}` : `${number}: ${text}`;
+}
+
+function shown({ name, text }: ErrorText, isNamed: boolean): string {
+  return isNamed ? `${name} - ${text}` : text;
+}
+
+function elementOf({ code, name, text }: ErrorText, isNamed: boolean): XmlOutput {
+  const named = isNamed ? { name } : {};
+  const attributes = { code: String(code), ...named, description: text };
+  return { name: 'result-code', attributes, children: [] };
+}

@@ -1,0 +1,52 @@
+import { type Cluster, nodeNumber } from '../cluster.ts';
+import {
+  answerApart,
+  type CommandAnswer,
+  type CommandCall,
+  CommandFailure,
+  EXIT,
+  say,
+} from '../command-call.ts';
+import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['cluster-id', 'i'], value: 'none' },
+  { names: ['list', 'l'], value: 'none' },
+  { names: ['name', 'n'], value: 'none' },
+  { names: ['partition', 'p'], value: 'none' },
+  { names: ['quorum', 'q'], value: 'none' },
+  { names: ['name-for-id', 'N'], value: 'text' },
+  { names: ['remove', 'R'], value: 'text' },
+  { names: ['force', 'f'], value: 'none' },
+  { names: ['quiet', 'Q'], value: 'none' },
+  { names: ['verbose', 'V'], value: 'none' },
+];
+
+/** `crm_node`: who the members are. */
+export async function crmNode(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const given = readOptions(call.args, RULES);
+  const nodes = cluster.nodes().map((node) => ({ ...node, id: nodeNumber(cluster, node.name) }));
+  switch (lastOf(given, ['cluster-id', 'list', 'name', 'partition', 'quorum', 'name-for-id', 'remove'])) {
+    case 'name':
+      return say(`${cluster.self}\n`);
+    case 'cluster-id':
+      return say(`${nodeNumber(cluster, cluster.self)}\n`);
+    case 'list':
+      return say(
+        nodes.map(({ id, name, online }) => `${id} ${name} ${online ? 'member' : 'lost'}\n`).join(''),
+      );
+    case 'partition':
+      return say(`${nodes.flatMap(({ name, online }) => (online ? [`${name} `] : [])).join('')}\n`);
+    case 'quorum':
+      return say(`${(await cluster.status()).quorate ? 1 : 0}\n`);
+    case 'name-for-id': {
+      const node = nodes.find(({ id }) => id === given.get('name-for-id'));
+      if (node) return say(`${node.name}\n`);
+      throw new CommandFailure(EXIT.noSuchHost, 'Node is not known to cluster');
+    }
+    case 'remove':
+      return answerApart();
+    default:
+      throw new CommandFailure(EXIT.usage, 'one of -i, -l, -n, -p, -q, -N is needed');
+  }
+}

@@ -1,0 +1,65 @@
+import type { XmlOutput } from '@holdfast/formats';
+import { type Cluster, nodeName, nodeNumber } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
+import { resultXml } from '../result-xml.ts';
+import { timeText } from '../time-text.ts';
+
+const RULES: readonly OptionRule[] = [
+  { names: ['dc_lookup', 'dc-lookup', 'D'], value: 'none' },
+  { names: ['nodes', 'N'], value: 'maybe' },
+  { names: ['status', 'S'], value: 'text' },
+  { names: ['pacemakerd', 'P'], value: 'none' },
+  { names: ['bash-export', 'B'], value: 'none' },
+  { names: ['output-as'], value: 'text' },
+  { names: ['timeout', 't'], value: 'text' },
+  { names: ['quiet', 'q'], value: 'none' },
+  { names: ['verbose', 'V'], value: 'none' },
+];
+
+/** `crmadmin`: who leads, who is there, and whether a plan is under way. */
+export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+  const given = readOptions(call.args, RULES);
+  const command = lastOf(given, ['dc_lookup', 'nodes', 'status', 'pacemakerd']);
+  if (command === undefined) throw new CommandFailure(EXIT.usage, 'one of -D, -N, -S, -P is needed');
+  const isQuiet = given.has('quiet');
+  const tell = (text: string, name: string, attributes: Attributes, children: readonly XmlOutput[] = []) =>
+    say(given.get('output-as') === 'xml' ? resultXml(call, [{ name, attributes, children }]) : text);
+  if (command === 'nodes') {
+    const types = (given.get('nodes') || 'all').split(',');
+    const isAsked = types.includes('all') || types.includes('cluster');
+    // Guests and remote nodes do not exist here.
+    const nodes = isAsked ? cluster.nodes().map(({ name }) => ({ name, id: nodeNumber(cluster, name) })) : [];
+    const lines = nodes.map(({ name, id }) => {
+      if (isQuiet) return `${name}\n`;
+      return given.has('bash-export') ? `export ${name}=${id}\n` : `cluster node: ${name} (${id})\n`;
+    });
+    const elements = nodes.map((each) => {
+      return { name: 'node', attributes: { type: 'member', ...each }, children: [] };
+    });
+    return tell(lines.join('') || 'No nodes configured\n', 'nodes', {}, elements);
+  }
+  const { leader, transition } = await cluster.status();
+  if (command === 'pacemakerd') {
+    const seconds = Math.floor(Date.now() / 1000);
+    const text = isQuiet
+      ? 'running\n'
+      : `Status of pacemakerd: 'Pacemaker is running' (last updated ${timeText(seconds)})\n`;
+    return tell(text, 'pacemakerd', { state: 'running', last_updated: timeText(seconds) });
+  }
+  if (command === 'dc_lookup') {
+    if (leader === null) throw new CommandFailure(EXIT.disconnected, 'error: no controller is elected');
+    return tell(isQuiet ? `${leader}\n` : `Designated Controller is: ${leader}\n`, 'dc', {
+      node_name: leader,
+    });
+  }
+  const node = nodeName(cluster, given.get('status') ?? '');
+  if (node === undefined || !cluster.nodes().some(({ name, online }) => name === node && online))
+    throw new CommandFailure(EXIT.timeout, 'error: No reply received from controller before timeout');
+  const isIdle = transition === null || transition.state === 'idle';
+  const state = node !== leader ? 'S_NOT_DC' : isIdle ? 'S_IDLE' : 'S_TRANSITION_ENGINE';
+  const text = isQuiet ? `${state}\n` : `Controller on ${node} in state ${state}: ok\n`;
+  return tell(text, 'crmd', { node_name: node, state, result: 'ok' });
+}
+
+type Attributes = Readonly<Record<string, string>>;

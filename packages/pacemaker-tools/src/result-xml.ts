@@ -1,0 +1,23 @@
+import { formatXml, type XmlOutput } from '@holdfast/formats';
+import { type CommandCall, EXIT } from './command-call.ts';
+import { errorTexts } from './programs/error-texts.ts';
+
+/** Version of the reference's output schema that this follows. */
+const API_VERSION = '2.25';
+
+/** The document in which each of the reference's commands answers with `--output-as=xml`. */
+export function resultXml(
+  { program, args }: CommandCall,
+  children: readonly XmlOutput[],
+  { code, errors }: { readonly code: number; readonly errors: readonly string[] } = {
+    code: EXIT.ok,
+    errors: [],
+  },
+): string {
+  const message = errorTexts('exit').find((each) => each.code === code)?.text;
+  const list = errors.map((text) => ({ name: 'error', attributes: {}, children: [], text }));
+  const told = list.length === 0 ? [] : [{ name: 'errors', attributes: {}, children: list }];
+  const status = { name: 'status', attributes: { code: String(code), message }, children: told };
+  const attributes = { 'api-version': API_VERSION, request: [program, ...args].join(' ') };
+  return formatXml({ name: 'pacemaker-result', attributes, children: [...children, status] });
+}
