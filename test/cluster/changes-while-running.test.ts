@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseStatements } from '@holdfast/formats';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { editConfiguration } from '../../packages/cli/src/configuration/edit-configuration.ts';
+import { editConfiguration } from '../../packages/admin/src/configuration/edit-configuration.ts';
 import { isMissing } from '../../resource-agents/test/built-agents.ts';
 import { ROOT } from './loopback-cluster.ts';
 import type { Machine } from './namespaces/machine.ts';

@@ -9,9 +9,9 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { listMarkedProcesses } from '../../packages/admin/src/dev-cluster/marked-processes.ts';
 import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
 import { loadConfiguration } from '../../packages/cli/src/dev/load-configuration.ts';
-import { listMarkedProcesses } from '../../packages/cli/src/dev/marked-processes.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';

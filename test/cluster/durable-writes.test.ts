@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { ConfigurationChange } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { signalProcess } from '../../packages/admin/src/dev-cluster/marked-processes.ts';
 import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
-import { signalProcess } from '../../packages/cli/src/dev/marked-processes.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { randomNumbers } from './random-numbers.ts';

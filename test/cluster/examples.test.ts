@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
+import { exampleNames } from '../../packages/admin/src/example/example-files.ts';
 import {
   groupOf,
   noInstalledMachines,
@@ -16,7 +17,6 @@ import { runPlaced } from '../../packages/cli/src/dev/machines/run-program.ts';
 import { disksOf } from '../../packages/cli/src/dev/machines/serve-machines.ts';
 import { startDesign } from '../../packages/cli/src/dev/machines/start-design.ts';
 import { machinePlace, orderMachine } from '../../packages/cli/src/dev/machines/start-machines.ts';
-import { exampleNames } from '../../packages/cli/src/example/example-files.ts';
 import { TABLE, TOGETHER } from './example-designs.ts';
 import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';

@@ -3,9 +3,9 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HoldfastError } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
+import { signalProcess } from '../../packages/admin/src/dev-cluster/marked-processes.ts';
 import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
-import type { DevMember } from '../../packages/cli/src/dev/dev-layout.ts';
-import { signalProcess } from '../../packages/cli/src/dev/marked-processes.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 

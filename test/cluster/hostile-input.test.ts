@@ -6,8 +6,8 @@ import type { TransportPeer } from '@holdfast/ports';
 import { encodeEnvelope } from '@holdfast/protocol';
 import { generateIdentity, type Identity, Libp2pTransport, loadIdentity } from '@holdfast/transport';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
-import type { DevMember } from '../../packages/cli/src/dev/dev-layout.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { findMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
 import {
   clientOf,
   cutMember,
@@ -11,7 +12,6 @@ import {
   healMember,
   killMember,
 } from '../../packages/cli/src/dev/dev-faults.ts';
-import { findMember } from '../../packages/cli/src/dev/dev-layout.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

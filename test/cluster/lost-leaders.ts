@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
+import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
 import type { DevCluster } from '../../packages/cli/src/dev/dev-cluster.ts';
 import { clientOf, killMember } from '../../packages/cli/src/dev/dev-faults.ts';
-import type { DevMember } from '../../packages/cli/src/dev/dev-layout.ts';
 import { until } from './namespaces/run-command.ts';
 
 /** Record of one cluster whose leader was killed again and again. */

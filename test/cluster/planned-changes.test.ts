@@ -2,6 +2,8 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
+import { waitForStatus } from '../../packages/admin/src/status/wait-for-status.ts';
 import { ConfigureDelete } from '../../packages/cli/src/commands/configure/delete.ts';
 import { Configure } from '../../packages/cli/src/commands/configure/index.ts';
 import { ConfigureLoad } from '../../packages/cli/src/commands/configure/load.ts';
@@ -11,8 +13,6 @@ import { ResourceMove } from '../../packages/cli/src/commands/resource/move.ts';
 import { ResourceStop } from '../../packages/cli/src/commands/resource/stop.ts';
 import { Simulate } from '../../packages/cli/src/commands/simulate.ts';
 import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
-import type { DevMember } from '../../packages/cli/src/dev/dev-layout.ts';
-import { waitForStatus } from '../../packages/cli/src/status/wait-for-status.ts';
 import { type Outcome, type Runnable, runAt } from '../../packages/cli/test/run-command.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 

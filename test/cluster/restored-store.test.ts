@@ -1,8 +1,8 @@
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf, killMember } from '../../packages/cli/src/dev/dev-faults.ts';
-import type { DevMember } from '../../packages/cli/src/dev/dev-layout.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

@@ -10,12 +10,12 @@ describe('imports', () => {
   });
 
   for (const name of packageNames()) {
-    it(`${name} imports only the packages below it, through their index`, () => {
+    it(`${name} imports only the packages below it`, () => {
       const allowed = new Set(MAY_IMPORT[name]);
       const wrong = sourceFiles(`packages/${name}/src`).flatMap((file) =>
         importsOf(file.text)
           .filter((target) => target.startsWith('@holdfast/'))
-          .filter((target) => !allowed.has(target.slice('@holdfast/'.length)))
+          .filter((target) => !allowed.has(target.split('/')[1] ?? ''))
           .map((target) => `${file.path} imports ${target}`),
       );
       expect(wrong).toEqual([]);

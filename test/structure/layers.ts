@@ -41,6 +41,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'protocol',
     'simulate',
   ],
+  admin: ['client', 'formats', 'model', 'policy-engine', 'simulate'],
   daemon: [
     'access',
     'executor',
@@ -55,7 +56,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'transport',
   ],
   dashboard: ['client', 'model', 'simulate'],
-  cli: ['client', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
+  cli: ['admin', 'client', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
   simulator: [
     'node',
     'ports',

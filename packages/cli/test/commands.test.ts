@@ -8,6 +8,7 @@ import { ControlClient } from '@holdfast/client';
 import { ConfigurationDraft, parseCib, parseStatement, printConfiguration } from '@holdfast/formats';
 import { applyChange, diffConfigurations, HoldfastError } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { waitForStatus } from '../../admin/src/status/wait-for-status.ts';
 import { linkAddress } from '../src/cluster/link-address.ts';
 import { ClusterRecover } from '../src/commands/cluster/recover.ts';
 import { ConfigureDelete } from '../src/commands/configure/delete.ts';
@@ -30,7 +31,6 @@ import { Status } from '../src/commands/status.ts';
 import { Ticket } from '../src/commands/ticket.ts';
 import { Verify } from '../src/commands/verify.ts';
 import { quickStatus } from '../src/status/quick-status.ts';
-import { waitForStatus } from '../src/status/wait-for-status.ts';
 import { ControlServer } from './control-server.ts';
 import { type Outcome, type Runnable, runAt, runCommand } from './run-command.ts';
 

@@ -1,8 +1,8 @@
 import { ConfigurationDraft, parseCib, setResourceValue } from '@holdfast/formats';
 import { copyReportToText, replicationRecordToText } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { withForecast } from '../../admin/src/database/read-databases.ts';
 import { DbStatus } from '../src/commands/db/status.ts';
-import { withForecast } from '../src/database/read-databases.ts';
 import { ControlServer } from './control-server.ts';
 import { runAt } from './run-command.ts';
 

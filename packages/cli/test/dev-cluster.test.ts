@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/client';
 import { EXIT } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { fillTemplate } from '../src/dev/dev-cluster.ts';
 import {
   clearDirectory,
   type DevClusterRecord,
@@ -14,8 +13,9 @@ import {
   layOutMembers,
   refuseSecondCluster,
   writeDevRecord,
-} from '../src/dev/dev-layout.ts';
-import { startOf } from '../src/dev/marked-processes.ts';
+} from '../../admin/src/dev-cluster/dev-layout.ts';
+import { startOf } from '../../admin/src/dev-cluster/marked-processes.ts';
+import { fillTemplate } from '../src/dev/dev-cluster.ts';
 import { runDev } from '../src/dev/run-dev.ts';
 import { findReturnedCopies, type PollSample } from '../src/dev/service-poller.ts';
 import { statusLines } from '../src/dev/status-line.ts';

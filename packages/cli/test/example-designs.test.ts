@@ -8,12 +8,17 @@ import { type Configuration, namedAgents, primitivesOf, validateConfiguration } 
 import { computeTransition, unpackCluster } from '@holdfast/policy-engine';
 import { injectEvents, lossesIn, settle, simulate } from '@holdfast/simulate';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { collectValues, machinesText } from '../../admin/src/example/collect-values.ts';
+import { exampleNames, loadExample } from '../../admin/src/example/example-files.ts';
+import { fillExample } from '../../admin/src/example/fill-example.ts';
+import {
+  foretell,
+  foretoldLines,
+  type ImaginedEvents,
+  newCluster,
+} from '../../admin/src/example/foretell.ts';
+import type { Example } from '../../admin/src/example/read-example.ts';
 import { readDesign } from '../src/dev/machines/run-design.ts';
-import { collectValues, machinesText } from '../src/example/collect-values.ts';
-import { exampleNames, loadExample } from '../src/example/example-files.ts';
-import { fillExample } from '../src/example/fill-example.ts';
-import { foretell, foretoldLines, type ImaginedEvents, newCluster } from '../src/example/foretell.ts';
-import type { Example } from '../src/example/read-example.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const OCF_ROOT = '/usr/lib/ocf';

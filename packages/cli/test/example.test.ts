@@ -1,13 +1,13 @@
 import { PassThrough, Writable } from 'node:stream';
 import { printConfiguration } from '@holdfast/formats';
 import { afterEach, expect, test, vi } from 'vitest';
+import { collectValues } from '../../admin/src/example/collect-values.ts';
+import { Dialogue } from '../../admin/src/example/dialogue.ts';
+import { loadExample } from '../../admin/src/example/example-files.ts';
+import { fillExample } from '../../admin/src/example/fill-example.ts';
+import { foretell } from '../../admin/src/example/foretell.ts';
 import { commandLine } from '../src/command/command-line.ts';
 import { Example } from '../src/commands/example.ts';
-import { collectValues } from '../src/example/collect-values.ts';
-import { Dialogue } from '../src/example/dialogue.ts';
-import { loadExample } from '../src/example/example-files.ts';
-import { fillExample } from '../src/example/fill-example.ts';
-import { foretell } from '../src/example/foretell.ts';
 import { ControlServer } from './control-server.ts';
 import { type Outcome, runAt, runCommand } from './run-command.ts';
 

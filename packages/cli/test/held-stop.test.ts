@@ -2,9 +2,9 @@ import { ControlClient } from '@holdfast/client';
 import { findInBlocks } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { HeldStop } from '../../admin/src/configuration/held-stop.ts';
 import { Configure } from '../src/commands/configure/index.ts';
 import { ResourceStart } from '../src/commands/resource/start.ts';
-import { HeldStop } from '../src/configuration/held-stop.ts';
 import { ControlServer } from './control-server.ts';
 import { runAt } from './run-command.ts';
 

@@ -1,11 +1,11 @@
 import type { HistoryEvent } from '@holdfast/client';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { readTime } from '../../admin/src/history/read-time.ts';
 import { ConfigureDiff } from '../src/commands/configure/diff.ts';
 import { Configure } from '../src/commands/configure/index.ts';
 import { ConfigureRestore } from '../src/commands/configure/restore.ts';
 import { History } from '../src/commands/history/index.ts';
 import { HistoryShow } from '../src/commands/history/show.ts';
-import { readTime } from '../src/history/read-time.ts';
 import { ControlServer } from './control-server.ts';
 import { type Outcome, type Runnable, runAt } from './run-command.ts';
 

@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { readSimulationInput } from '../../admin/src/simulation/read-input.ts';
+import type { SimulationRequest } from '../../admin/src/simulation/simulation-request.ts';
 import { CrmUsageError, parseCrmSimulate } from '../src/simulate/crm-simulate-arguments.ts';
-import { readSimulationInput } from '../src/simulate/read-input.ts';
 import { runBatch } from '../src/simulate/run-batch.ts';
 import { runSimulation } from '../src/simulate/run-simulation.ts';
-import type { SimulationRequest } from '../src/simulate/simulation-request.ts';
 
 const node = (name: string): string =>
   `<node_state id="${name}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="${name}"><lrm_resources/></lrm></node_state>`;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { statementText } from '../src/configuration/statement-text.ts';
-import { takeFlags } from '../src/configuration/take-flags.ts';
+import { statementText } from '../../admin/src/configuration/statement-text.ts';
+import { takeFlags } from '../../admin/src/configuration/take-flags.ts';
 import { scriptLines } from '../src/crm/script-lines.ts';
 import { asLine, chosenCopy, scriptFile, translateCrm, waitsForCluster } from '../src/crm/translate-crm.ts';
 

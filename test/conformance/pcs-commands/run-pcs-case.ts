@@ -15,7 +15,7 @@ import {
   HoldfastError,
   validateConfiguration,
 } from '@holdfast/model';
-import { agentFindings } from '../../../packages/cli/src/configuration/agent-findings.ts';
+import { agentFindings } from '../../../packages/admin/src/configuration/agent-findings.ts';
 import { namedAgent } from '../../../packages/cli/src/pcs/named-agent.ts';
 import { translatePcs } from '../../../packages/cli/src/pcs/translate-pcs.ts';
 import { runById } from '../../../packages/cli/test/run-by-id.ts';

@@ -1,5 +1,5 @@
+import { seconds } from '@holdfast/admin';
 import type { AgentAction, AgentMetadata } from '@holdfast/formats';
-import { seconds } from '../configuration/installed-agents.ts';
 
 /** A page in Markdown about an agent, from its metadata: parameters, times, and an example to paste. */
 export function agentPage(

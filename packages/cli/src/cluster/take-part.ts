@@ -1,7 +1,6 @@
+import { readCondition, waitForStatus } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
-import { readCondition } from '../status/wait-condition.ts';
-import { waitForStatus } from '../status/wait-for-status.ts';
 
 /** The log of a large cluster is read first, and a few elections may come between. Milliseconds. */
 const LONGEST_MS = 30_000;

@@ -1,5 +1,5 @@
+import { waitForStatus } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { waitForStatus } from '../status/wait-for-status.ts';
 import { followFencing } from './follow-fencing.ts';
 
 /** A machine boots for minutes. */

@@ -20,7 +20,7 @@ export function connectHere(
 /** Answers from a file. The code that reads files is loaded only where one is read. */
 function answerOf(file: string): NonNullable<ControlClientOptions['answer']> {
   return async (route, body) => {
-    const { answerFromFile } = await import('../file/answer-from-file.ts');
+    const { answerFromFile } = await import('@holdfast/admin/answer-from-file');
     return answerFromFile(file, route, body);
   };
 }

@@ -1,9 +1,6 @@
+import { DatabaseProcedure, readCluster, readDatabases, refuseStranger, reportsOf } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { DatabaseProcedure } from '../database/database-procedure.ts';
-import { readCluster } from '../database/database-state.ts';
-import { readDatabases } from '../database/read-databases.ts';
-import { refuseStranger, reportsOf } from '../status/resource-state.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
 import { exitFor, orInterrupted } from './interruption.ts';
 

@@ -1,12 +1,8 @@
+import { type CommitOptions, type EditResult, editConfiguration } from '@holdfast/admin';
 import type { ConfigurationDraft } from '@holdfast/formats';
 import type { RevisionedConfiguration } from '@holdfast/model';
 import type { PlanStep } from '@holdfast/simulate';
 import { Flags } from '@oclif/core';
-import {
-  type CommitOptions,
-  type EditResult,
-  editConfiguration,
-} from '../configuration/edit-configuration.ts';
 import { consentFor } from './consent.ts';
 import { type PlanFlags, PlannedCommand } from './planned-command.ts';
 

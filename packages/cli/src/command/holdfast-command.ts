@@ -1,3 +1,4 @@
+import { textFor } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { EXIT, HoldfastError, visibleText } from '@holdfast/model';
 import { Command, Flags, ux } from '@oclif/core';
@@ -6,7 +7,6 @@ import { closest } from './closest-word.ts';
 import { commandLine } from './command-line.ts';
 import { connectHere } from './connect-here.ts';
 import { errorAsJson, explainError } from './explain-error.ts';
-import { textFor } from './text-for.ts';
 
 /** Flags every command that talks to a daemon has. */
 export interface ConnectionFlags {

@@ -1,7 +1,7 @@
+import { fetchConfiguration } from '@holdfast/admin';
 import { noSuchObject } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { EditCommand } from './edit-command.ts';
 import type { ConnectionFlags } from './holdfast-command.ts';
 

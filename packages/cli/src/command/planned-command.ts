@@ -1,10 +1,8 @@
+import { lostSafety, planBetween, previewChange, withoutNode } from '@holdfast/admin';
 import { listed } from '@holdfast/client';
 import type { ClusterInformation } from '@holdfast/model';
 import { type Plan, planLines } from '@holdfast/simulate';
 import { Flags } from '@oclif/core';
-import { planBetween, previewChange } from '../configuration/change-plan.ts';
-import { withoutNode } from '../configuration/imagined.ts';
-import { lostSafety } from '../configuration/lost-safety.ts';
 import { consentFor } from './consent.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
 

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline/promises';
+import { readSecretInput } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import { readSecretInput } from '../configuration/read-input.ts';
 
 /**
  * A join token from where nobody else sees it: a file, or standard input, at a terminal after a question. Of a whole

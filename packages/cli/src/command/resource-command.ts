@@ -1,6 +1,6 @@
+import { waitForLasting } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { Flags } from '@oclif/core';
-import { waitForLasting } from '../status/wait-for-lasting.ts';
 import { EditCommand } from './edit-command.ts';
 import type { ConnectionFlags } from './holdfast-command.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type DevMember, defaultDevDirectory, readDevRecord } from '@holdfast/admin';
 import { DEFAULT_SOCKET } from '@holdfast/client';
-import { type DevMember, defaultDevDirectory, readDevRecord } from '../dev/dev-layout.ts';
 
 /** Environment variable that names the daemon's socket. */
 const SOCKET_VARIABLE = 'HOLDFAST_SOCKET';

@@ -1,3 +1,4 @@
+import { type EditResult, fetchConfiguration, secretParameters } from '@holdfast/admin';
 import {
   ConfigurationDraft,
   type ResourceSection,
@@ -7,8 +8,6 @@ import {
 } from '@holdfast/formats';
 import { HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { type EditResult, fetchConfiguration } from '../configuration/edit-configuration.ts';
-import { secretParameters } from '../configuration/secret-parameters.ts';
 import { EditCommand } from './edit-command.ts';
 
 /** The arguments of such a command. oclif does not inherit them, so each command names them. */

@@ -1,12 +1,10 @@
+import { fetchConfiguration, readInput, takeFlags } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { Command } from '@oclif/core';
 import { chooseCopy, cibFileOf } from '../command/chosen-file.ts';
 import { connectHere } from '../command/connect-here.ts';
 import type { ChangeFlags } from '../command/edit-command.ts';
-import { fetchConfiguration } from '../configuration/edit-configuration.ts';
-import { readInput } from '../configuration/read-input.ts';
-import { takeFlags } from '../configuration/take-flags.ts';
 import { isTyped, linesWithCommit, scriptLines } from '../crm/script-lines.ts';
 import { chosenCopy, scriptFile, translateCrm, waitsForCluster } from '../crm/translate-crm.ts';
 import { tellLocalAgents } from '../pcs/local-agents.ts';

@@ -1,22 +1,26 @@
+import type { Example as Design } from '@holdfast/admin';
+import {
+  type Ask,
+  collectValues,
+  Dialogue,
+  demandMembers,
+  type ExampleValues,
+  editConfiguration,
+  exampleNames,
+  fillExample,
+  isForSoMany,
+  loadExample,
+  machinesText,
+  ownMachinesOnly,
+  readInput,
+  readMachines,
+  withoutTakenAddress,
+} from '@holdfast/admin';
 import { readConfiguration, readStatements } from '@holdfast/formats';
 import { HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../command/consent.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
-import { editConfiguration } from '../configuration/edit-configuration.ts';
-import { readInput } from '../configuration/read-input.ts';
-import {
-  type Ask,
-  collectValues,
-  isForSoMany,
-  machinesText,
-  readMachines,
-} from '../example/collect-values.ts';
-import { Dialogue } from '../example/dialogue.ts';
-import { exampleNames, loadExample } from '../example/example-files.ts';
-import { type ExampleValues, fillExample } from '../example/fill-example.ts';
-import { demandMembers, ownMachinesOnly, withoutTakenAddress } from '../example/place-in-cluster.ts';
-import type { Example as Design } from '../example/read-example.ts';
 
 interface Answer {
   readonly examples?: readonly { readonly name: string; readonly title: string; readonly machines: string }[];
@@ -129,7 +133,7 @@ export class Example extends EditCommand {
   async #write(text: string, machines: readonly string[]): Promise<void> {
     this.say(text.trimEnd());
     if (machines.length > MOST_FORETOLD) return;
-    const { foretell, foretoldLines, hasFencing } = await import('../example/foretell.ts');
+    const { foretell, foretoldLines, hasFencing } = await import('@holdfast/admin/example-forecast');
     const configuration = readConfiguration(text);
     const lines = foretoldLines(foretell(configuration, machines)).map((line) => `#   ${line}`);
     this.say('', '# What runs where:', ...lines, ...(hasFencing(configuration) ? [] : UNFENCED));

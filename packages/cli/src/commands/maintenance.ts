@@ -1,9 +1,9 @@
+import type { EditResult } from '@holdfast/admin';
 import { DEFAULT_SOCKET } from '@holdfast/client';
 import { parseStatement } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../command/edit-command.ts';
-import type { EditResult } from '../configuration/edit-configuration.ts';
 import { pacemakerManages } from '../import/pacemaker-manages.ts';
 
 /** `holdfast maintenance on|off`: for the whole cluster. */

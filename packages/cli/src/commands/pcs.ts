@@ -1,10 +1,15 @@
+import {
+  editConfiguration,
+  fetchConfiguration,
+  readCondition,
+  takeFlags,
+  waitForStatus,
+} from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { type ConfigurationDraft, formatCib, readXml } from '@holdfast/formats';
 import { HoldfastError, parseDurationMs } from '@holdfast/model';
 import type { PlanStep } from '@holdfast/simulate';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
-import { editConfiguration, fetchConfiguration } from '../configuration/edit-configuration.ts';
-import { takeFlags } from '../configuration/take-flags.ts';
 import { forceFlags } from '../crm/translate-crm.ts';
 import { tellLocalAgents } from '../pcs/local-agents.ts';
 import { namedAgent } from '../pcs/named-agent.ts';
@@ -15,8 +20,6 @@ import { refuseAffected } from '../pcs/refuse-affected.ts';
 import { translatePcs } from '../pcs/translate-pcs.ts';
 import { levelsBelow } from '../pcs/views/object-views.ts';
 import type { PcsView } from '../pcs/views/view-of.ts';
-import { readCondition } from '../status/wait-condition.ts';
-import { waitForStatus } from '../status/wait-for-status.ts';
 import { answerHere } from '../tool/answer-here.ts';
 
 /** Time that `--wait` without a number waits. */

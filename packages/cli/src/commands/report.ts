@@ -3,11 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { dayBefore, readTime, reportFiles } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
-import { dayBefore, readTime } from '../history/read-time.ts';
-import { reportFiles } from '../history/report-files.ts';
 
 /** `holdfast report`: everything that a supporter asks for, in one archive. */
 export class Report extends HoldfastCommand {

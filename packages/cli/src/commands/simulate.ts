@@ -1,9 +1,9 @@
+import { readSimulationInput } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { formatExplanation } from '@holdfast/policy-engine';
 import { planLines, planOf, simulationToJson } from '@holdfast/simulate';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
-import { readSimulationInput } from '../simulate/read-input.ts';
 import { runBatch } from '../simulate/run-batch.ts';
 import { runSimulation } from '../simulate/run-simulation.ts';
 

@@ -1,12 +1,16 @@
+import {
+  CHECK_EXIT,
+  checkExit,
+  liveScores,
+  readCondition,
+  type StatusView,
+  showStatus,
+  waitForStatus,
+} from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
 import { HoldfastError, visibleText } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
-import { liveScores } from '../status/live-scores.ts';
-import { type StatusView, showStatus } from '../status/show-status.ts';
-import { CHECK_EXIT, checkExit } from '../status/simple-line.ts';
-import { readCondition } from '../status/wait-condition.ts';
-import { waitForStatus } from '../status/wait-for-status.ts';
 
 interface StatusFlags extends ConnectionFlags, StatusView {
   readonly wait: string | undefined;

@@ -1,10 +1,10 @@
+import { ticketUsers, waitForTicketRelease } from '@holdfast/admin';
 import { listed } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { timeText } from '@holdfast/pacemaker-tools';
 import { Args, Flags } from '@oclif/core';
 import { commandLine } from '../command/command-line.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
-import { ticketUsers, waitForTicketRelease } from '../status/wait-for-ticket.ts';
 import { answerHere } from '../tool/answer-here.ts';
 
 /** Options of crm_ticket for each action. */

@@ -1,10 +1,8 @@
+import { type AgentFindings, agentFindings, fetchConfiguration, readInput } from '@holdfast/admin';
 import { readConfiguration } from '@holdfast/formats';
 import { type Configuration, EXIT, HoldfastError, LIMITS, validateConfiguration } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
-import { type AgentFindings, agentFindings } from '../configuration/agent-findings.ts';
-import { fetchConfiguration } from '../configuration/edit-configuration.ts';
-import { readInput } from '../configuration/read-input.ts';
 
 const NOT_CONNECTED = ['no daemon answers, so parameters are not compared with what the agents take'];
 

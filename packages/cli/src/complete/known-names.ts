@@ -1,6 +1,6 @@
+import { describeAgent, installedAgents } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { type Resource, revisionedConfigurationFromJson } from '@holdfast/model';
-import { describeAgent, installedAgents } from '../configuration/installed-agents.ts';
 import type { KnownNames } from './complete-words.ts';
 
 /** Names of a cluster, or a file; nothing where it does not answer: a person who types is not told of errors. */

@@ -1,5 +1,5 @@
+import { takeFlags } from '@holdfast/admin';
 import { parseBoolean, parseDurationMs } from '@holdfast/model';
-import { takeFlags } from '../configuration/take-flags.ts';
 
 /** A command of ours with its arguments. */
 export interface TranslatedCommand {

@@ -1,6 +1,6 @@
+import { takeFlags } from '@holdfast/admin';
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import { takeFlags } from '../configuration/take-flags.ts';
 import { shaped, shownStatus, type TranslatedCommand } from './crm-arguments.ts';
 import { LEVELS, LEVELS_IN_CONFIGURE, OF_THE_DRAFT, ROOT } from './crm-levels.ts';
 import { replacementOf } from './crm-replacements.ts';

@@ -1,23 +1,23 @@
 import { cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { HoldfastError } from '@holdfast/model';
-import { writeFirstDefaults } from '../configuration/first-defaults.ts';
-import { clientOf } from './dev-faults.ts';
 import {
   clearDirectory,
   type DevClusterRecord,
   type DevMember,
   layOutMembers,
   refuseSecondCluster,
+  startOf,
   writeDevRecord,
+  writeFirstDefaults,
   writeMemberConfiguration,
-} from './dev-layout.ts';
+} from '@holdfast/admin';
+import { HoldfastError } from '@holdfast/model';
+import { clientOf } from './dev-faults.ts';
 import { DevSupervisor, killMembers } from './dev-supervisor.ts';
 import { answering, formCluster, STEP_MS } from './form-cluster.ts';
 import { freePort, reserveSubnet } from './free-address.ts';
 import { demandAddresses, digestOf, type KeptCluster, keepCluster, readKeptCluster } from './kept-cluster.ts';
 import { loadConfiguration } from './load-configuration.ts';
-import { startOf } from './marked-processes.ts';
 import { waitUntil } from './wait-until.ts';
 
 export interface DevClusterOptions {

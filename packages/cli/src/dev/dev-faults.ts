@@ -1,9 +1,14 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import {
+  type DevMember,
+  type DevRecord,
+  findMember,
+  listMarkedProcesses,
+  signalProcess,
+} from '@holdfast/admin';
 import { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
-import { type DevMember, type DevRecord, findMember } from './dev-layout.ts';
-import { listMarkedProcesses, signalProcess } from './marked-processes.ts';
 
 /** Kills a member's daemon with SIGKILL, as a crash would; what it started is left to fencing. */
 export function killMember(record: DevRecord, name: string): void {

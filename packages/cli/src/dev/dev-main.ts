@@ -1,6 +1,7 @@
 // Program behind `npm start`: the `dev` commands alone.
+
+import { textFor } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import { textFor } from '../command/text-for.ts';
 import { serveMachines } from './machines/serve-machines.ts';
 import { runDev } from './run-dev.ts';
 

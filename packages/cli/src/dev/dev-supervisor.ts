@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import type { DevMember } from './dev-layout.ts';
-import { listMarkedProcesses, signalProcess } from './marked-processes.ts';
+import type { DevMember } from '@holdfast/admin';
+import { listMarkedProcesses, signalProcess } from '@holdfast/admin';
 
 /** Pause between two checks whether a machine that is switched off is on again. */
 const POWER_POLL_MS = 500;

@@ -1,5 +1,5 @@
+import type { DevRecord } from '@holdfast/admin';
 import { clientOf } from './dev-faults.ts';
-import type { DevRecord } from './dev-layout.ts';
 import { waitUntil } from './wait-until.ts';
 
 /** Longest wait for one step, such as a join. */

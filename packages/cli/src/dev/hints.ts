@@ -1,6 +1,6 @@
+import { defaultDevDirectory } from '@holdfast/admin';
 import { shellWord } from '@holdfast/model';
 import type { DevCluster } from './dev-cluster.ts';
-import { defaultDevDirectory } from './dev-layout.ts';
 import type { TriedDesign } from './machines/start-design.ts';
 
 /** Next steps for a person, in words that work where they are. */

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { DevClusterRecord } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import type { DevClusterRecord } from './dev-layout.ts';
 import { isFree } from './free-address.ts';
 
 /** A development cluster that was stopped and can come back: its members' stores are in the same directory. */

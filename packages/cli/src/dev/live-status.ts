@@ -1,5 +1,5 @@
+import type { DevMember } from '@holdfast/admin';
 import { clientOf } from './dev-faults.ts';
-import type { DevMember } from './dev-layout.ts';
 import { statusLines } from './status-line.ts';
 
 /** Prints the status whenever it changes, through whichever member answers, until the signal aborts. */

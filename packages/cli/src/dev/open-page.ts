@@ -1,5 +1,5 @@
-import { servePage } from '../dashboard/page-program.ts';
-import type { DevRecord } from './dev-layout.ts';
+import type { DevRecord } from '@holdfast/admin';
+import { servePage } from '@holdfast/admin';
 
 /** Serves the page, which goes on with another member when one is killed. Later addresses are said as they come. */
 export function openPage(

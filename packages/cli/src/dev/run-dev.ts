@@ -3,23 +3,23 @@ import { dirname, join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { EXIT, HoldfastError } from '@holdfast/model';
-import { type DevClusterOptions, MOST_MEMBERS, startDevCluster } from './dev-cluster.ts';
-import { cutMember, failResource, healMember, killMember, pauseMember, resumeMember } from './dev-faults.ts';
 import {
   type DevRecord,
   defaultDevDirectory,
   devDirectory,
   isSupervised,
   readDevRecord,
-} from './dev-layout.ts';
+  signalProcess,
+} from '@holdfast/admin';
+import { EXIT, HoldfastError } from '@holdfast/model';
+import { type DevClusterOptions, MOST_MEMBERS, startDevCluster } from './dev-cluster.ts';
+import { cutMember, failResource, healMember, killMember, pauseMember, resumeMember } from './dev-faults.ts';
 import { killMembers } from './dev-supervisor.ts';
 import { clusterHints, designHints } from './hints.ts';
 import { showLiveStatus } from './live-status.ts';
 import { breakMachine, enterPlace, findExample, readDesign } from './machines/run-design.ts';
 import { type DesignOptions, startDesign, type TriedDesign } from './machines/start-design.ts';
 import { tryDesign } from './machines/try-design.ts';
-import { signalProcess } from './marked-processes.ts';
 import { openPage } from './open-page.ts';
 import { runTour } from './tour.ts';
 

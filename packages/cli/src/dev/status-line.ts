@@ -1,5 +1,5 @@
+import { copiesOf } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
-import { copiesOf } from '../status/resource-state.ts';
 
 /** The state of a cluster in a few words each: one line for the members, one per group of resources on a node. */
 export function statusLines(status: StatusReport): string[] {

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { readInput } from '@holdfast/admin';
 import {
   type ForeignFile,
   formatImportNotes,
@@ -10,7 +11,6 @@ import {
 import { HoldfastError, shellWord, withoutSecrets } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
-import { readInput } from '../configuration/read-input.ts';
 
 /** Name of the file with the statements, among those that `--out` writes. */
 const STATEMENTS = 'cluster.crm';

@@ -1,7 +1,7 @@
+import { adviceOf, describeAgent, installedAgents } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { type AdvisedAction, type AgentMetadata, needsUnfencing } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import { adviceOf, describeAgent, installedAgents } from '../configuration/installed-agents.ts';
 import { misused, type NamedAgent } from './pcs-words.ts';
 
 const HEARTBEAT = 'ocf:heartbeat:';

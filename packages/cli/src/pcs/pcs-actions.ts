@@ -1,3 +1,4 @@
+import { endOf } from '@holdfast/admin';
 import {
   banNode,
   type ConfigurationDraft,
@@ -8,7 +9,6 @@ import {
 } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
 import { isExpired } from '@holdfast/pacemaker-tools';
-import { endOf } from '../command/lifetime.ts';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 import { STATUS } from './pcs-cluster.ts';
 import { failuresView } from './pcs-failures.ts';

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { readTextFile } from '@holdfast/admin';
 import {
   type ConfigurationDraft,
   keepingRecords,
@@ -7,7 +8,6 @@ import {
   statementId,
 } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import { readTextFile } from '../configuration/read-input.ts';
 import type { PcsEdit } from './pcs-words.ts';
 
 /**

@@ -1,3 +1,5 @@
+import type { EditedText } from '@holdfast/admin';
+import { optionOrDefault, SHOWN_SCHEMA, showConfiguration, showXml } from '@holdfast/admin';
 import {
   bondWeakly,
   ConfigurationDraft,
@@ -21,9 +23,6 @@ import {
   type RevisionedConfiguration,
   validateConfiguration,
 } from '@holdfast/model';
-import type { EditedText } from '../configuration/edit-text.ts';
-import { optionOrDefault } from '../configuration/option-defaults.ts';
-import { SHOWN_SCHEMA, showConfiguration, showXml } from '../configuration/show-configuration.ts';
 import { replacementOf } from '../crm/crm-replacements.ts';
 import { wholeWord } from '../crm/whole-word.ts';
 import { setDefaultTimeouts } from './default-timeouts.ts';

@@ -1,16 +1,19 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
+import {
+  advisedActions,
+  agentFindings,
+  commitDraft,
+  editText,
+  fetchConfiguration,
+  readInput,
+  secretParameters,
+} from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { HoldfastError, withoutSecrets } from '@holdfast/model';
 import { connectHere } from '../command/connect-here.ts';
 import { consentFor } from '../command/consent.ts';
 import { knownNames } from '../complete/known-names.ts';
-import { agentFindings } from '../configuration/agent-findings.ts';
-import { commitDraft, fetchConfiguration } from '../configuration/edit-configuration.ts';
-import { editText } from '../configuration/edit-text.ts';
-import { advisedActions } from '../configuration/installed-agents.ts';
-import { readInput } from '../configuration/read-input.ts';
-import { secretParameters } from '../configuration/secret-parameters.ts';
 import { shadowFile } from '../crm/shadow-copies.ts';
 import type { ShellHost } from './shell-host.ts';
 import { ShellSession } from './shell-session.ts';

@@ -1,10 +1,8 @@
+import type { AgentFindings, EditedText, EditResult } from '@holdfast/admin';
 import type { NodeReport } from '@holdfast/client';
 import type { AdvisedAction, ConfigurationDraft } from '@holdfast/formats';
 import type { Configuration, RevisionedConfiguration } from '@holdfast/model';
 import type { KnownNames } from '../complete/complete-words.ts';
-import type { AgentFindings } from '../configuration/agent-findings.ts';
-import type { EditResult } from '../configuration/edit-configuration.ts';
-import type { EditedText } from '../configuration/edit-text.ts';
 
 /** Surroundings that the shell needs. */
 export interface ShellHost {

@@ -1,3 +1,4 @@
+import { formatConfiguredNodes } from '@holdfast/admin';
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { completeWords } from '../complete/complete-words.ts';
@@ -6,7 +7,6 @@ import { helpTopic } from '../crm/help-topic.ts';
 import { splitLine } from '../crm/split-line.ts';
 import { translateCrm } from '../crm/translate-crm.ts';
 import { wholeWord } from '../crm/whole-word.ts';
-import { formatConfiguredNodes } from '../status/configured-nodes.ts';
 import { CONFIGURE_COMMANDS, ConfigureLevel } from './configure-level.ts';
 import { Preferences } from './preferences.ts';
 import type { ShellHost } from './shell-host.ts';

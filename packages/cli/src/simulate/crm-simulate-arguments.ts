@@ -1,6 +1,6 @@
+import type { SimulationRequest } from '@holdfast/admin';
 import { parseOperationSpec } from '@holdfast/simulate';
 import { CRM_SIMULATE_OPTIONS, crmSimulateHelp, HELP_OPTIONS } from './crm-simulate-options.ts';
-import type { SimulationRequest } from './simulation-request.ts';
 
 /** Mistake in a command line, in the reference's words, with its exit code. */
 export class CrmUsageError extends Error {

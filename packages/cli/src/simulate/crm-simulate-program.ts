@@ -1,12 +1,11 @@
 import { writeFileSync } from 'node:fs';
+import { readSimulationInput, textFor } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { formatCib } from '@holdfast/formats';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import type { SimulationOutcome } from '@holdfast/simulate';
-import { textFor } from '../command/text-for.ts';
 import { type CrmSimulateCall, CrmUsageError, parseCrmSimulate } from './crm-simulate-arguments.ts';
 import { formatProfile, profileFolder } from './profile-folder.ts';
-import { readSimulationInput } from './read-input.ts';
 import { runSimulation } from './run-simulation.ts';
 
 /**

@@ -1,8 +1,7 @@
 import { readdirSync } from 'node:fs';
+import { readTextFile, textFor } from '@holdfast/admin';
 import { parseCib } from '@holdfast/formats';
 import { computeTransition } from '@holdfast/policy-engine';
-import { textFor } from '../command/text-for.ts';
-import { readTextFile } from '../configuration/read-input.ts';
 
 /** One document of a profile. */
 export interface ProfiledFile {

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { readTextFile } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { computeTransition, unpackCluster } from '@holdfast/policy-engine';
 import { simulateDocument } from '@holdfast/simulate';
-import { readTextFile } from '../configuration/read-input.ts';
 import { parseCrmSimulate } from './crm-simulate-arguments.ts';
 
 export interface BatchOptions {

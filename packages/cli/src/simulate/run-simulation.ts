@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import type { SimulationRequest } from '@holdfast/admin';
 import { formatActionGraph, formatCib } from '@holdfast/formats';
 import { type ClusterInformation, HoldfastError } from '@holdfast/model';
 import {
@@ -9,7 +10,6 @@ import {
   type SimulationOutcome,
   simulateEvents,
 } from '@holdfast/simulate';
-import type { SimulationRequest } from './simulation-request.ts';
 
 /** Simulates, and writes the files asked for. `nowSeconds` is the wall clock. @throws HoldfastError */
 export function runSimulation(

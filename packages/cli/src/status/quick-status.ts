@@ -1,3 +1,4 @@
+import { CHECK_EXIT, checkExit, type StatusView, showStatus } from '@holdfast/admin';
 import { ControlClient } from '@holdfast/client';
 import { HoldfastError, visibleText } from '@holdfast/model';
 import { awaitStart } from '../command/await-start.ts';
@@ -5,8 +6,6 @@ import { cibFileOf } from '../command/chosen-file.ts';
 import { endQuietlyWithoutReader } from '../command/end-quietly.ts';
 import { errorAsJson, explainError } from '../command/explain-error.ts';
 import { resolveSocket } from '../command/socket-path.ts';
-import { type StatusView, showStatus } from './show-status.ts';
-import { CHECK_EXIT, checkExit } from './simple-line.ts';
 
 /** Options that `status` takes on the short way. */
 interface QuickOptions extends StatusView {

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { installedAgents } from '@holdfast/admin';
 import { formatXml, readXml, type XmlElement } from '@holdfast/formats';
 import { type CommandAnswer, type CommandCall, isXmlAsked, resultXml } from '@holdfast/pacemaker-tools';
 import { cibFileOf } from '../command/chosen-file.ts';
 import { connectHere } from '../command/connect-here.ts';
-import { installedAgents } from '../configuration/installed-agents.ts';
 import { tellLocalAgents } from '../pcs/local-agents.ts';
 
 const STANDARDS = ['ocf', 'lsb', 'service', 'systemd', 'stonith'];

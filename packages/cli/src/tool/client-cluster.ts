@@ -1,8 +1,8 @@
+import { fetchConfiguration } from '@holdfast/admin';
 import type { ApiResponse, ControlClient, StatusReport } from '@holdfast/client';
 import { type ClusterInformation, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import type { Cluster, ClusterNode, CommandRequest } from '@holdfast/pacemaker-tools';
 import { unpackCluster } from '@holdfast/policy-engine';
-import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 
 /** A cluster, or a file, as the commands that agents call are answered from it. */
 export class ClientCluster implements Cluster {

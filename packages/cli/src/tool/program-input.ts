@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { readStandardInput } from '../configuration/read-input.ts';
+import { readStandardInput } from '@holdfast/admin';
 
 /**
  * Input files of a Pacemaker-compatible program, which reads them synchronously and before it changes anything.

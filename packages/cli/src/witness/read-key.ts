@@ -1,6 +1,5 @@
+import { Dialogue, readSecretInput } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import { readSecretInput } from '../configuration/read-input.ts';
-import { Dialogue } from '../example/dialogue.ts';
 
 /** Access key of an object store. */
 export interface StoreKey {

@@ -1,11 +1,11 @@
 import { basename } from 'node:path';
+import { describeAgent } from '@holdfast/admin';
 import { type AgentMetadata, parseAgentMetadata } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { agentPage } from '../../agents/agent-page.ts';
 import { AgentProgram } from '../../agents/agent-program.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
-import { describeAgent } from '../../configuration/installed-agents.ts';
 import { tellLocalAgents } from '../../pcs/local-agents.ts';
 
 /** `holdfast agent docs AGENT|FILE`. */

@@ -1,7 +1,7 @@
+import { installedAgents } from '@holdfast/admin';
 import { EXIT } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
-import { installedAgents } from '../../configuration/installed-agents.ts';
 import { type AgentQuestion, agentQuestion, answerInShort } from '../../crm/agent-questions.ts';
 import { tellLocalAgents } from '../../pcs/local-agents.ts';
 

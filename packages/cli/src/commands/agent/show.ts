@@ -1,9 +1,8 @@
+import { describeAgent, seconds, wrapText } from '@holdfast/admin';
 import type { AgentMetadata, AgentParameter } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { describeAgent, seconds } from '../../configuration/installed-agents.ts';
 import { tellLocalAgents } from '../../pcs/local-agents.ts';
-import { wrapText } from '../../status/wrap-text.ts';
 
 /** `holdfast agent show AGENT`. */
 export class AgentShow extends HoldfastCommand {

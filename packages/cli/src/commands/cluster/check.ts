@@ -1,10 +1,9 @@
+import { fetchConfiguration, withoutNode } from '@holdfast/admin';
 import { namedAgents } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { checkCluster, type Finding } from '../../cluster/check-cluster.ts';
 import { type FencingTrial, tryFencing } from '../../cluster/try-fencing.ts';
 import { PlannedCommand } from '../../command/planned-command.ts';
-import { fetchConfiguration } from '../../configuration/edit-configuration.ts';
-import { withoutNode } from '../../configuration/imagined.ts';
 
 const MARKS: Readonly<Record<Finding['level'], string>> = {
   good: 'ok',

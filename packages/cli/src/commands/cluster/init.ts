@@ -1,12 +1,10 @@
+import { readCondition, waitForStatus, writeFirstDefaults } from '@holdfast/admin';
 import { type ControlClient, type DaemonReport, TOKEN_LIMITS } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { ownAddresses } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { writeFirstDefaults } from '../../configuration/first-defaults.ts';
-import { readCondition } from '../../status/wait-condition.ts';
-import { waitForStatus } from '../../status/wait-for-status.ts';
 
 /** `holdfast cluster init`. */
 export class ClusterInit extends HoldfastCommand {

@@ -1,7 +1,7 @@
+import { withEverythingStopped, withoutNode } from '@holdfast/admin';
 import { Flags } from '@oclif/core';
 import { waitForEnd } from '../../cluster/wait-for-end.ts';
 import { PlannedCommand } from '../../command/planned-command.ts';
-import { withEverythingStopped, withoutNode } from '../../configuration/imagined.ts';
 
 /** Above any sum of stop timeouts that makes sense; the members end by themselves. Milliseconds. */
 const LONGEST_MS = 3_600_000;

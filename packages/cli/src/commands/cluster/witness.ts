@@ -1,10 +1,9 @@
+import { fetchConfiguration, waitForStatus } from '@holdfast/admin';
 import type { ControlClient, StatusReport, StoreTrialRequest, StoreTrialsReport } from '@holdfast/client';
 import { listed } from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
-import { fetchConfiguration } from '../../configuration/edit-configuration.ts';
-import { waitForStatus } from '../../status/wait-for-status.ts';
 import { readKey } from '../../witness/read-key.ts';
 import { putStore, storeIn } from '../../witness/witness-options.ts';
 

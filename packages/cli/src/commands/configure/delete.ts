@@ -1,6 +1,6 @@
+import type { EditResult } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast configure delete ID...`: objects with what names them. */
 export class ConfigureDelete extends EditCommand {

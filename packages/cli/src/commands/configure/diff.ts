@@ -1,8 +1,6 @@
+import { configurationDifference, fetchVersion, secretParameters } from '@holdfast/admin';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { secretParameters } from '../../configuration/secret-parameters.ts';
-import { configurationDifference } from '../../history/configuration-difference.ts';
-import { fetchVersion } from '../../history/versions.ts';
 
 /** `holdfast configure diff N`: what was changed since a version. */
 export class ConfigureDiff extends HoldfastCommand {

@@ -1,8 +1,12 @@
+import {
+  type EditResult,
+  editText,
+  fetchConfiguration,
+  selectedIds,
+  showConfiguration,
+} from '@holdfast/admin';
 import { readStatements } from '@holdfast/formats';
 import { EditCommand } from '../../command/edit-command.ts';
-import { type EditResult, fetchConfiguration } from '../../configuration/edit-configuration.ts';
-import { editText } from '../../configuration/edit-text.ts';
-import { selectedIds, showConfiguration } from '../../configuration/show-configuration.ts';
 
 /** `holdfast configure edit`: the statements in an editor. */
 export class ConfigureEdit extends EditCommand {

@@ -1,10 +1,8 @@
+import type { EditResult } from '@holdfast/admin';
+import { readInput, statementText, takeFlags } from '@holdfast/admin';
 import { readStatements } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
-import { readInput } from '../../configuration/read-input.ts';
-import { statementText } from '../../configuration/statement-text.ts';
-import { takeFlags } from '../../configuration/take-flags.ts';
 import { OF_THE_DRAFT } from '../../crm/crm-levels.ts';
 
 /** `holdfast configure STATEMENT`: one statement, committed at once. */

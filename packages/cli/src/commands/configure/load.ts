@@ -1,10 +1,9 @@
+import { type EditResult, fetchConfiguration, readInput } from '@holdfast/admin';
 import { type ConfigurationDraft, keepingRecords, readStatements, statementId } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../../command/consent.ts';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
-import { type EditResult, fetchConfiguration } from '../../configuration/edit-configuration.ts';
-import { readInput } from '../../configuration/read-input.ts';
 
 /** `push` is the `replace` of crmsh that keeps options which the file does not name. */
 const METHODS = ['update', 'replace', 'push'];

@@ -1,7 +1,7 @@
+import type { EditResult } from '@holdfast/admin';
 import { modifyGroup } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast configure modgroup GROUP add|remove MEMBER`: the members of a group. */
 export class ConfigureModgroup extends EditCommand {

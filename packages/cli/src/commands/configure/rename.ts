@@ -1,7 +1,7 @@
+import type { EditResult } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast configure rename ID NEW`: another id, everywhere. */
 export class ConfigureRename extends EditCommand {

@@ -1,11 +1,15 @@
+import {
+  configurationDifference,
+  type EditResult,
+  fetchConfiguration,
+  fetchMembership,
+  fetchVersion,
+  planChange,
+  secretParameters,
+} from '@holdfast/admin';
 import { type Configuration, changeToJson, diffConfigurations, withRecordsOf } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
-import { planChange } from '../../configuration/change-plan.ts';
-import { type EditResult, fetchConfiguration } from '../../configuration/edit-configuration.ts';
-import { secretParameters } from '../../configuration/secret-parameters.ts';
-import { configurationDifference } from '../../history/configuration-difference.ts';
-import { fetchMembership, fetchVersion } from '../../history/versions.ts';
 
 /** `holdfast configure restore N`: the configuration as it was, in one transaction. */
 export class ConfigureRestore extends EditCommand {

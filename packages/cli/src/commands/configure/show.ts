@@ -1,9 +1,7 @@
+import { fetchConfiguration, secretParameters, showConfiguration, showXml } from '@holdfast/admin';
 import { configurationToJson, withoutSecrets } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { fetchConfiguration } from '../../configuration/edit-configuration.ts';
-import { secretParameters } from '../../configuration/secret-parameters.ts';
-import { showConfiguration, showXml } from '../../configuration/show-configuration.ts';
 
 /** `holdfast configure show`: the configuration as statements, XML or JSON. */
 export class ConfigureShow extends HoldfastCommand {

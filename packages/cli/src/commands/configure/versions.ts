@@ -1,8 +1,6 @@
+import { fetchVersions, readTime, timeText, type Version } from '@holdfast/admin';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { timeText } from '../../history/history-lines.ts';
-import { readTime } from '../../history/read-time.ts';
-import { fetchVersions, type Version } from '../../history/versions.ts';
 
 /** `holdfast configure versions`: each committed configuration with its number. */
 export class ConfigureVersions extends HoldfastCommand {

@@ -1,8 +1,8 @@
 import { hostname } from 'node:os';
+import { servePage } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { servePage } from '../../dashboard/page-program.ts';
 
 /** `holdfast dashboard`: the page, for this user on this machine. */
 export class Dashboard extends HoldfastCommand {

@@ -1,6 +1,6 @@
+import { reinitReplica } from '@holdfast/admin';
 import { Args } from '@oclif/core';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
-import { reinitReplica } from '../../database/restart-instance.ts';
 
 /** `holdfast db reinit NODE [ID]`. */
 export class DbReinit extends DatabaseCommand {

@@ -1,10 +1,5 @@
+import { describeStep, planRestart, type RestartStep, restartInTurn } from '@holdfast/admin';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
-import {
-  describeStep,
-  planRestart,
-  type RestartStep,
-  restartInTurn,
-} from '../../database/rolling-restart.ts';
 
 /** `holdfast db restart [ID]`. */
 export class DbRestart extends DatabaseCommand {

@@ -1,15 +1,16 @@
+import {
+  databaseAsJson,
+  formatDatabase,
+  paint,
+  previewChange,
+  readDatabases,
+  wantsColour,
+  withForecast,
+  withMaintenance,
+} from '@holdfast/admin';
 import { HoldfastError, visibleData } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { previewChange } from '../../configuration/change-plan.ts';
-import { formatDatabase } from '../../database/format-database.ts';
-import {
-  databaseAsJson,
-  readDatabases,
-  withForecast,
-  withMaintenance,
-} from '../../database/read-databases.ts';
-import { paint, wantsColour } from '../../status/paint.ts';
 
 /** `holdfast db status`. */
 export class DbStatus extends HoldfastCommand {

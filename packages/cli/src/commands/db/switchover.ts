@@ -1,6 +1,6 @@
+import { requireSwitchover, switchOver } from '@holdfast/admin';
 import { Flags } from '@oclif/core';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
-import { requireSwitchover, switchOver } from '../../database/switchover.ts';
 
 /** `holdfast db switchover [ID] [--to NODE]`. */
 export class DbSwitchover extends DatabaseCommand {

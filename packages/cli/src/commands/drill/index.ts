@@ -1,11 +1,10 @@
+import { nodesOf, withoutNode } from '@holdfast/admin';
 import { DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { PlannedCommand } from '../../command/planned-command.ts';
-import { withoutNode } from '../../configuration/imagined.ts';
 import { clockText, reportLines } from '../../drill/drill-reports.ts';
 import { followDrill } from '../../drill/follow-drill.ts';
-import { nodesOf } from '../../status/resource-state.ts';
 
 /** `holdfast drill RESOURCE`: is the forecast true? */
 export class Drill extends PlannedCommand {

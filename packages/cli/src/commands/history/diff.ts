@@ -1,10 +1,7 @@
+import { configurationDifference, fetchMoment, secretParameters, statusDifference } from '@holdfast/admin';
 import { withoutSecrets } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { secretParameters } from '../../configuration/secret-parameters.ts';
-import { configurationDifference } from '../../history/configuration-difference.ts';
-import { fetchMoment } from '../../history/moments.ts';
-import { statusDifference } from '../../history/status-difference.ts';
 
 /** `holdfast history diff A B`: what was different between two transitions. */
 export class HistoryDiff extends HoldfastCommand {

@@ -1,7 +1,6 @@
+import { type FetchedHistory, fetchHistory, historyLines } from '@holdfast/admin';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { type FetchedHistory, fetchHistory } from '../../history/fetch-history.ts';
-import { historyLines } from '../../history/history-lines.ts';
 
 /** `holdfast history`: what happened, on one screen. */
 export class History extends HoldfastCommand {

@@ -1,8 +1,7 @@
+import { fetchHistory, findStory, storyDetails } from '@holdfast/admin';
 import type { ControlClient, Story } from '@holdfast/client';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { fetchHistory, findStory } from '../../history/fetch-history.ts';
-import { storyDetails } from '../../history/history-lines.ts';
 
 /** `holdfast history show ID`: everything about one story. */
 export class HistoryShow extends HoldfastCommand {

@@ -1,5 +1,6 @@
 import { globSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { readTextFile } from '@holdfast/admin';
 import {
   type ForeignFile,
   type ImportResult,
@@ -7,7 +8,6 @@ import {
   type KeepalivedHost,
 } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import { readTextFile } from '../../configuration/read-input.ts';
 import { ImportCommand } from '../../import/import-command.ts';
 
 /** `holdfast import keepalived n1=FILE n2=FILE`. */

@@ -1,8 +1,8 @@
+import { type EditResult, fetchConfiguration } from '@holdfast/admin';
 import { findInBlocks, setNodeAttribute } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { NodeEditCommand } from '../../command/node-edit-command.ts';
 import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
-import { type EditResult, fetchConfiguration } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast node attribute NODE set|show|delete NAME [VALUE]`. */
 export class NodeAttribute extends NodeEditCommand {

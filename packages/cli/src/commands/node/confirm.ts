@@ -1,8 +1,8 @@
 import { userInfo } from 'node:os';
+import { withoutNode } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { PlannedCommand } from '../../command/planned-command.ts';
-import { withoutNode } from '../../configuration/imagined.ts';
 
 /** `holdfast node confirm NODE`: a person takes the place of a fence device. */
 export class NodeConfirm extends PlannedCommand {

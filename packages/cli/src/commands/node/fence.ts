@@ -1,7 +1,7 @@
+import { withoutNode } from '@holdfast/admin';
 import { Args, Flags } from '@oclif/core';
 import { followFencing } from '../../cluster/follow-fencing.ts';
 import { PlannedCommand } from '../../command/planned-command.ts';
-import { withoutNode } from '../../configuration/imagined.ts';
 
 /** `holdfast node fence NODE`. */
 export class NodeFence extends PlannedCommand {

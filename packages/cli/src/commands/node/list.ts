@@ -1,9 +1,8 @@
+import { formatNodes, paint, wantsColour } from '@holdfast/admin';
 import type { NodeReport } from '@holdfast/client';
 import { HoldfastError, visibleData } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { formatNodes } from '../../status/format-status.ts';
-import { paint, wantsColour } from '../../status/paint.ts';
 
 /** `holdfast node list`. */
 export class NodeList extends HoldfastCommand {

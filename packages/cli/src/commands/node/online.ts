@@ -1,8 +1,8 @@
+import type { EditResult } from '@holdfast/admin';
+import { previewChange } from '@holdfast/admin';
 import { type ConfigurationDraft, findInBlocks, setNodeSwitch } from '@holdfast/formats';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit-command.ts';
-import { previewChange } from '../../configuration/change-plan.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast node online [NODE]...`. */
 export class NodeOnline extends NodeEditCommand {

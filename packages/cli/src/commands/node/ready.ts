@@ -1,6 +1,6 @@
+import type { EditResult } from '@holdfast/admin';
 import { setNodeSwitch } from '@holdfast/formats';
 import { NODE_ARGS, NodeEditCommand } from '../../command/node-edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast node ready [NODE]`. */
 export class NodeReady extends NodeEditCommand {

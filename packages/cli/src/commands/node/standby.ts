@@ -1,8 +1,8 @@
+import { type EditResult, fetchConfiguration } from '@holdfast/admin';
 import { type ConfigurationDraft, findInBlocks, setNodeAttribute, setNodeSwitch } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit-command.ts';
-import { type EditResult, fetchConfiguration } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast node standby [NODE]...`. */
 export class NodeStandby extends NodeEditCommand {

@@ -1,8 +1,8 @@
+import { previewChange } from '@holdfast/admin';
 import { findInBlocks } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
-import { previewChange } from '../../configuration/change-plan.ts';
 
 /** `holdfast node status-attr NODE set|show|delete NAME [VALUE]`. */
 export class NodeStatusAttribute extends HoldfastCommand {

@@ -1,8 +1,8 @@
+import { type EditResult, fetchConfiguration } from '@holdfast/admin';
 import { findInBlocks, setNodeCapacity } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
 import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
-import { type EditResult, fetchConfiguration } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast node utilization NODE set|show|delete NAME [VALUE]`. */
 export class NodeUtilization extends EditCommand {

@@ -1,9 +1,7 @@
+import { formatPool, type PoolView, paint, previewChange, readPools, wantsColour } from '@holdfast/admin';
 import { HoldfastError, primitivesOf, visibleData } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { previewChange } from '../../configuration/change-plan.ts';
-import { formatPool, type PoolView, readPools } from '../../pool/format-pool.ts';
-import { paint, wantsColour } from '../../status/paint.ts';
 
 /** `holdfast pool status`. */
 export class PoolStatus extends HoldfastCommand {

@@ -1,10 +1,9 @@
+import type { EditResult } from '@holdfast/admin';
+import { endOf, isUnproven, LIFETIME_FLAGS, nodesOf, refuseStranger, reportsOf } from '@holdfast/admin';
 import { banNode } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
-import { endOf, LIFETIME_FLAGS } from '../../command/lifetime.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
-import { isUnproven, nodesOf, refuseStranger, reportsOf } from '../../status/resource-state.ts';
 
 /** `holdfast resource ban ID [NODE]`. */
 export class ResourceBan extends ResourceCommand {

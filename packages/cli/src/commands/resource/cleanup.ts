@@ -1,6 +1,6 @@
+import { withoutFailures } from '@holdfast/admin';
 import { Args } from '@oclif/core';
 import { PlannedCommand } from '../../command/planned-command.ts';
-import { withoutFailures } from '../../configuration/imagined.ts';
 
 /** `holdfast resource cleanup [ID] [NODE]`. */
 export class ResourceCleanup extends PlannedCommand {

@@ -1,8 +1,8 @@
+import type { EditResult } from '@holdfast/admin';
+import { refuseStranger } from '@holdfast/admin';
 import { type ConfigurationDraft, clearMoves } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
-import { refuseStranger } from '../../status/resource-state.ts';
 
 /** `holdfast resource clear ID [NODE]`. */
 export class ResourceClear extends EditCommand {

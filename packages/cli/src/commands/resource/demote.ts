@@ -1,7 +1,7 @@
+import type { EditResult } from '@holdfast/admin';
 import { setPromotion } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast resource demote ID`. */
 export class ResourceDemote extends EditCommand {

@@ -1,8 +1,8 @@
+import { previewChange } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { formatScore, HoldfastError, type NameValue, type NodeState, parseScore } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { previewChange } from '../../configuration/change-plan.ts';
 
 /** `holdfast resource failcount ID show|delete|set NODE [COUNT]`. */
 export class ResourceFailcount extends HoldfastCommand {

@@ -1,9 +1,8 @@
+import { formatResources, paint, wantsColour } from '@holdfast/admin';
 import type { ResourceReport } from '@holdfast/client';
 import { visibleData } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { formatResources } from '../../status/format-resources.ts';
-import { paint, wantsColour } from '../../status/paint.ts';
 
 /** `holdfast resource list`. */
 export class ResourceList extends HoldfastCommand {

@@ -1,7 +1,7 @@
+import { copiesOf, explainState, reportsOf } from '@holdfast/admin';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { copiesOf, explainState, reportsOf } from '../../status/resource-state.ts';
 
 /** `holdfast resource locate ID`. */
 export class ResourceLocate extends HoldfastCommand {

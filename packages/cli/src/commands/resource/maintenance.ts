@@ -1,7 +1,7 @@
+import type { EditResult } from '@holdfast/admin';
 import { setResourceMaintenance } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast resource maintenance ID [on|off]`. */
 export class ResourceMaintenance extends EditCommand {

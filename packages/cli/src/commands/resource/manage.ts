@@ -1,7 +1,7 @@
+import type { EditResult } from '@holdfast/admin';
 import { setManaged } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast resource manage ID`. */
 export class ResourceManage extends EditCommand {

@@ -1,3 +1,18 @@
+import {
+  type Destination,
+  editConfiguration,
+  endOf,
+  explainState,
+  fetchConfiguration,
+  isRunning,
+  LIFETIME_FLAGS,
+  MigrationWatch,
+  nodesOf,
+  previewChange,
+  refuseStranger,
+  refuseVainMove,
+  reportsOf,
+} from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import {
   banNode,
@@ -10,13 +25,7 @@ import {
 import { changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
-import { endOf, LIFETIME_FLAGS } from '../../command/lifetime.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
-import { previewChange } from '../../configuration/change-plan.ts';
-import { editConfiguration, fetchConfiguration } from '../../configuration/edit-configuration.ts';
-import { type Destination, refuseVainMove } from '../../configuration/refuse-vain-move.ts';
-import { MigrationWatch } from '../../status/migration-watch.ts';
-import { explainState, isRunning, nodesOf, refuseStranger, reportsOf } from '../../status/resource-state.ts';
 
 /** `holdfast resource move ID [NODE]`. */
 export class ResourceMove extends ResourceCommand {

@@ -1,8 +1,7 @@
+import { previewChange, primitivesIn } from '@holdfast/admin';
 import { HoldfastError, type OperationRecord, operationStatusText } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { previewChange } from '../../configuration/change-plan.ts';
-import { primitivesIn } from '../../configuration/primitives-in.ts';
 
 /** `holdfast resource operations [ID] [NODE]`. */
 export class ResourceOperations extends HoldfastCommand {

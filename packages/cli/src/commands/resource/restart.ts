@@ -1,3 +1,11 @@
+import {
+  editConfiguration,
+  fetchConfiguration,
+  HeldStop,
+  isPromoted,
+  isRunning,
+  isStopped,
+} from '@holdfast/admin';
 import { ConfigurationDraft, commandTarget, setResourceValue } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import type { PlanStep } from '@holdfast/simulate';
@@ -5,9 +13,6 @@ import { Args } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { exitFor, orInterrupted } from '../../command/interruption.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
-import { editConfiguration, fetchConfiguration } from '../../configuration/edit-configuration.ts';
-import { HeldStop } from '../../configuration/held-stop.ts';
-import { isPromoted, isRunning, isStopped } from '../../status/resource-state.ts';
 
 /** A stop ends by itself so long after the longest wait for it. Milliseconds. */
 const MARGIN_MS = 30_000;

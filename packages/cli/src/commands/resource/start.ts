@@ -1,9 +1,9 @@
+import type { EditResult } from '@holdfast/admin';
+import { isRunning, reportsOf } from '@holdfast/admin';
 import { resourcesNamed, setTargetRole } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { ResourceCommand } from '../../command/resource-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
-import { isRunning, reportsOf } from '../../status/resource-state.ts';
 
 /** `holdfast resource start ID...`. */
 export class ResourceStart extends ResourceCommand {

@@ -1,9 +1,9 @@
+import type { EditResult } from '@holdfast/admin';
+import { isStopped } from '@holdfast/admin';
 import { resourcesNamed, setTargetRole } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { ResourceCommand } from '../../command/resource-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
-import { isStopped } from '../../status/resource-state.ts';
 
 /** `holdfast resource stop ID...`. */
 export class ResourceStop extends ResourceCommand {

@@ -1,7 +1,7 @@
+import type { EditResult } from '@holdfast/admin';
 import { traceOperations } from '@holdfast/formats';
 import { Args, Flags } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
-import type { EditResult } from '../../configuration/edit-configuration.ts';
 
 /** `holdfast resource trace ID [OPERATION [INTERVAL]]`. */
 export class ResourceTrace extends EditCommand {

@@ -1,11 +1,9 @@
+import { explainState, previewChange, reportsOf, whyNow } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
 import { formatExplanation, type ResourceExplanation } from '@holdfast/policy-engine';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { previewChange } from '../../configuration/change-plan.ts';
-import { explainState, reportsOf } from '../../status/resource-state.ts';
-import { whyNow } from '../../status/why-now.ts';
 
 interface Explained {
   readonly transition: string;

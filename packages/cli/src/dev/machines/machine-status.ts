@@ -1,7 +1,7 @@
+import type { DevRecord } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { clientOf } from '../dev-faults.ts';
-import type { DevRecord } from '../dev-layout.ts';
 import type { Trial } from './read-trial.ts';
 
 /** Status as the first member that answers and has a quorum sees it. */

@@ -1,10 +1,8 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { type DevRecord, exampleFolder, findMember, readExample } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import { exampleFolder } from '../../example/example-files.ts';
-import { readExample } from '../../example/read-example.ts';
-import { type DevRecord, findMember } from '../dev-layout.ts';
 import { readTrial } from './read-trial.ts';
 import type { TriedDesign } from './start-design.ts';
 import { clientPlace, machinePlace, orderMachine } from './start-machines.ts';

@@ -1,8 +1,6 @@
-import { collectValues, readMachines } from '../../example/collect-values.ts';
-import { fillExample } from '../../example/fill-example.ts';
-import type { Example } from '../../example/read-example.ts';
+import type { Example } from '@holdfast/admin';
+import { collectValues, fillExample, findMember, readMachines } from '@holdfast/admin';
 import { clientOf } from '../dev-faults.ts';
-import { findMember } from '../dev-layout.ts';
 import { loadConfiguration, removeConfiguration } from '../load-configuration.ts';
 import { waitUntil } from '../wait-until.ts';
 import { activeMachine, isSettled, statusOf } from './machine-status.ts';

@@ -1,19 +1,19 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { HoldfastError } from '@holdfast/model';
-import { writeFirstDefaults } from '../../configuration/first-defaults.ts';
-import { clientOf } from '../dev-faults.ts';
 import {
   clearDirectory,
   type DevRecord,
   layOutMembers,
   refuseSecondCluster,
+  startOf,
   writeDevRecord,
+  writeFirstDefaults,
   writeMemberConfiguration,
-} from '../dev-layout.ts';
+} from '@holdfast/admin';
+import { HoldfastError } from '@holdfast/model';
+import { clientOf } from '../dev-faults.ts';
 import { answering, formCluster } from '../form-cluster.ts';
 import { loadConfiguration } from '../load-configuration.ts';
-import { startOf } from '../marked-processes.ts';
 import { waitUntil } from '../wait-until.ts';
 import { machineImage, neededFolders, writeHello } from './machine-image.ts';
 import { statusOf } from './machine-status.ts';

@@ -1,5 +1,5 @@
+import { OPTION_DEFAULTS, optionOrDefault } from '@holdfast/admin';
 import type { XmlElement } from '@holdfast/formats';
-import { OPTION_DEFAULTS, optionOrDefault } from '../../configuration/option-defaults.ts';
 import { misused } from '../pcs-words.ts';
 import { pairsIn, sectionOf } from './view-parts.ts';
 

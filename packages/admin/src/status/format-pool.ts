@@ -5,8 +5,8 @@ import {
   poolStateName,
   privateAttribute,
 } from '@holdfast/model';
-import { formatAge } from '../status/format-status.ts';
-import type { Paint } from '../status/paint.ts';
+import { formatAge } from './format-status.ts';
+import type { Paint } from './paint.ts';
 
 /** A pool of servers as the balancer on one machine tells it. */
 export interface PoolView extends PoolState {

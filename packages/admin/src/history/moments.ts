@@ -1,6 +1,6 @@
 import type { ControlClient } from '@holdfast/client';
 import type { ClusterInformation, Configuration } from '@holdfast/model';
-import { readSimulationInput } from '../simulate/read-input.ts';
+import { readSimulationInput } from '../simulation/read-input.ts';
 import { fetchVersion } from './versions.ts';
 
 /** The cluster as it was at some time. */

@@ -11,7 +11,7 @@ import {
   summarizeResource,
   whyHeldBack,
 } from '@holdfast/policy-engine';
-import { withLocalTime } from '../simulate/with-local-time.ts';
+import { withLocalTime } from '../simulation/with-local-time.ts';
 import type { CibFile } from './cib-file.ts';
 
 /** The state that a file holds, as a cluster tells its own. */

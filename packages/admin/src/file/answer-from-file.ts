@@ -8,7 +8,7 @@ import {
   revisionedConfigurationToJson,
   type TicketChange,
 } from '@holdfast/model';
-import { withLocalTime } from '../simulate/with-local-time.ts';
+import { withLocalTime } from '../simulation/with-local-time.ts';
 import { CibFile } from './cib-file.ts';
 
 /** Requests that only a running cluster can answer, in words. */

@@ -1,6 +1,6 @@
 import type { PoolServerState } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { formatPool, type PoolView } from '../src/pool/format-pool.ts';
+import { formatPool, type PoolView } from '../src/status/format-pool.ts';
 import { paint } from '../src/status/paint.ts';
 
 const POOL: PoolView = {

@@ -1,7 +1,7 @@
 import type { ControlClient, PreviewAnswer } from '@holdfast/client';
 import { type ClusterInformation, HoldfastError } from '@holdfast/model';
 import type { Plan } from '@holdfast/simulate';
-import { withLocalTime } from '../simulate/with-local-time.ts';
+import { withLocalTime } from '../simulation/with-local-time.ts';
 
 /** The state of the cluster now, and as it would be taken up after a change. */
 export interface Preview {

@@ -1,6 +1,6 @@
 import { HoldfastError, parseDurationMs } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { ruleDate } from '../configuration/timed-edit.ts';
+import { ruleDate } from './timed-edit.ts';
 
 /** The flag of commands whose constraint may end by itself. */
 export const LIFETIME_FLAGS = {

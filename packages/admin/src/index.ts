@@ -1,0 +1,105 @@
+/** @holdfast/admin: see README.md. */
+
+export { type AgentFindings, agentFindings } from './configuration/agent-findings.ts';
+export { planBetween, planChange, previewChange } from './configuration/change-plan.ts';
+export {
+  type CommitOptions,
+  commitDraft,
+  type EditResult,
+  editConfiguration,
+  fetchConfiguration,
+} from './configuration/edit-configuration.ts';
+export { type EditedText, editText } from './configuration/edit-text.ts';
+export { writeFirstDefaults } from './configuration/first-defaults.ts';
+export { HeldStop } from './configuration/held-stop.ts';
+export { withEverythingStopped, withoutFailures, withoutNode } from './configuration/imagined.ts';
+export {
+  adviceOf,
+  advisedActions,
+  describeAgent,
+  installedAgents,
+  seconds,
+} from './configuration/installed-agents.ts';
+export { endOf, LIFETIME_FLAGS } from './configuration/lifetime.ts';
+export { lostSafety } from './configuration/lost-safety.ts';
+export { OPTION_DEFAULTS, optionOrDefault } from './configuration/option-defaults.ts';
+export { primitivesIn } from './configuration/primitives-in.ts';
+export { readInput, readSecretInput, readStandardInput, readTextFile } from './configuration/read-input.ts';
+export { type Destination, refuseVainMove } from './configuration/refuse-vain-move.ts';
+export { secretParameters } from './configuration/secret-parameters.ts';
+export { SHOWN_SCHEMA, selectedIds, showConfiguration, showXml } from './configuration/show-configuration.ts';
+export { statementText } from './configuration/statement-text.ts';
+export { takeFlags } from './configuration/take-flags.ts';
+export { DatabaseProcedure } from './database/database-procedure.ts';
+export { readCluster } from './database/database-state.ts';
+export { formatDatabase } from './database/format-database.ts';
+export { databaseAsJson, readDatabases, withForecast, withMaintenance } from './database/read-databases.ts';
+export { reinitReplica } from './database/restart-instance.ts';
+export { describeStep, planRestart, type RestartStep, restartInTurn } from './database/rolling-restart.ts';
+export { requireSwitchover, switchOver } from './database/switchover.ts';
+export {
+  clearDirectory,
+  type DevClusterRecord,
+  type DevMember,
+  type DevRecord,
+  defaultDevDirectory,
+  devDirectory,
+  findMember,
+  isSupervised,
+  layOutMembers,
+  readDevRecord,
+  refuseSecondCluster,
+  writeDevRecord,
+  writeMemberConfiguration,
+} from './dev-cluster/dev-layout.ts';
+export { listMarkedProcesses, signalProcess, startOf } from './dev-cluster/marked-processes.ts';
+export {
+  type Ask,
+  collectValues,
+  isForSoMany,
+  machinesText,
+  readMachines,
+} from './example/collect-values.ts';
+export { Dialogue } from './example/dialogue.ts';
+export { exampleFolder, exampleNames, loadExample } from './example/example-files.ts';
+export { type ExampleValues, fillExample } from './example/fill-example.ts';
+export { demandMembers, ownMachinesOnly, withoutTakenAddress } from './example/place-in-cluster.ts';
+export { type Example, readExample } from './example/read-example.ts';
+export { configurationDifference } from './history/configuration-difference.ts';
+export { type FetchedHistory, fetchHistory, findStory } from './history/fetch-history.ts';
+export { historyLines, storyDetails, timeText } from './history/history-lines.ts';
+export { fetchMoment } from './history/moments.ts';
+export { dayBefore, readTime } from './history/read-time.ts';
+export { reportFiles } from './history/report-files.ts';
+export { statusDifference } from './history/status-difference.ts';
+export { fetchMembership, fetchVersion, fetchVersions, type Version } from './history/versions.ts';
+export { servePage } from './page-program.ts';
+export { readSimulationInput } from './simulation/read-input.ts';
+export type { SimulationRequest } from './simulation/simulation-request.ts';
+export { formatConfiguredNodes } from './status/configured-nodes.ts';
+export { formatPool, type PoolView, readPools } from './status/format-pool.ts';
+export { formatResources } from './status/format-resources.ts';
+export { formatNodes } from './status/format-status.ts';
+export { liveScores } from './status/live-scores.ts';
+export { MigrationWatch } from './status/migration-watch.ts';
+export { paint, wantsColour } from './status/paint.ts';
+export {
+  copiesOf,
+  explainState,
+  isPromoted,
+  isRunning,
+  isStopped,
+  isUnproven,
+  nodesOf,
+  refuseStranger,
+  reportsOf,
+} from './status/resource-state.ts';
+export { type StatusView, showStatus } from './status/show-status.ts';
+export { CHECK_EXIT, checkExit } from './status/simple-line.ts';
+export { readCondition } from './status/wait-condition.ts';
+export { waitForLasting } from './status/wait-for-lasting.ts';
+export { waitForStatus } from './status/wait-for-status.ts';
+export { ticketUsers, waitForTicketRelease } from './status/wait-for-ticket.ts';
+export { whyNow } from './status/why-now.ts';
+export { wrapText } from './status/wrap-text.ts';
+export { textFor } from './text-for.ts';
