@@ -42,6 +42,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'simulate',
   ],
   admin: ['client', 'formats', 'model', 'policy-engine', 'simulate'],
+  'crmsh-pcs': ['admin', 'client', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
   daemon: [
     'access',
     'executor',
@@ -56,7 +57,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'transport',
   ],
   dashboard: ['client', 'model', 'simulate'],
-  cli: ['admin', 'client', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
+  cli: ['admin', 'client', 'crmsh-pcs', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
   simulator: [
     'node',
     'ports',

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
-import { TOOL_NAMES } from '../../../packages/cli/src/crm/translate-tool.ts';
+import { TOOL_NAMES } from '../../../packages/crmsh-pcs/src/crm/translate-tool.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
 import { PROGRAMS, runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import type { ApiRequest, FenceReport } from '../../../packages/protocol/src/index.ts';

@@ -16,9 +16,9 @@ import {
   validateConfiguration,
 } from '@holdfast/model';
 import { agentFindings } from '../../../packages/admin/src/configuration/agent-findings.ts';
-import { namedAgent } from '../../../packages/cli/src/pcs/named-agent.ts';
-import { translatePcs } from '../../../packages/cli/src/pcs/translate-pcs.ts';
 import { runById } from '../../../packages/cli/test/run-by-id.ts';
+import { namedAgent } from '../../../packages/crmsh-pcs/src/pcs/named-agent.ts';
+import { translatePcs } from '../../../packages/crmsh-pcs/src/pcs/translate-pcs.ts';
 import { splitWords } from '../typed-words/split-words.ts';
 import { MOCK_AGENTS } from './mock-agents.ts';
 

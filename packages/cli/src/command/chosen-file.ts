@@ -1,4 +1,4 @@
-import { shadowFile } from '../crm/shadow-copies.ts';
+import { shadowFile } from '@holdfast/crmsh-pcs';
 
 /** Environment variable that names a file to work on in place of a cluster, as for Pacemaker's commands. */
 const FILE_VARIABLE = 'CIB_file';

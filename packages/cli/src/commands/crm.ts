@@ -1,13 +1,12 @@
 import { fetchConfiguration, readInput, takeFlags } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
+import { chosenCopy, scriptFile, tellLocalAgents, translateCrm, waitsForCluster } from '@holdfast/crmsh-pcs';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { Command } from '@oclif/core';
 import { chooseCopy, cibFileOf } from '../command/chosen-file.ts';
 import { connectHere } from '../command/connect-here.ts';
 import type { ChangeFlags } from '../command/edit-command.ts';
-import { isTyped, linesWithCommit, scriptLines } from '../crm/script-lines.ts';
-import { chosenCopy, scriptFile, translateCrm, waitsForCluster } from '../crm/translate-crm.ts';
-import { tellLocalAgents } from '../pcs/local-agents.ts';
+import { isTyped, linesWithCommit, scriptLines } from '../shell/script-lines.ts';
 import { Configure } from './configure/index.ts';
 
 /** A statement behind `crm configure`: in a file, too, agents may speak against it, as crmsh lets them. */

@@ -6,20 +6,25 @@ import {
   waitForStatus,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
+import type { PcsView } from '@holdfast/crmsh-pcs';
+import {
+  forceFlags,
+  levelsBelow,
+  linesOfList,
+  misused,
+  namedAgent,
+  type PcsCall,
+  primitivesIn,
+  readPcsWords,
+  refuseAffected,
+  tellLocalAgents,
+  translatePcs,
+  withoutTags,
+} from '@holdfast/crmsh-pcs';
 import { type ConfigurationDraft, formatCib, readXml } from '@holdfast/formats';
 import { HoldfastError, parseDurationMs } from '@holdfast/model';
 import type { PlanStep } from '@holdfast/simulate';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
-import { forceFlags } from '../crm/translate-crm.ts';
-import { tellLocalAgents } from '../pcs/local-agents.ts';
-import { namedAgent } from '../pcs/named-agent.ts';
-import { primitivesIn, withoutTags } from '../pcs/pcs-objects.ts';
-import { linesOfList } from '../pcs/pcs-status.ts';
-import { misused, type PcsCall, readPcsWords } from '../pcs/pcs-words.ts';
-import { refuseAffected } from '../pcs/refuse-affected.ts';
-import { translatePcs } from '../pcs/translate-pcs.ts';
-import { levelsBelow } from '../pcs/views/object-views.ts';
-import type { PcsView } from '../pcs/views/view-of.ts';
 import { answerHere } from '../tool/answer-here.ts';
 
 /** Time that `--wait` without a number waits. */

@@ -1,11 +1,10 @@
 import { createInterface, type Interface } from 'node:readline/promises';
+import { describeLocalAgents, withFlags } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import { Errors, Flags } from '@oclif/core';
 import { takeCopy } from '../command/chosen-file.ts';
 import { explainError } from '../command/explain-error.ts';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
-import { withFlags } from '../crm/crm-arguments.ts';
-import { describeLocalAgents } from '../pcs/local-agents.ts';
 import { openSession } from '../shell/open-session.ts';
 import type { ShellSession } from '../shell/shell-session.ts';
 

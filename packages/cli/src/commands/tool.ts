@@ -1,7 +1,7 @@
+import { translateTool } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import { Command } from '@oclif/core';
 import { takeDestination } from '../command/chosen-file.ts';
-import { translateTool } from '../crm/translate-tool.ts';
 import { quickTool } from '../tool/quick-tool.ts';
 
 /** `holdfast tool NAME ...`: what stands behind programs that the daemon does not answer itself. */

@@ -1,7 +1,6 @@
+import { LEVELS, OF_THE_DRAFT, PCS_COMMANDS, ROOT } from '@holdfast/crmsh-pcs';
 import { type AgentMetadata, STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { CLUSTER_OPTIONS, RESOURCE_META } from '@holdfast/model';
-import { LEVELS, OF_THE_DRAFT, ROOT } from '../crm/crm-levels.ts';
-import { PCS_COMMANDS } from '../pcs/pcs-commands.ts';
 import { operationWords, pairsOf, parametersOf, valuesOf } from './complete-values.ts';
 
 /** Names that a cluster knows now. */

@@ -1,5 +1,6 @@
 import type { EditedText } from '@holdfast/admin';
 import { optionOrDefault, SHOWN_SCHEMA, showConfiguration, showXml } from '@holdfast/admin';
+import { replacementOf, wholeWord } from '@holdfast/crmsh-pcs';
 import {
   bondWeakly,
   ConfigurationDraft,
@@ -23,8 +24,6 @@ import {
   type RevisionedConfiguration,
   validateConfiguration,
 } from '@holdfast/model';
-import { replacementOf } from '../crm/crm-replacements.ts';
-import { wholeWord } from '../crm/whole-word.ts';
 import { setDefaultTimeouts } from './default-timeouts.ts';
 import type { Preferences } from './preferences.ts';
 import type { ShellHost } from './shell-host.ts';

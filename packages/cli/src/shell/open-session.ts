@@ -10,11 +10,11 @@ import {
   secretParameters,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
+import { shadowFile } from '@holdfast/crmsh-pcs';
 import { HoldfastError, withoutSecrets } from '@holdfast/model';
 import { connectHere } from '../command/connect-here.ts';
 import { consentFor } from '../command/consent.ts';
 import { knownNames } from '../complete/known-names.ts';
-import { shadowFile } from '../crm/shadow-copies.ts';
 import type { ShellHost } from './shell-host.ts';
 import { ShellSession } from './shell-session.ts';
 

@@ -1,12 +1,16 @@
 import { formatConfiguredNodes } from '@holdfast/admin';
+import {
+  LEVELS as COMMANDS,
+  helpTopic,
+  LEVELS_IN_CONFIGURE,
+  ROOT,
+  splitLine,
+  translateCrm,
+  wholeWord,
+} from '@holdfast/crmsh-pcs';
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { completeWords } from '../complete/complete-words.ts';
-import { LEVELS as COMMANDS, LEVELS_IN_CONFIGURE, ROOT } from '../crm/crm-levels.ts';
-import { helpTopic } from '../crm/help-topic.ts';
-import { splitLine } from '../crm/split-line.ts';
-import { translateCrm } from '../crm/translate-crm.ts';
-import { wholeWord } from '../crm/whole-word.ts';
 import { CONFIGURE_COMMANDS, ConfigureLevel } from './configure-level.ts';
 import { Preferences } from './preferences.ts';
 import type { ShellHost } from './shell-host.ts';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
+import { shadowNames, writeShadow } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
-import { shadowNames, writeShadow } from '../crm/shadow-copies.ts';
 import type { ShellHost } from './shell-host.ts';
 
 /** Commands of the level `cib`. */

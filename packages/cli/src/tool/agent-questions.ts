@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { installedAgents } from '@holdfast/admin';
+import { tellLocalAgents } from '@holdfast/crmsh-pcs';
 import { formatXml, readXml, type XmlElement } from '@holdfast/formats';
 import { type CommandAnswer, type CommandCall, isXmlAsked, resultXml } from '@holdfast/pacemaker-tools';
 import { cibFileOf } from '../command/chosen-file.ts';
 import { connectHere } from '../command/connect-here.ts';
-import { tellLocalAgents } from '../pcs/local-agents.ts';
 
 const STANDARDS = ['ocf', 'lsb', 'service', 'systemd', 'stonith'];
 const QUESTIONS = [

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { shadowFile, writeShadow } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import {
   answerInForm,
@@ -11,7 +12,6 @@ import {
 } from '@holdfast/pacemaker-tools';
 import { cibFileOf, type Destination } from '../command/chosen-file.ts';
 import { connectHere } from '../command/connect-here.ts';
-import { shadowFile, writeShadow } from '../crm/shadow-copies.ts';
 import { answerAboutAgents, answerAboutFenceAgents } from './agent-questions.ts';
 import { ClientCluster } from './client-cluster.ts';
 import { ProgramInput } from './program-input.ts';

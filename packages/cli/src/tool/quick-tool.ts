@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
+import { isAsked } from '@holdfast/crmsh-pcs';
 import { PROGRAMS } from '@holdfast/pacemaker-tools';
 import type { Destination } from '../command/chosen-file.ts';
 import { endQuietlyWithoutReader } from '../command/end-quietly.ts';
-import { isAsked } from '../crm/translate-tool.ts';
 import { answerHere } from './answer-here.ts';
 
 /**

@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
 import { describeAgent } from '@holdfast/admin';
+import { tellLocalAgents } from '@holdfast/crmsh-pcs';
 import { type AgentMetadata, parseAgentMetadata } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { agentPage } from '../../agents/agent-page.ts';
 import { AgentProgram } from '../../agents/agent-program.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
-import { tellLocalAgents } from '../../pcs/local-agents.ts';
 
 /** `holdfast agent docs AGENT|FILE`. */
 export class AgentDocs extends HoldfastCommand {

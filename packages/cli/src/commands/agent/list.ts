@@ -1,9 +1,8 @@
 import { installedAgents } from '@holdfast/admin';
+import { type AgentQuestion, agentQuestion, answerInShort, tellLocalAgents } from '@holdfast/crmsh-pcs';
 import { EXIT } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
-import { type AgentQuestion, agentQuestion, answerInShort } from '../../crm/agent-questions.ts';
-import { tellLocalAgents } from '../../pcs/local-agents.ts';
 
 /** Members that have an agent, and what is known of the others. */
 interface Spread {

@@ -1,8 +1,8 @@
 import { describeAgent, seconds, wrapText } from '@holdfast/admin';
+import { tellLocalAgents } from '@holdfast/crmsh-pcs';
 import type { AgentMetadata, AgentParameter } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { tellLocalAgents } from '../../pcs/local-agents.ts';
 
 /** `holdfast agent show AGENT`. */
 export class AgentShow extends HoldfastCommand {

@@ -1,9 +1,9 @@
+import { programOf } from '@holdfast/crmsh-pcs';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { AgentProgram } from '../../agents/agent-program.ts';
 import { OcfRules, type RuleResult } from '../../agents/ocf-rules.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { programOf } from '../../pcs/local-agents.ts';
 
 /** `holdfast agent test FILE [NAME=VALUE...]`. */
 export class AgentTest extends HoldfastCommand {

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { configurationDifference, fetchConfiguration, secretParameters } from '@holdfast/admin';
+import { deleteShadow, shadowFile, shadowNames, writeShadow } from '@holdfast/crmsh-pcs';
 import { printConfiguration, readConfiguration } from '@holdfast/formats';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { deleteShadow, shadowFile, shadowNames, writeShadow } from '../../crm/shadow-copies.ts';
 import { ConfigureLoad } from './load.ts';
 
 const ACTIONS = ['list', 'new', 'reset', 'diff', 'delete', 'commit'];

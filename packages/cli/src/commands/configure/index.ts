@@ -1,9 +1,9 @@
 import type { EditResult } from '@holdfast/admin';
 import { readInput, statementText, takeFlags } from '@holdfast/admin';
+import { OF_THE_DRAFT } from '@holdfast/crmsh-pcs';
 import { readStatements } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
-import { OF_THE_DRAFT } from '../../crm/crm-levels.ts';
 
 /** `holdfast configure STATEMENT`: one statement, committed at once. */
 export class Configure extends EditCommand {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { statementText } from '../../admin/src/configuration/statement-text.ts';
 import { takeFlags } from '../../admin/src/configuration/take-flags.ts';
-import { scriptLines } from '../src/crm/script-lines.ts';
+import { scriptLines } from '../../cli/src/shell/script-lines.ts';
 import { asLine, chosenCopy, scriptFile, translateCrm, waitsForCluster } from '../src/crm/translate-crm.ts';
 
 describe('command lines of crmsh', () => {

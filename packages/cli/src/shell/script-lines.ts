@@ -1,7 +1,7 @@
+import { LEVELS } from '@holdfast/crmsh-pcs';
 import { ConfigurationDraft, readStatements } from '@holdfast/formats';
 import { type Configuration, HoldfastError } from '@holdfast/model';
-import { CONFIGURE_COMMANDS } from '../shell/configure-level.ts';
-import { LEVELS } from './crm-levels.ts';
+import { CONFIGURE_COMMANDS } from './configure-level.ts';
 
 /**
  * Lines of a script that does more than to configure, for the shell; undefined for a text of statements, which is
