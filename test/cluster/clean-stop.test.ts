@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
-import { findReturnedCopies, ServicePoller } from '../../packages/cli/src/dev/service-poller.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
+import { findReturnedCopies, ServicePoller } from '../../packages/lab/src/service-poller.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 

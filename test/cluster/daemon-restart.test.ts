@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf, failResource, killMember } from '../../packages/cli/src/dev/dev-faults.ts';
+import { clientOf, failResource, killMember } from '../../packages/lab/src/dev-faults.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 

@@ -10,8 +10,8 @@ import {
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { listMarkedProcesses } from '../../packages/admin/src/dev-cluster/marked-processes.ts';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
-import { loadConfiguration } from '../../packages/cli/src/dev/load-configuration.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
+import { loadConfiguration } from '../../packages/lab/src/load-configuration.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';

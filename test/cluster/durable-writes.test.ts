@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { ConfigurationChange } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { signalProcess } from '../../packages/admin/src/dev-cluster/marked-processes.ts';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { randomNumbers } from './random-numbers.ts';

@@ -4,16 +4,13 @@ import { join } from 'node:path';
 import { eventText } from '@holdfast/client';
 import { type ClusterEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
-import { noInstalledMachines } from '../../packages/cli/src/dev/machines/installed-machine.ts';
-import { readDesign } from '../../packages/cli/src/dev/machines/run-design.ts';
-import { loadDesign, unloadDesign } from '../../packages/cli/src/dev/machines/start-design.ts';
-import { missingPrograms } from '../../packages/cli/src/dev/machines/start-machines.ts';
-import {
-  startTrialMachines,
-  type TrialMachines,
-} from '../../packages/cli/src/dev/machines/trial-machines.ts';
-import { type DesignResult, measureDesign } from '../../packages/cli/src/dev/machines/try-design.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
+import { noInstalledMachines } from '../../packages/lab/src/machines/installed-machine.ts';
+import { readDesign } from '../../packages/lab/src/machines/run-design.ts';
+import { loadDesign, unloadDesign } from '../../packages/lab/src/machines/start-design.ts';
+import { missingPrograms } from '../../packages/lab/src/machines/start-machines.ts';
+import { startTrialMachines, type TrialMachines } from '../../packages/lab/src/machines/trial-machines.ts';
+import { type DesignResult, measureDesign } from '../../packages/lab/src/machines/try-design.ts';
 import { ROOT } from './loopback-cluster.ts';
 
 /** Designs that share machines, one after the other, by the number of these. */

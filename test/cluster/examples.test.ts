@@ -10,13 +10,13 @@ import {
   groupOf,
   noInstalledMachines,
   removeMachineGroup,
-} from '../../packages/cli/src/dev/machines/installed-machine.ts';
-import { activeMachine, canBeLost, statusOf } from '../../packages/cli/src/dev/machines/machine-status.ts';
-import { readDesign } from '../../packages/cli/src/dev/machines/run-design.ts';
-import { runPlaced } from '../../packages/cli/src/dev/machines/run-program.ts';
-import { disksOf } from '../../packages/cli/src/dev/machines/serve-machines.ts';
-import { startDesign } from '../../packages/cli/src/dev/machines/start-design.ts';
-import { machinePlace, orderMachine } from '../../packages/cli/src/dev/machines/start-machines.ts';
+} from '../../packages/lab/src/machines/installed-machine.ts';
+import { activeMachine, canBeLost, statusOf } from '../../packages/lab/src/machines/machine-status.ts';
+import { readDesign } from '../../packages/lab/src/machines/run-design.ts';
+import { runPlaced } from '../../packages/lab/src/machines/run-program.ts';
+import { disksOf } from '../../packages/lab/src/machines/serve-machines.ts';
+import { startDesign } from '../../packages/lab/src/machines/start-design.ts';
+import { machinePlace, orderMachine } from '../../packages/lab/src/machines/start-machines.ts';
 import { TABLE, TOGETHER } from './example-designs.ts';
 import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';

@@ -5,7 +5,7 @@ import type { HoldfastError } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { signalProcess } from '../../packages/admin/src/dev-cluster/marked-processes.ts';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 

@@ -7,7 +7,7 @@ import { encodeEnvelope } from '@holdfast/protocol';
 import { generateIdentity, type Identity, Libp2pTransport, loadIdentity } from '@holdfast/transport';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Configure } from '../../packages/cli/src/commands/configure/index.ts';
-import { clientOf, killMember } from '../../packages/cli/src/dev/dev-faults.ts';
 import { runAt } from '../../packages/cli/test/run-command.ts';
+import { clientOf, killMember } from '../../packages/lab/src/dev-faults.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf, killMember } from '../../packages/cli/src/dev/dev-faults.ts';
-import { loadConfiguration } from '../../packages/cli/src/dev/load-configuration.ts';
+import { clientOf, killMember } from '../../packages/lab/src/dev-faults.ts';
+import { loadConfiguration } from '../../packages/lab/src/load-configuration.ts';
 import { killService, processOf } from './killed-service.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';

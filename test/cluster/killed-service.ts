@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DevCluster } from '../../packages/cli/src/dev/dev-cluster.ts';
+import type { DevCluster } from '../../packages/lab/src/dev-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
 /** Times after the end of a service's process, in milliseconds. */

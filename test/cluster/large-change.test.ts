@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { ConfigurationChange, HoldfastError } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { largeChange } from '../bench/main-loop/large-change.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';

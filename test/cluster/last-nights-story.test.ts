@@ -11,7 +11,7 @@ import {
   failResource,
   healMember,
   killMember,
-} from '../../packages/cli/src/dev/dev-faults.ts';
+} from '../../packages/lab/src/dev-faults.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

@@ -6,7 +6,7 @@ import {
   type DevCluster,
   type DevClusterOptions,
   startDevCluster,
-} from '../../packages/cli/src/dev/dev-cluster.ts';
+} from '../../packages/lab/src/dev-cluster.ts';
 import { OWN_PORT } from './own-places.ts';
 
 /** Root of the repository. */

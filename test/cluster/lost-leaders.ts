@@ -4,8 +4,8 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
-import type { DevCluster } from '../../packages/cli/src/dev/dev-cluster.ts';
-import { clientOf, killMember } from '../../packages/cli/src/dev/dev-faults.ts';
+import type { DevCluster } from '../../packages/lab/src/dev-cluster.ts';
+import { clientOf, killMember } from '../../packages/lab/src/dev-faults.ts';
 import { until } from './namespaces/run-command.ts';
 
 /** Record of one cluster whose leader was killed again and again. */

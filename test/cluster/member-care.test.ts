@@ -4,8 +4,8 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { ClusterStop } from '../../packages/cli/src/commands/cluster/stop.ts';
 import { Configure } from '../../packages/cli/src/commands/configure/index.ts';
 import { NodeAddress } from '../../packages/cli/src/commands/node/address.ts';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
 import { type Runnable, runAt } from '../../packages/cli/test/run-command.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

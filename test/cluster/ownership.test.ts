@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 

@@ -12,8 +12,8 @@ import { NodeFence } from '../../packages/cli/src/commands/node/fence.ts';
 import { ResourceMove } from '../../packages/cli/src/commands/resource/move.ts';
 import { ResourceStop } from '../../packages/cli/src/commands/resource/stop.ts';
 import { Simulate } from '../../packages/cli/src/commands/simulate.ts';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
 import { type Outcome, type Runnable, runAt } from '../../packages/cli/test/run-command.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 
 /** Text that a person at the command line is told before a change is made to a running cluster. */

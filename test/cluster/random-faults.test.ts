@@ -9,8 +9,8 @@ import {
   killMember,
   pauseMember,
   resumeMember,
-} from '../../packages/cli/src/dev/dev-faults.ts';
-import { findReturnedCopies, ServicePoller } from '../../packages/cli/src/dev/service-poller.ts';
+} from '../../packages/lab/src/dev-faults.ts';
+import { findReturnedCopies, ServicePoller } from '../../packages/lab/src/service-poller.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { randomNumbers } from './random-numbers.ts';

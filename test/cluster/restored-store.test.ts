@@ -2,7 +2,7 @@ import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../packages/admin/src/dev-cluster/dev-layout.ts';
-import { clientOf, killMember } from '../../packages/cli/src/dev/dev-faults.ts';
+import { clientOf, killMember } from '../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

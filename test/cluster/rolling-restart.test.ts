@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Maintenance } from '../../packages/cli/src/commands/maintenance.ts';
-import { clientOf } from '../../packages/cli/src/dev/dev-faults.ts';
-import { ServicePoller } from '../../packages/cli/src/dev/service-poller.ts';
 import { runAt } from '../../packages/cli/test/run-command.ts';
+import { clientOf } from '../../packages/lab/src/dev-faults.ts';
+import { ServicePoller } from '../../packages/lab/src/service-poller.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runTour } from '../../packages/cli/src/dev/tour.ts';
+import { runTour } from '../../packages/lab/src/tour.ts';
 import { ROOT } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { OWN_PORT } from './own-places.ts';

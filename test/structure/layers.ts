@@ -43,6 +43,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   admin: ['client', 'formats', 'model', 'policy-engine', 'simulate'],
   'crmsh-pcs': ['admin', 'client', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
+  lab: ['admin', 'client', 'formats', 'model'],
   daemon: [
     'access',
     'executor',
@@ -57,7 +58,17 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'transport',
   ],
   dashboard: ['client', 'model', 'simulate'],
-  cli: ['admin', 'client', 'crmsh-pcs', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
+  cli: [
+    'admin',
+    'client',
+    'crmsh-pcs',
+    'formats',
+    'lab',
+    'model',
+    'pacemaker-tools',
+    'policy-engine',
+    'simulate',
+  ],
   simulator: [
     'node',
     'ports',

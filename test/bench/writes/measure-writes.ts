@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
-import { startDevCluster } from '../../../packages/cli/src/dev/dev-cluster.ts';
-import { clientOf } from '../../../packages/cli/src/dev/dev-faults.ts';
+import { startDevCluster } from '../../../packages/lab/src/dev-cluster.ts';
+import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
 /** Clock ticks of /proc/PID/stat. */

@@ -3,9 +3,9 @@ import {
   changeImage,
   type Disks,
   noInstalledMachines as noMachines,
-} from '../../../packages/cli/src/dev/machines/installed-machine.ts';
+} from '../../../packages/lab/src/machines/installed-machine.ts';
 
-export { type Disks, InstalledMachine } from '../../../packages/cli/src/dev/machines/installed-machine.ts';
+export { type Disks, InstalledMachine } from '../../../packages/lab/src/machines/installed-machine.ts';
 
 /** Prints files whose name has the product's in it, wherever one could be left. */
 export const TRACES =

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { loadConfiguration } from '../../../packages/cli/src/dev/load-configuration.ts';
 import { isUnheard, type StatusReport } from '../../../packages/client/src/index.ts';
+import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
 import { AddressObserver } from './address-observer.ts';
 import { Machine } from './machine.ts';
 import { PowerControl } from './power-control.ts';

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
-import { Switch as Networks } from '../../../packages/cli/src/dev/machines/switch.ts';
+import { Switch as Networks } from '../../../packages/lab/src/machines/switch.ts';
 import { converse, follow, until } from './run-command.ts';
 
 export {
@@ -8,7 +8,7 @@ export {
   CLIENT_ADDRESS,
   NETWORKS,
   type Network,
-} from '../../../packages/cli/src/dev/machines/switch.ts';
+} from '../../../packages/lab/src/machines/switch.ts';
 
 /** The network between machines of a test, in a namespace that a process of its own holds. */
 export class Switch extends Networks {

@@ -1,5 +1,5 @@
+import { runDev } from '@holdfast/lab';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
-import { runDev } from '../dev/run-dev.ts';
 
 /** `holdfast dev`: a cluster of real daemons on this machine, to try things. */
 export class Dev extends HoldfastCommand {

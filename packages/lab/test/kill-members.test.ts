@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { DevMember } from '../../admin/src/dev-cluster/dev-layout.ts';
 import { listMarkedProcesses, signalProcess } from '../../admin/src/dev-cluster/marked-processes.ts';
-import { killMembers } from '../src/dev/dev-supervisor.ts';
+import { killMembers } from '../src/dev-supervisor.ts';
 
 test('what a member starts while it is being killed does not outlive it', async () => {
   const marker = `test-${randomUUID()}`;

@@ -1,7 +1,7 @@
 import type { StatusReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { canBeLost } from '../src/dev/machines/machine-status.ts';
-import type { Trial } from '../src/dev/machines/read-trial.ts';
+import { canBeLost } from '../src/machines/machine-status.ts';
+import type { Trial } from '../src/machines/read-trial.ts';
 
 const trial = { active: 'address' } as Trial;
 

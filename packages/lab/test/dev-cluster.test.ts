@@ -15,11 +15,11 @@ import {
   writeDevRecord,
 } from '../../admin/src/dev-cluster/dev-layout.ts';
 import { startOf } from '../../admin/src/dev-cluster/marked-processes.ts';
-import { fillTemplate } from '../src/dev/dev-cluster.ts';
-import { runDev } from '../src/dev/run-dev.ts';
-import { findReturnedCopies, type PollSample } from '../src/dev/service-poller.ts';
-import { statusLines } from '../src/dev/status-line.ts';
-import { TimelineRecorder } from '../src/dev/timeline.ts';
+import { fillTemplate } from '../src/dev-cluster.ts';
+import { runDev } from '../src/run-dev.ts';
+import { findReturnedCopies, type PollSample } from '../src/service-poller.ts';
+import { statusLines } from '../src/status-line.ts';
+import { TimelineRecorder } from '../src/timeline.ts';
 
 describe('layout of a development cluster', () => {
   test('gives each member its own addresses, folder and mark', () => {

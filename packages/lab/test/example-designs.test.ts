@@ -18,7 +18,7 @@ import {
   newCluster,
 } from '../../admin/src/example/foretell.ts';
 import type { Example } from '../../admin/src/example/read-example.ts';
-import { readDesign } from '../src/dev/machines/run-design.ts';
+import { readDesign } from '../src/machines/run-design.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const OCF_ROOT = '/usr/lib/ocf';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { reserveSubnet } from '../src/dev/free-address.ts';
+import { reserveSubnet } from '../src/free-address.ts';
 
 test('a reserved subnet is not given out again before its release, although no daemon listens there', async () => {
   const reserve = () => reserveSubnet('/the/same/directory', { nodes: 3, links: 2, port: 7419 });

@@ -1,0 +1,2 @@
+/** @holdfast/lab: see README.md. */
+export { runDev } from './run-dev.ts';
