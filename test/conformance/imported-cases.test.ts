@@ -1,4 +1,5 @@
-import { decodeText, importPacemaker, printConfiguration, readConfiguration } from '@holdfast/formats';
+import { decodeText, printConfiguration, readConfiguration } from '@holdfast/formats';
+import { importPacemaker } from '@holdfast/importers';
 import { validateConfiguration } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
 import { CASE_FOLDERS, listCases, readInput } from './scheduler/case-files.ts';

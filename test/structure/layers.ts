@@ -44,6 +44,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   admin: ['client', 'formats', 'model', 'policy-engine', 'simulate'],
   'crmsh-pcs': ['admin', 'client', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
   lab: ['admin', 'client', 'formats', 'model'],
+  importers: ['formats', 'model'],
   daemon: [
     'access',
     'executor',
@@ -63,6 +64,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'client',
     'crmsh-pcs',
     'formats',
+    'importers',
     'lab',
     'model',
     'pacemaker-tools',

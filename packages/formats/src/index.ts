@@ -17,11 +17,14 @@ export { type AgentMetadataResult, parseAgentMetadata } from './agent-metadata/p
 export { pidFileOf } from './agent-metadata/pid-file.ts';
 export { suggestAgent } from './agent-metadata/suggest-name.ts';
 export type { CibWarning } from './cib-xml/element-reader.ts';
+export { childOf } from './cib-xml/element-reader.ts';
 export { formatCib, formatEntity } from './cib-xml/format-cib.ts';
 export { escapeAttribute, formatXml, type XmlOutput } from './cib-xml/format-xml.ts';
 export { type ParseCibOptions, parseCib } from './cib-xml/parse-cib.ts';
 export { readEntities } from './cib-xml/read-entity.ts';
+export { MOVED_OPTIONS } from './cib-xml/upgrade/upgrade-legacy-options.ts';
 export { readXml, type XmlElement, type XmlLimits } from './cib-xml/xml-element.ts';
+export type { XmlEvents } from './cib-xml/xml-scanner.ts';
 export {
   type ParseStatementsOptions,
   parseStatement,
@@ -36,7 +39,7 @@ export {
   showObjects,
 } from './crm-syntax/print-configuration.ts';
 export { nameMatcher, type PrintOptions, printStatement } from './crm-syntax/print-statement.ts';
-export { assignment } from './crm-syntax/print-values.ts';
+export { assignment, assignments, quote } from './crm-syntax/print-values.ts';
 export { canonicalStatement } from './crm-syntax/same-statement.ts';
 export * from './crm-syntax/statement.ts';
 export { type AdvisedAction, adviseOperations } from './edit/advise-operations.ts';
@@ -56,11 +59,8 @@ export { setMetaValue, setPromotion } from './edit/set-meta-value.ts';
 export { setObjectValue } from './edit/set-object-value.ts';
 export { endStop, stopUntil } from './edit/timed-stop.ts';
 export * from './edit/trace-operations.ts';
+export { resourcesOf } from './edit/without-resource.ts';
 export { formatActionGraph } from './graph/format-action-graph.ts';
 export { parseActionGraph } from './graph/parse-action-graph.ts';
-export * from './import/import-result.ts';
-export { importKeepalived } from './keepalived/import-keepalived.ts';
-export type { KeepalivedHost } from './keepalived/read-lines.ts';
-export { importPacemaker, type PacemakerFiles } from './pacemaker/import-pacemaker.ts';
 export { decodeText } from './text/decode-text.ts';
 export { isXml, type ReadTextOptions, readConfiguration, readStatements } from './text/read-text.ts';

@@ -1,13 +1,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readInput } from '@holdfast/admin';
+import { printConfiguration } from '@holdfast/formats';
 import {
   type ForeignFile,
   formatImportNotes,
   type ImportResult,
   type NodeAttribute,
-  printConfiguration,
-} from '@holdfast/formats';
+} from '@holdfast/importers';
 import { HoldfastError, shellWord, withoutSecrets } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';

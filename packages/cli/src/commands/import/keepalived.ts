@@ -6,7 +6,7 @@ import {
   type ImportResult,
   importKeepalived,
   type KeepalivedHost,
-} from '@holdfast/formats';
+} from '@holdfast/importers';
 import { HoldfastError } from '@holdfast/model';
 import { ImportCommand } from '../../import/import-command.ts';
 

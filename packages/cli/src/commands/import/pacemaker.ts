@@ -1,4 +1,4 @@
-import { type ForeignFile, type ImportResult, importPacemaker } from '@holdfast/formats';
+import { type ForeignFile, type ImportResult, importPacemaker } from '@holdfast/importers';
 import { Args, Flags } from '@oclif/core';
 import { ImportCommand } from '../../import/import-command.ts';
 import { addressesOf, ownCib, ownFiles } from '../../import/pacemaker-files.ts';

@@ -1,11 +1,6 @@
 import { isMemberName } from '@holdfast/model';
 import { importCorosync } from '../corosync/import-corosync.ts';
-import {
-  type ForeignFile,
-  ImportList,
-  type ImportResult,
-  type MachineSettings,
-} from '../import/import-result.ts';
+import { type ForeignFile, ImportList, type ImportResult, type MachineSettings } from '../import-result.ts';
 import { importBooth } from './import-booth.ts';
 import { importCib } from './import-cib.ts';
 import { importSbd } from './import-sbd.ts';

@@ -1,4 +1,4 @@
-import type { Fate } from '../import/import-result.ts';
+import type { Fate } from '../import-result.ts';
 
 const ELECTION: Fate = [
   'dropped',

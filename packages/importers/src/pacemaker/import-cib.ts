@@ -1,3 +1,4 @@
+import { ConfigurationDraft, findInBlocks, parseCib, resourcesOf } from '@holdfast/formats';
 import {
   type Configuration,
   type ConfiguredNode,
@@ -5,12 +6,8 @@ import {
   type Resource,
   validateConfiguration,
 } from '@holdfast/model';
-import { parseCib } from '../cib-xml/parse-cib.ts';
 import type { NamedNode } from '../corosync/corosync-members.ts';
-import { ConfigurationDraft } from '../edit/configuration-draft.ts';
-import { findInBlocks } from '../edit/edit-attributes.ts';
-import { resourcesOf } from '../edit/without-resource.ts';
-import type { Fate, ForeignFile, ImportList, NodeAttribute } from '../import/import-result.ts';
+import type { Fate, ForeignFile, ImportList, NodeAttribute } from '../import-result.ts';
 import { type WrittenObject, writtenObjects } from './cib-places.ts';
 import { optionFate, ownOptions, shownPair, withOption } from './cluster-options.ts';
 import { ownResource } from './own-resources.ts';

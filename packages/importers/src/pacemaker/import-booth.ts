@@ -1,4 +1,4 @@
-import type { ForeignFile, ImportList } from '../import/import-result.ts';
+import type { ForeignFile, ImportList } from '../import-result.ts';
 
 const NO_TICKETS =
   'this cluster knows of no other site: people grant its tickets (holdfast ticket grant NAME)';

@@ -1,12 +1,7 @@
+import { printConfiguration, readConfiguration } from '@holdfast/formats';
+import { formatImportNotes, type ImportResult, importKeepalived } from '@holdfast/importers';
 import { poolProblem, primitivesOf, validateConfiguration } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import {
-  formatImportNotes,
-  type ImportResult,
-  importKeepalived,
-  printConfiguration,
-  readConfiguration,
-} from '../../src/index.ts';
 import { BALANCERS } from './balancers.ts';
 import { SAMPLES } from './configurations.ts';
 

@@ -1,5 +1,5 @@
 import type { ClusterStatus } from '@holdfast/model';
-import type { NodeAttribute } from '../import/import-result.ts';
+import type { NodeAttribute } from '../import-result.ts';
 
 /** Attributes by which Pacemaker itself keeps track of nodes and failures. */
 const OWN = /^(#|fail-count-|last-failure-|(shutdown|terminate|probe_complete)$)/;

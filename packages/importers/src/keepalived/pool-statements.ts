@@ -1,5 +1,5 @@
+import { assignments } from '@holdfast/formats';
 import { POOL_COUNTS } from '@holdfast/model';
-import { assignments } from '../crm-syntax/print-values.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import { poolFate } from './pool-fates.ts';
 import { checkOf, commonCheck, isCheck, type PoolCheck } from './server-check.ts';

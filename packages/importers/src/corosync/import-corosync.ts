@@ -1,5 +1,5 @@
 import { HoldfastError, isSecretName } from '@holdfast/model';
-import type { Fate, ForeignFile, ImportList, MachineSettings } from '../import/import-result.ts';
+import type { Fate, ForeignFile, ImportList, MachineSettings } from '../import-result.ts';
 import { type CorosyncMember, corosyncMembers, type NamedNode } from './corosync-members.ts';
 import { fateOf, unreadLines } from './option-fates.ts';
 import { type CorosyncSection, entriesOf, entryOf, parseCorosync } from './parse-corosync.ts';

@@ -1,4 +1,4 @@
-import type { Fate } from '../import/import-result.ts';
+import type { Fate } from '../import-result.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import { fateIn, keywordOf, MAIL } from './statement-fates.ts';
 

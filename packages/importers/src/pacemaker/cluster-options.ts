@@ -1,3 +1,4 @@
+import { findInBlocks, MOVED_OPTIONS, setInBlocks } from '@holdfast/formats';
 import {
   type AttributeBlock,
   currentOptionName,
@@ -5,9 +6,7 @@ import {
   OPTIONS_WITHOUT_EFFECT,
   parseBoolean,
 } from '@holdfast/model';
-import { MOVED_OPTIONS } from '../cib-xml/upgrade/upgrade-legacy-options.ts';
-import { findInBlocks, setInBlocks } from '../edit/edit-attributes.ts';
-import type { Fate } from '../import/import-result.ts';
+import type { Fate } from '../import-result.ts';
 
 /** Option that keeps the new cluster from touching anything until a person says so. */
 const MAINTENANCE = 'maintenance-mode';

@@ -1,5 +1,5 @@
+import { assignments } from '@holdfast/formats';
 import { shellWord } from '@holdfast/model';
-import { assignments } from '../crm-syntax/print-values.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import type { ReadHost } from './shared-instances.ts';
 import { keywordOf } from './statement-fates.ts';

@@ -1,11 +1,6 @@
+import { printConfiguration, readConfiguration } from '@holdfast/formats';
+import { formatImportNotes, type ImportResult, importPacemaker } from '@holdfast/importers';
 import { describe, expect, test } from 'vitest';
-import {
-  formatImportNotes,
-  type ImportResult,
-  importPacemaker,
-  printConfiguration,
-  readConfiguration,
-} from '../src/index.ts';
 
 /** Imports texts; `hosts` are the names that somebody knows. */
 function imported(

@@ -1,4 +1,4 @@
-import type { Fate, ForeignFile, ImportList } from '../import/import-result.ts';
+import type { Fate, ForeignFile, ImportList } from '../import-result.ts';
 
 /** Facts that sbd's settings hold. */
 export interface SbdFacts {

@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
-import type { ForeignFile } from '../import/import-result.ts';
+import type { ForeignFile } from '../import-result.ts';
 import { Definitions } from './definitions.ts';
 
 /** A line as keepalived sees it: without comments, with all parameters replaced. */

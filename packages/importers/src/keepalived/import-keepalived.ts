@@ -1,7 +1,6 @@
+import { assignments, quote, readConfiguration } from '@holdfast/formats';
 import { isSecretName } from '@holdfast/model';
-import { assignments, quote } from '../crm-syntax/print-values.ts';
-import { type Fate, ImportList, type ImportResult } from '../import/import-result.ts';
-import { readConfiguration } from '../text/read-text.ts';
+import { type Fate, ImportList, type ImportResult } from '../import-result.ts';
 import type { HealthCheck } from './health-checks.ts';
 import { type KeepalivedStatement, parseKeepalived } from './parse-keepalived.ts';
 import { poolStatements } from './pool-statements.ts';

@@ -1,6 +1,6 @@
+import { assignments } from '@holdfast/formats';
 import { shellWord } from '@holdfast/model';
-import { assignments } from '../crm-syntax/print-values.ts';
-import type { Fate } from '../import/import-result.ts';
+import type { Fate } from '../import-result.ts';
 import { type HealthCheck, healthCheck, scriptUser } from './health-checks.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import type { HostPart, ReadHost, Service } from './shared-instances.ts';

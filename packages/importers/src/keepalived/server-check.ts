@@ -1,5 +1,5 @@
 import { shellWord } from '@holdfast/model';
-import type { Fate } from '../import/import-result.ts';
+import type { Fate } from '../import-result.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 
 /** Parameters of `ocf:holdfast:pool` that make up a check, by their names there. */

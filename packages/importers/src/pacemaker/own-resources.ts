@@ -1,3 +1,4 @@
+import { findInBlocks, setInBlocks } from '@holdfast/formats';
 import {
   formatDuration,
   type OperationDefinition,
@@ -5,7 +6,6 @@ import {
   parseDurationMs,
   type Resource,
 } from '@holdfast/model';
-import { findInBlocks, setInBlocks } from '../edit/edit-attributes.ts';
 
 /** Told what was changed about a resource. */
 type Tell = (id: string, reason: string) => void;

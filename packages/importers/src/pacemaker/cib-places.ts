@@ -1,6 +1,5 @@
-import { childOf } from '../cib-xml/element-reader.ts';
-import { readXml, type XmlElement } from '../cib-xml/xml-element.ts';
-import type { XmlEvents } from '../cib-xml/xml-scanner.ts';
+import type { XmlEvents } from '@holdfast/formats';
+import { childOf, readXml, type XmlElement } from '@holdfast/formats';
 
 /** An object of a CIB as it is written, with its line. */
 export interface WrittenObject {

@@ -1,0 +1,10 @@
+/** @holdfast/importers: see README.md. */
+export {
+  type ForeignFile,
+  formatImportNotes,
+  type ImportResult,
+  type NodeAttribute,
+} from './import-result.ts';
+export { importKeepalived } from './keepalived/import-keepalived.ts';
+export type { KeepalivedHost } from './keepalived/read-lines.ts';
+export { importPacemaker } from './pacemaker/import-pacemaker.ts';
