@@ -21,7 +21,7 @@ const PROGRAMS = [
     file: 'packages/daemon/dist/bundle/access-worker.mjs',
     entry: 'packages/daemon/src/access/access-worker.ts',
   },
-  { file: 'packages/daemon/dist/bundle/alert.mjs', entry: 'packages/daemon/src/alerts/program/main.ts' },
+  { file: 'packages/daemon/dist/bundle/alert.mjs', entry: 'packages/observe/src/alerts/program/main.ts' },
   { file: 'packages/daemon/dist/bundle/spawner.mjs', entry: 'packages/executor/src/spawner/spawner-main.ts' },
 ];
 

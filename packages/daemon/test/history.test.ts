@@ -15,12 +15,12 @@ import {
 import type { EventFields, EventName, HistoryReport, SupportReport, VersionReport } from '@holdfast/protocol';
 import { Journal } from '@holdfast/store';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { JsonText } from '../src/control/json-text.ts';
-import { EventSource } from '../src/events/event-source.ts';
-import { readEvents } from '../src/history/event-reading.ts';
-import { History } from '../src/history/history.ts';
-import { packText, writeInput } from '../src/history/pack-input.ts';
-import { keepersOf } from '../src/history/shared-lines.ts';
+import { EventSource } from '../../observe/src/event-source.ts';
+import { readEvents } from '../../observe/src/history/event-reading.ts';
+import { History } from '../../observe/src/history/history.ts';
+import { packText, writeInput } from '../../observe/src/history/pack-input.ts';
+import { keepersOf } from '../../observe/src/history/shared-lines.ts';
+import type { JsonText } from '../../observe/src/json-text.ts';
 
 /** Members with their histories; one that is not in it gives no answer. */
 const members = new Map<string, Member>();
@@ -283,7 +283,7 @@ test('a machine that takes the place of another one learns what was before it', 
   await n2.history.stop();
   members.delete('n3');
   const source = new EventSource({ logger, wallMs: Date.now });
-  const { CatchUp } = await import('../src/history/catch-up.ts');
+  const { CatchUp } = await import('../../observe/src/history/catch-up.ts');
   const taken: unknown[] = [];
   const catchUp = new CatchUp({
     self: 'n3',

@@ -96,5 +96,3 @@ export * from './values/secret-names.ts';
 export * from './values/secret-values.ts';
 export * from './values/shell-word.ts';
 export * from './values/visible-text.ts';
-export { MEASURED, type MeasuredKind } from './warnings/measured.ts';
-export { median, type Outlook, Trend, type TrendRules } from './warnings/trend.ts';

@@ -6,7 +6,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { MEASURED, type MeasuredKind, median, Trend } from '@holdfast/model';
+import { MEASURED, type MeasuredKind, median, Trend } from '@holdfast/observe';
 import { SeededRandom } from '@holdfast/simulator';
 
 const { values } = parseArgs({

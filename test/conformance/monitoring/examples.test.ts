@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { resource, statusOf, textOf } from '../../../packages/daemon/test/metrics/measured-cluster.ts';
+import { resource, statusOf, textOf } from '../../../packages/observe/test/metrics/measured-cluster.ts';
 import { ROOT } from '../../structure/source-files.ts';
 
 const FOLDER = join(ROOT, 'examples/monitoring');

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { isAbsolute } from 'node:path';
 import { HoldfastError, isMemberName } from '@holdfast/model';
+import type { ListenAddress } from '@holdfast/observe';
 import type { LogLevel } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
-import type { ListenAddress } from '../listening/late-address.ts';
 
 /** Port of a link when the configuration names only a host. */
 export const DEFAULT_PORT = 7420;

@@ -5,6 +5,7 @@ import { type Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { ConfigurationReading, HoldfastError } from '@holdfast/model';
+import { JsonText, paceRequests, socketOf } from '@holdfast/observe';
 import type { Logger } from '@holdfast/ports';
 import {
   type ApiResponse,
@@ -13,10 +14,8 @@ import {
   httpStatus,
   type PageVisitor,
 } from '@holdfast/protocol';
-import { paceRequests, socketOf } from '../listening/pace-requests.ts';
 import { BodyReader } from './body-reader.ts';
 import { ClientPlaces } from './client-places.ts';
-import { JsonText } from './json-text.ts';
 import { identifyPeer, type PeerIdentity, prepareToIdentify } from './peer-identity.ts';
 import type { WatchStreams } from './watch-streams.ts';
 

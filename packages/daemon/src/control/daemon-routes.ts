@@ -1,4 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
+import type { History } from '@holdfast/observe';
 import {
   type AgentsReport,
   type ApiRequest,
@@ -12,15 +13,14 @@ import { withAgentCheck } from '../agents/check-change.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { pageTokenRoutes } from '../dashboard/page-token-routes.ts';
 import type { DroppedPeers } from '../development/dropped-peers.ts';
-import { drillRoutes } from '../drills/drill-routes.ts';
-import type { History } from '../history/history.ts';
 import { historyRoutes } from '../history/history-routes.ts';
 import { inviteMachines } from '../join/invite-machines.ts';
+import type { DaemonMetrics } from '../lifecycle/daemon-metrics.ts';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
 import type { OwnMembership } from '../lifecycle/own-membership.ts';
-import type { DaemonMetrics } from '../metrics/daemon-metrics.ts';
 import { API_REQUESTS } from './api-requests.ts';
 import type { ControlHandler } from './control-server.ts';
+import { drillRoutes } from './drill-routes.ts';
 import { longText } from './long-text.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import { authorOf } from './request-author.ts';

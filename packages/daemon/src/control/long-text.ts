@@ -1,4 +1,4 @@
-import { JsonText } from './json-text.ts';
+import { JsonText } from '@holdfast/observe';
 
 /** Characters that are written at a time. */
 const PIECE_CHARS = 64 * 1024;

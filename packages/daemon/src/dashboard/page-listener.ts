@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer, type Server, type Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { giveUpMemoryProtection, giveUpPriority } from '@holdfast/executor';
+import { LateAddress } from '@holdfast/observe';
 import type { Logger } from '@holdfast/ports';
 import type { DashboardSettings, LocalConfiguration } from '../configuration/local-configuration.ts';
-import { LateAddress } from '../listening/late-address.ts';
 
 export interface PageListenerOptions {
   readonly settings: DashboardSettings;

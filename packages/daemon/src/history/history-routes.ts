@@ -1,10 +1,9 @@
+import type { History, JsonText } from '@holdfast/observe';
+import { readHistoryQuery } from '@holdfast/observe';
 import { CONTROL_PATHS } from '@holdfast/protocol';
 import type { AccessControl } from '../access/access-control.ts';
 import type { ControlHandler } from '../control/control-server.ts';
-import type { JsonText } from '../control/json-text.ts';
 import { RequestFields } from '../control/request-fields.ts';
-import type { History } from './history.ts';
-import { readHistoryQuery } from './history-messages.ts';
 
 /** Routes that tell the past. It has values from anywhere, so they are for who may read everything. */
 export function historyRoutes(

@@ -2,11 +2,11 @@ import { statfs } from 'node:fs/promises';
 import { availableParallelism, freemem, loadavg, release, totalmem, uptime, version } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { type Configuration, secretValuesOf, withoutTexts } from '@holdfast/model';
+import type { FactsRequest } from '@holdfast/observe';
 import type { MemberFacts } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
 import { readLog } from '../logging/log-reading.ts';
-import type { FactsRequest } from './history.ts';
 
 const MEBIBYTE = 1024 * 1024;
 /** Lines that are cleaned in one piece. */

@@ -1,3 +1,4 @@
+import { EventSource, History } from '@holdfast/observe';
 import type { LogRecord } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse, DaemonReport, StatusReport } from '@holdfast/protocol';
 import { AccessControl } from '../access/access-control.ts';
@@ -17,11 +18,9 @@ import { SystemUsers } from '../control/system-users.ts';
 import { WatchStreams } from '../control/watch-streams.ts';
 import { visitorWith } from '../dashboard/page-token-routes.ts';
 import { DroppedPeers, NO_FILTER } from '../development/dropped-peers.ts';
-import { EventSource } from '../events/event-source.ts';
-import { History } from '../history/history.ts';
 import { memberFacts } from '../history/member-facts.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
-import { DaemonMetrics } from '../metrics/daemon-metrics.ts';
+import { DaemonMetrics } from './daemon-metrics.ts';
 import { Listeners } from './listeners.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 import { OwnMembership } from './own-membership.ts';

@@ -1,6 +1,5 @@
 import { STATUS_TOPIC } from '@holdfast/node';
-import { ALERTS_TOPIC } from '../alerts/alert-notes.ts';
-import { WARNINGS_TOPIC } from '../warnings/warning-desk.ts';
+import { ALERTS_TOPIC, WARNINGS_TOPIC } from '@holdfast/observe';
 
 /** Topics on which members hear each other. What is told on another one nobody gets. */
 export const GOSSIP_TOPICS: readonly string[] = [STATUS_TOPIC, ALERTS_TOPIC, WARNINGS_TOPIC];

@@ -37,7 +37,8 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
     policyWorker: programs.policyWorker,
     accessWorker: programs.accessWorker,
     alertProgram:
-      programs.alertProgram ?? fileURLToPath(new URL('../alerts/program/main.ts', import.meta.url)),
+      programs.alertProgram ??
+      fileURLToPath(new URL('../../../observe/src/alerts/program/main.ts', import.meta.url)),
     openStore: (path) => openStore({ path }),
     createRunners: ({ configuration, paths, logger }) => {
       const executor = createHostExecutor({

@@ -1,11 +1,9 @@
+import { BalancerListener, MetricsListener, viewOfServices } from '@holdfast/observe';
 import type { Logger } from '@holdfast/ports';
-import { BalancerListener } from '../balancers/balancer-listener.ts';
-import { viewOfServices } from '../balancers/service-view.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
 import { pageListenerOf } from '../dashboard/page-listener.ts';
-import type { DaemonMetrics } from '../metrics/daemon-metrics.ts';
-import { MetricsListener } from '../metrics/metrics-listener.ts';
+import type { DaemonMetrics } from './daemon-metrics.ts';
 import type { Member } from './member.ts';
 
 export interface ListenersOptions {

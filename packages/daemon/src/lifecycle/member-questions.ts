@@ -1,4 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
+import type { DrillDesk, History } from '@holdfast/observe';
 import type { Transport, TransportPeer } from '@holdfast/ports';
 import {
   AGENTS_PROTOCOL,
@@ -20,8 +21,6 @@ import {
 import { AgentDirectory } from '../agents/agent-directory.ts';
 import { decodeAgentsReport, decodeAgentsRequest } from '../agents/agents-messages.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
-import type { DrillDesk } from '../drills/drill-desk.ts';
-import type { History } from '../history/history.ts';
 import { answerJoin, encodeJson } from '../join/join-requests.ts';
 import { standingOf } from '../join/standing.ts';
 import { MachineDirectory } from '../machines/machine-directory.ts';

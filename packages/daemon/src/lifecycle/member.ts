@@ -1,5 +1,14 @@
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { type FirstRecord, hasBootedSince } from '@holdfast/node';
+import type { EventSource, History } from '@holdfast/observe';
+import {
+  AlertCourier,
+  AlertDesk,
+  DrillDesk,
+  LeaderlessWatch,
+  MonitorMemory,
+  WarningDesk,
+} from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import { FenceQuestions } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, Store, StoredState, Transport, TransportPeer } from '@holdfast/ports';
@@ -18,26 +27,18 @@ import type {
 } from '@holdfast/protocol';
 import { errorResponse } from '@holdfast/protocol';
 import { CallPort } from '../agent-commands/call-port.ts';
-import { AlertCourier } from '../alerts/alert-courier.ts';
-import { AlertDesk } from '../alerts/alert-desk.ts';
-import { LeaderlessWatch } from '../alerts/leaderless-watch.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import { DrillDesk } from '../drills/drill-desk.ts';
-import { MonitorMemory } from '../drills/monitor-memory.ts';
-import type { EventSource } from '../events/event-source.ts';
-import type { History } from '../history/history.ts';
 import { refuseSecondLife, StandingWatch } from '../join/standing.ts';
 import { EnvelopePort, type FrameFilter } from '../member/envelope-port.ts';
 import { EpochGuard } from '../member/epoch-guard.ts';
 import { MemberDriver, type MemberExit, PENDING_REQUEST_LIMIT } from '../member/member-driver.ts';
 import { SYSTEM_CLOCK } from '../member/monotonic-clock.ts';
 import type { NodeCore } from '../member/node-core.ts';
-import type { DaemonMetrics, MeasuredMember } from '../metrics/daemon-metrics.ts';
 import { PolicyThread } from '../policy/policy-thread.ts';
-import { WarningDesk } from '../warnings/warning-desk.ts';
 import { ObjectStore } from '../witness/object-store.ts';
 import { readBootId } from './boot-id.ts';
+import type { DaemonMetrics, MeasuredMember } from './daemon-metrics.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 import { MemberQuestions } from './member-questions.ts';
 import { memberReach } from './member-reach.ts';

@@ -1,12 +1,12 @@
 import { EMPTY_REVISIONED_CONFIGURATION, HoldfastError } from '@holdfast/model';
 import type { FirstRecord } from '@holdfast/node';
+import type { MonitorMemory } from '@holdfast/observe';
 import type { FenceQuestions } from '@holdfast/pacemaker-tools';
 import { type Cluster, lastChangeIn } from '@holdfast/pacemaker-tools';
 import type { ApiRequest, ApiResponse, MemberReach } from '@holdfast/protocol';
 import { errorResponse } from '@holdfast/protocol';
 import { newestStatus } from '../agent-commands/newest-status.ts';
 import { refuseUnwritableTexts } from '../control/unwritable-texts.ts';
-import type { MonitorMemory } from '../drills/monitor-memory.ts';
 import type { NodeCore } from '../member/node-core.ts';
 
 /** Parts of a member that know the cluster. */

@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/node';
+import type { PlanDone, PlanJob } from '@holdfast/observe';
 import type { LostService } from '@holdfast/protocol';
-import type { PlanDone, PlanJob } from '../drills/ask-plan.ts';
 import type { SentLists } from './configuration-transfer.ts';
 import type { SentStatus } from './status-transfer.ts';
 

@@ -3,6 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import { giveUpPriority } from '@holdfast/executor';
 import type { ClusterInformation } from '@holdfast/model';
 import { failedPolicyAnswer, type PolicyAnswer, policyAnswer } from '@holdfast/node';
+import { packText, writeInput } from '@holdfast/observe';
 import { assert } from '@holdfast/ports';
 import {
   computeLasting,
@@ -13,7 +14,6 @@ import {
   planLines,
   planOf,
 } from '@holdfast/simulate';
-import { packText, writeInput } from '../history/pack-input.ts';
 import { ConfigurationReceiver } from './configuration-transfer.ts';
 import type { PolicyReply, PolicyRequest } from './policy-messages.ts';
 import { StatusReceiver } from './status-transfer.ts';

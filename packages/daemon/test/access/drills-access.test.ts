@@ -3,7 +3,7 @@ import { diffConfigurations } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { permissionsOf } from '../../../access/src/access-rules.ts';
 import { answerQuestion } from '../../../access/src/answer-question.ts';
-import { withCalendar } from '../../src/drills/drill-records.ts';
+import { withCalendar } from '../../../observe/src/drills/drill-records.ts';
 
 const configuration = readConfiguration(`
 role options write xpath:"//crm_config"

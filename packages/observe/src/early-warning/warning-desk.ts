@@ -3,7 +3,7 @@ import { ConfigurationFacts } from '@holdfast/node';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
 import type { AlertFacts } from '../alerts/alert-event.ts';
-import { measuredStore } from '../member/measured-store.ts';
+import { measuredStore } from '../metrics/measured-store.ts';
 import type { MetricFamily } from '../metrics/metric-family.ts';
 import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
 import { type Health, healthOf, refusalText, warningText } from './warning-words.ts';

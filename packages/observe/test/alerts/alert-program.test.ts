@@ -8,12 +8,12 @@ import { fileURLToPath } from 'node:url';
 import { readConfiguration } from '@holdfast/formats';
 import type { AlertRun, AlertRunner } from '@holdfast/ports';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { CompanyCertificate } from '../../../daemon/test/company-certificate.ts';
 import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 import { AlertCourier } from '../../src/alerts/alert-courier.ts';
 import { nodeAlert } from '../../src/alerts/alert-event.ts';
 import { alertTargets } from '../../src/alerts/alert-targets.ts';
 import { isBad } from '../../src/alerts/program/message.ts';
-import { CompanyCertificate } from '../company-certificate.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../src/alerts/program/main.ts', import.meta.url));
 const servers: Server[] = [];

@@ -3,8 +3,8 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { AlertRunner } from '@holdfast/ports';
 import { expect, it } from 'vitest';
+import { CompanyCertificate } from '../../../daemon/test/company-certificate.ts';
 import { probeOf } from '../../src/drills/probes.ts';
-import { CompanyCertificate } from '../company-certificate.ts';
 
 const hands = { runner: {} as AlertRunner, monitor: async () => true };
 

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { type Journal, type JournalLine, readLongText } from '@holdfast/store';
-import type { EventSource } from '../events/event-source.ts';
+import type { EventSource } from '../event-source.ts';
 import { MAX_CHARS, readEvents } from './event-reading.ts';
 import { askForHistory, type HistoryPeers } from './history-peers.ts';
 

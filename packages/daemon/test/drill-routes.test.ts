@@ -1,8 +1,8 @@
 import type { DrillAuthor } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import type { AccessControl } from '../../src/access/access-control.ts';
-import type { DrillDesk } from '../../src/drills/drill-desk.ts';
-import { drillRoutes } from '../../src/drills/drill-routes.ts';
+import type { DrillDesk } from '../../observe/src/drills/drill-desk.ts';
+import type { AccessControl } from '../src/access/access-control.ts';
+import { drillRoutes } from '../src/control/drill-routes.ts';
 
 const body = { resource: 'web', kind: 'move', probe: 'monitor', origin: 'drill web' };
 

@@ -1,8 +1,8 @@
 import type { AgentRunner } from '@holdfast/ports';
 import { expect, test } from 'vitest';
 import { MonitorMemory } from '../src/drills/monitor-memory.ts';
+import { WarningDesk, type WarningDeskOptions } from '../src/early-warning/warning-desk.ts';
 import { AgentMeter } from '../src/metrics/agent-meter.ts';
-import { WarningDesk, type WarningDeskOptions } from '../src/warnings/warning-desk.ts';
 
 /** A runner that tells at once that a process has ended. */
 const runner: AgentRunner = {

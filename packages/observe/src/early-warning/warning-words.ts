@@ -1,5 +1,6 @@
-import type { MeasuredKind, Outlook } from '@holdfast/model';
+import type { MeasuredKind } from './measured.ts';
 import type { Finding } from './measurements.ts';
+import type { Outlook } from './trend.ts';
 
 const HOUR_MS = 3_600_000;
 /** Trouble of the machine itself, which another machine does not have. */

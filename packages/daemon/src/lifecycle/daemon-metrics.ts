@@ -1,18 +1,22 @@
 import { ConfigurationFacts, STATUS_TOPIC } from '@holdfast/node';
+import type { ClusterView } from '@holdfast/observe';
+import {
+  AgentMeter,
+  Counter,
+  DowntimeMeter,
+  FailoverMeter,
+  Histogram,
+  type MetricFamily,
+  measuredStore,
+  ownFamilies,
+  referenceFamilies,
+  type Sample,
+  writeMetrics,
+} from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState, Store } from '@holdfast/ports';
 import { type AuditRecord, isOutdated, type StatusReport, type TypedEvent } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
-import { measuredStore } from '../member/measured-store.ts';
-import { AgentMeter } from './agent-meter.ts';
-import type { ClusterView } from './cluster-view.ts';
-import { Counter } from './counter.ts';
-import { DowntimeMeter } from './downtime-meter.ts';
-import { FailoverMeter } from './failover-meter.ts';
-import { Histogram } from './histogram.ts';
-import { type MetricFamily, type Sample, writeMetrics } from './metric-family.ts';
-import { ownFamilies } from './own-families.ts';
-import { referenceFamilies } from './reference-families.ts';
 
 /** The member that is asked, as far as numbers are made of it. */
 export interface MeasuredMember {

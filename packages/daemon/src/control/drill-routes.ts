@@ -1,10 +1,10 @@
+import type { DrillDesk } from '@holdfast/observe';
+import { readWish } from '@holdfast/observe';
 import { type Author, CONTROL_PATHS } from '@holdfast/protocol';
 import type { AccessControl } from '../access/access-control.ts';
-import type { ControlHandler } from '../control/control-server.ts';
-import type { PeerIdentity } from '../control/peer-identity.ts';
-import { RequestFields } from '../control/request-fields.ts';
-import type { DrillDesk } from './drill-desk.ts';
-import { readWish } from './drill-records.ts';
+import type { ControlHandler } from './control-server.ts';
+import type { PeerIdentity } from './peer-identity.ts';
+import { RequestFields } from './request-fields.ts';
 
 /** Routes of drills. Who may fence may disturb a service. */
 export function drillRoutes(

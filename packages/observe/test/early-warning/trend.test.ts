@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { MEASURED } from '../../src/warnings/measured.ts';
-import { type Outlook, Trend } from '../../src/warnings/trend.ts';
+import { MEASURED } from '../../src/early-warning/measured.ts';
+import { type Outlook, Trend } from '../../src/early-warning/trend.ts';
 
 const MINUTE_MS = 60_000;
 

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { DaemonMetrics } from '../../src/metrics/daemon-metrics.ts';
+import { DaemonMetrics } from '../../../daemon/src/lifecycle/daemon-metrics.ts';
 import { memberOf, node, resource, SETTINGS, statusOf, textOf } from './measured-cluster.ts';
 
 const linesOf = (text: string, name: string) =>

@@ -2,9 +2,10 @@ import { access, constants, open, statfs } from 'node:fs/promises';
 import { freemem, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import { MEASURED, type MeasuredKind, median, type Outlook, Trend } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { Envelope } from '@holdfast/protocol';
+import { MEASURED, type MeasuredKind } from './measured.ts';
+import { median, type Outlook, Trend } from './trend.ts';
 
 /** Something that is on its way to its limit. */
 export interface Finding {

@@ -1,0 +1,33 @@
+/** @holdfast/observe: see README.md. */
+
+export { AlertCourier } from './alerts/alert-courier.ts';
+export { AlertDesk } from './alerts/alert-desk.ts';
+export { ALERTS_TOPIC } from './alerts/alert-notes.ts';
+export { LeaderlessWatch } from './alerts/leaderless-watch.ts';
+export { BalancerListener } from './balancers/balancer-listener.ts';
+export { viewOfServices } from './balancers/service-view.ts';
+export type { PlanDone, PlanJob } from './drills/ask-plan.ts';
+export { DrillDesk } from './drills/drill-desk.ts';
+export { readWish } from './drills/drill-records.ts';
+export { MonitorMemory } from './drills/monitor-memory.ts';
+export { MEASURED, type MeasuredKind } from './early-warning/measured.ts';
+export { median, Trend } from './early-warning/trend.ts';
+export { WARNINGS_TOPIC, WarningDesk } from './early-warning/warning-desk.ts';
+export { EventSource } from './event-source.ts';
+export { type FactsRequest, History } from './history/history.ts';
+export { readHistoryQuery } from './history/history-messages.ts';
+export { packText, writeInput } from './history/pack-input.ts';
+export { JsonText } from './json-text.ts';
+export { LateAddress, type ListenAddress } from './listening/late-address.ts';
+export { paceRequests, socketOf } from './listening/pace-requests.ts';
+export { AgentMeter } from './metrics/agent-meter.ts';
+export type { ClusterView } from './metrics/cluster-view.ts';
+export { Counter } from './metrics/counter.ts';
+export { DowntimeMeter } from './metrics/downtime-meter.ts';
+export { FailoverMeter } from './metrics/failover-meter.ts';
+export { Histogram } from './metrics/histogram.ts';
+export { measuredStore } from './metrics/measured-store.ts';
+export { type MetricFamily, type Sample, writeMetrics } from './metrics/metric-family.ts';
+export { MetricsListener } from './metrics/metrics-listener.ts';
+export { ownFamilies } from './metrics/own-families.ts';
+export { referenceFamilies } from './metrics/reference-families.ts';
