@@ -13,4 +13,4 @@ export type { Holder, Holding, ReleaseEvidence, ReplicatedCommand } from './repl
 export { ConfigurationFacts } from './replicated/configuration-facts.ts';
 export { forcedRecovery, type RecoveryDecision } from './replicated/forced-recovery.ts';
 export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
-export { STATUS_TOPIC } from './status-board.ts';
+export { STATUS_TOPIC } from './status/status-board.ts';

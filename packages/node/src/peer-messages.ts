@@ -11,7 +11,7 @@ import type { LifeCheck } from './lives/life-check.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { MemberList } from './member-list.ts';
 import type { NodeContext } from './node-context.ts';
-import type { StatusBoard } from './status-board.ts';
+import type { StatusBoard } from './status/status-board.ts';
 
 /** Messages of consensus that count in favour of whoever gets them. */
 const SUPPORT: ReadonlySet<Message['type']> = new Set([

@@ -7,10 +7,10 @@ import {
 } from '@holdfast/model';
 import type { ResourceReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { databaseOutlook } from '../src/leader/database-outlook.ts';
-import type { MemberBoard } from '../src/leader/member-board.ts';
+import type { MemberBoard } from '../src/leader/members/member-board.ts';
 import type { NodeContext } from '../src/node-context.ts';
 import { ConfigurationFacts } from '../src/replicated/configuration-facts.ts';
+import { databaseOutlook } from '../src/status/database-outlook.ts';
 
 const position = { 0: { at: 7n, branches: [{ name: '1', from: 0n }] } };
 const record = {

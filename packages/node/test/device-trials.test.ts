@@ -1,6 +1,6 @@
 import type { FenceCommand, LossForecast, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { DeviceAnswers } from '../src/leader/device-answers.ts';
+import { DeviceAnswers } from '../src/leader/fencing/device-answers.ts';
 import { foresee } from './foresee.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { neverRan } from '../src/leader/never-ran.ts';
+import { neverRan } from '../src/leader/engine-input/never-ran.ts';
 import { Holdings } from '../src/replicated/holdings.ts';
 
 const MEMBER = { name: 'n1', featureLevel: 5 };

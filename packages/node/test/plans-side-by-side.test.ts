@@ -1,6 +1,6 @@
 import { type Configuration, type Constraint, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { Families } from '../src/leader/independent-part.ts';
+import { Families } from '../src/leader/transitions/independent-part.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 

@@ -1,6 +1,6 @@
 import { EMPTY_CONFIGURATION, type Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { withRemoved } from '../src/leader/removed-resources.ts';
+import { withRemoved } from '../src/leader/engine-input/removed-resources.ts';
 import { Holdings } from '../src/replicated/holdings.ts';
 import { RetiredResources } from '../src/replicated/retired-resources.ts';
 import { primitive } from './small-cluster.ts';

@@ -6,7 +6,7 @@ import {
   boundAfter,
   goesOnWithout,
   type VoteOutlook,
-} from '../src/leader/vote-outlook.ts';
+} from '../src/status/vote-outlook.ts';
 
 /** Votes of members of which a capital letter is a witness; `without` are not in contact. */
 function outlook(names: string, { without = '', object = false } = {}): VoteOutlook {

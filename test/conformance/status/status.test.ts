@@ -5,7 +5,7 @@ import type { ResourceReport } from '@holdfast/protocol';
 import { describe, expect, it } from 'vitest';
 import { formatResources } from '../../../packages/admin/src/status/format-resources.ts';
 import { paint } from '../../../packages/admin/src/status/paint.ts';
-import { byResource, partOf } from '../../../packages/node/src/leader/resource-reading.ts';
+import { byResource, partOf } from '../../../packages/node/src/status/resource-reading.ts';
 import { documentOf } from '../scheduler/fuzz/compare-clusters.ts';
 import { generateCluster } from '../scheduler/fuzz/generate-cluster.ts';
 import { inOlderWords } from '../scheduler/fuzz/older-words.ts';

@@ -3,8 +3,8 @@ import { type ClusterInformation, primitivesOf } from '@holdfast/model';
 import { policyAnswer } from '@holdfast/node';
 import { computeTransition } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
-import { byResource, type InstancesByResource } from '../../../packages/node/src/leader/resource-reading.ts';
-import { reportResources } from '../../../packages/node/src/leader/resource-reports.ts';
+import { byResource, type InstancesByResource } from '../../../packages/node/src/status/resource-reading.ts';
+import { reportResources } from '../../../packages/node/src/status/resource-reports.ts';
 
 /** The status report of the resources, for what was found. */
 export function reportsFor(

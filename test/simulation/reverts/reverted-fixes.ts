@@ -32,14 +32,14 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 12,
   },
   'maintenance-dependents': {
-    patches: [expression('node/src/leader/cluster-view.ts', 'running.length > 0', 'false')],
+    patches: [expression('node/src/leader/engine-input/cluster-view.ts', 'running.length > 0', 'false')],
     finding: /^L6-stop-cause: .* stop of web.* without a cause/,
     seed: 9,
   },
   'maintenance-clone': {
     patches: [
       NO_SINGLE_INSTANCES,
-      expression('node/src/leader/remains.ts', 'keeps.add(history.id)', 'undefined'),
+      expression('node/src/leader/ownership/remains.ts', 'keeps.add(history.id)', 'undefined'),
     ],
     finding: /^S[12]-.* single /,
     seed: 15,
@@ -86,7 +86,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       NO_RETIRED_IN_SNAPSHOT,
       {
-        file: 'node/src/leader/ownership-desk.ts',
+        file: 'node/src/leader/ownership/ownership-desk.ts',
         original: 'if (hasRecord(entry, instance)) return false;',
         replacement: `if (hasRecord(entry, instance)) return false;
           if (REVERTED && !this.#context.replica.state.retired.get(holdingSubject(instance).resource)) return false;`,
@@ -98,7 +98,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'stop-all': {
     patches: [
       expression('node/src/departure.ts', '!isMajority(consensus.members.members.voters, remains)', 'true'),
-      expression('node/src/leader/admissions.ts', 'this.#hasExitedCleanly(record)', 'false'),
+      expression('node/src/leader/members/admissions.ts', 'this.#hasExitedCleanly(record)', 'false'),
     ],
     finding: /^L6-reset-cause: .* fences .* code 0/,
     seed: 13,
@@ -149,11 +149,11 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression('node/src/api/unsupported-error.ts', '!Array.isArray(operations)', 'true'),
       expression(
-        'node/src/leader/cluster-view.ts',
+        'node/src/leader/engine-input/cluster-view.ts',
         'withoutUnsupported(view, state.configuration.configuration)',
         'view',
       ),
-      expression('node/src/leader/planned-fencing.ts', '!replica.state.members.has(target)', 'false'),
+      expression('node/src/leader/fencing/planned-fencing.ts', '!replica.state.members.has(target)', 'false'),
     ],
     finding: /^L6-reset-cause: .* not a member/,
     seed: 6,
@@ -161,7 +161,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'start-retries': {
     patches: [
       expression(
-        'node/src/leader/start-retries.ts',
+        'node/src/leader/transitions/start-retries.ts',
         'forgetFailures(this.#context, { resource, node })',
         'forgetFailures(this.#context, { resource })',
       ),
@@ -170,12 +170,14 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 3,
   },
   'interrupted-migration': {
-    patches: [expression('node/src/leader/interrupted-migrations.ts', 'from === undefined', 'true')],
+    patches: [
+      expression('node/src/leader/engine-input/interrupted-migrations.ts', 'from === undefined', 'true'),
+    ],
     finding: /^L7-status-truth: .* vm runs nowhere/,
     seed: 4,
   },
   'refused-advice': {
-    patches: [expression('node/src/authority/vote-warnings.ts', 'running.length < 2', 'true')],
+    patches: [expression('node/src/status/vote-warnings.ts', 'running.length < 2', 'true')],
     finding: /^L8-advice: .*cluster recover.* is refused/,
     seed: 24,
   },

@@ -1,5 +1,5 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import type { MemberBoard } from '../leader/member-board.ts';
+import type { MemberBoard } from '../leader/members/member-board.ts';
 import { declarer } from '../member/declared-failure.ts';
 import { provesStopped } from '../member/operation-history.ts';
 import type { NodeContext } from '../node-context.ts';

@@ -1,10 +1,10 @@
 import type { ApiRequest, ReadIndexAnswer, ReadIndexRequest, SiteTicketChange } from '@holdfast/protocol';
-import { forgetFailures, probeAgain, recordsOf } from '../leader/forget-failures.ts';
 import type { Leadership } from '../leader/leadership.ts';
-import { statusReport } from '../leader/status-report.ts';
+import { forgetFailures, probeAgain, recordsOf } from '../leader/transitions/forget-failures.ts';
 import type { NodeContext } from '../node-context.ts';
 import { claimReport } from '../replicated/claims.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
+import { statusReport } from '../status/status-report.ts';
 import { changesNothing, claimCommand } from './claim-requests.ts';
 import { committedAnswer, type Respond } from './committed-answer.ts';
 import { orderFailure } from './declared-failures.ts';

@@ -4,7 +4,7 @@ import type { Departure } from '../departure.ts';
 import { declarer } from '../member/declared-failure.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { StatusBoard } from '../status-board.ts';
+import type { StatusBoard } from '../status/status-board.ts';
 import { claimProblem } from './claim-requests.ts';
 import { type FailRequest, notRunning, orderProblem } from './declared-failures.ts';
 import { refusal } from './refusal.ts';

@@ -1,12 +1,12 @@
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
 import type { FenceResult } from '@holdfast/ports';
-import type { FenceBans } from '../leader/fence-hosts.ts';
+import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
-import { ownFenceBans } from '../own-resources.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
+import { ownFenceBans } from '../status/own-resources.ts';
 import { TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
 import { tieTurnMs } from './tie-turn.ts';

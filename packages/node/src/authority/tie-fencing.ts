@@ -7,7 +7,7 @@ import {
 } from '@holdfast/fencing';
 import type { FenceResult } from '@holdfast/ports';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
-import type { FenceBans } from '../leader/fence-hosts.ts';
+import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import { tellFenceAgent } from '../member/fence-agent-ending.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';

@@ -1,8 +1,8 @@
 import type { LeaseDesk } from '../authority/lease-desk.ts';
 import type { TieBreak } from '../authority/tie-break.ts';
 import type { LocalMember } from '../member/local-member.ts';
-import type { NewestReport } from '../newest-report.ts';
 import type { NodeContext } from '../node-context.ts';
+import type { NewestReport } from '../status/newest-report.ts';
 import { Leadership } from './leadership.ts';
 
 /** Parts of the member that its leader works with. */

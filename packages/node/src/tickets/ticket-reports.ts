@@ -2,9 +2,9 @@ import { isTrue, type TicketLapse, ticketExpiryMs, ticketLapse } from '@holdfast
 import type { InstanceState } from '@holdfast/policy-engine';
 import type { ResourceReport, TicketReport } from '@holdfast/protocol';
 import type { PolicyAnswer } from '../io.ts';
-import type { InstancesByResource } from '../leader/resource-reading.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
+import type { InstancesByResource } from '../status/resource-reading.ts';
 
 type State = Pick<ReplicatedState, 'siteTickets' | 'configuration' | 'holders'>;
 

@@ -1,0 +1,92 @@
+import { OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
+import { isNotInstalled, newestRecord, provesStopped } from '../../member/operation-history.ts';
+import type { Holder } from '../../replicated/command.ts';
+import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+
+type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members'>;
+
+/** True if the history of a migration's target shows that the instance was taken over, or started there. */
+export function hasArrived({ operations }: ResourceHistory): boolean {
+  const steps = operations.filter(({ operation }) =>
+    /^(start|stop|migrate_to|migrate_from)$/.test(operation),
+  );
+  const last = steps.reduce<OperationRecord | undefined>(
+    (newest, each) => (newest && newest.callId > each.callId ? newest : each),
+    undefined,
+  );
+  return last !== undefined && /^(start|migrate_from)$/.test(last.operation) && hasSucceeded(last);
+}
+
+function hasSucceeded({ opStatus, rcCode }: OperationRecord): boolean {
+  return opStatus === OP_STATUS.done && rcCode === OCF.ok;
+}
+
+function isFoundActive(history: ResourceHistory | undefined): boolean {
+  const newest = history && newestRecord(history);
+  return newest !== undefined && /^(monitor|start)$/.test(newest.operation) && hasSucceeded(newest);
+}
+
+/**
+ * True if the target of a live migration may have part of an instance that will never be completed. Only a stop removes
+ * it: a probe reports a paused, half-transferred guest as running, and a start then does nothing.
+ *
+ * @param atSource the history of the instance that the present incarnation of the source has reported, if any
+ */
+export function isInterrupted(
+  { holders, members }: OwnedState,
+  { from }: Holder,
+  history: ResourceHistory,
+  atSource: ResourceHistory | undefined,
+): boolean {
+  if (from === undefined || hasArrived(history) || isNotInstalled(history)) return false;
+  const source = members.get(from.node);
+  const isPresent = source?.status === 'admitted';
+  // A restarted source has no record of the migration. The start would merely wait for its probe.
+  if (source?.incarnation !== from.incarnation && !isFoundActive(atSource)) return true;
+  // The policy engine decides from the histories of both nodes.
+  if (isPresent && holders.get(history.id)?.some(({ node }) => node === from.node)) return false;
+  return !isPresent || source.incarnation !== from.incarnation || !provesStopped(history);
+}
+
+/** The history of the target of an interrupted migration, with a failure that makes the policy engine stop it there. */
+export function withFailedMigration(history: ResourceHistory, source: string): ResourceHistory {
+  const newest = newestRecord(history);
+  if (newest === undefined || newest.opStatus === OP_STATUS.pending) return history;
+  // A failed stop has its own consequences.
+  if (newest.operation === 'stop' && !hasSucceeded(newest)) return history;
+  const transitionKey = `0:0:${OCF.ok}:interrupted`;
+  const id = `${history.id}_migrate_from_0`;
+  const failure: OperationRecord = {
+    id,
+    operation: 'migrate_from',
+    operationKey: id,
+    intervalMs: 0,
+    callId: newest.callId + 1,
+    // Call ids order only the records of one node.
+    ...(newest.onNode === undefined ? {} : { onNode: newest.onNode }),
+    rcCode: OCF.error,
+    opStatus: OP_STATUS.error,
+    transitionKey,
+    transitionMagic: `${OP_STATUS.error}:${OCF.error};${transitionKey}`,
+    exitReason: `the live migration from ${source} was interrupted`,
+  };
+  return { ...history, operations: [...history.operations.filter((each) => each.id !== id), failure] };
+}
+
+/** The instances whose live migration is not known to be complete, each with the holder at the target. */
+export function* openMigrations({
+  holders,
+  holdings,
+}: OwnedState): Generator<[string, Required<Pick<Holder, 'from'>> & Holder]> {
+  for (const instance of holdings.arriving)
+    for (const { from, ...holder } of holders.get(instance) ?? [])
+      if (from) yield [instance, { ...holder, from }];
+}
+
+/** The instances that a lost node may still be sending. A stop on the target is final only after the fencing. */
+export function sentByLostNodes(state: OwnedState): string[] {
+  return [...openMigrations(state)]
+    .filter(([, { from }]) => state.members.get(from.node)?.status === 'lost')
+    .filter(([instance, { from }]) => state.holders.get(instance)?.some(({ node }) => node === from.node))
+    .map(([instance]) => instance);
+}

@@ -1,0 +1,259 @@
+import {
+  type AttributeBlock,
+  type Configuration,
+  type Constraint,
+  type OrderConstraint,
+  type Primitive,
+  type Resource,
+  removedMark,
+} from '@holdfast/model';
+import { provesStopped } from '../../member/operation-history.ts';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import type { MemberRecord } from '../../replicated/member-record.ts';
+import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+import { idsOf, namesIn, type Retired, type Retirement, wasPeer } from '../../replicated/retirement.ts';
+import { definitionsOf, serviceKeys } from '../../replicated/service-identity.ts';
+import type { MemberBoard } from '../members/member-board.ts';
+import { hasRecord } from '../ownership/holding-evidence.ts';
+
+/** A transition orders the stops of at most this many deleted resources. The others are stopped in any order. */
+const MAX_ORDERED = 500;
+
+export interface ActiveRetired extends Retired {
+  /** A node holds it according to the log and reports no history of it, so that node must probe it. */
+  readonly needsProbe?: true;
+}
+
+/**
+ * Deleted primitives of which a member that is there reports a copy that is not proven gone, or may have one by the log
+ * and says nothing of it: of a start that never reached it, say, before its daemon ended. Nobody else would look there.
+ */
+export function activeRetired(
+  { retired, members, holders }: Pick<ReplicatedState, 'retired' | 'members' | 'holders'>,
+  board: MemberBoard,
+): ReadonlyMap<string, ActiveRetired> {
+  const active = new Map<string, ActiveRetired>();
+  if (retired.size === 0) return active;
+  const add = (known: ActiveRetired) => {
+    if (active.size < MAX_ORDERED) active.set(known.definition.id, known);
+  };
+  for (const { name, status, incarnation } of members.values()) {
+    if (status !== 'admitted') continue;
+    for (const history of board.current(name, incarnation)?.histories.values() ?? []) {
+      const { resource } = holdingSubject(history.id);
+      const known = retired.get(resource);
+      if (known && history.copy !== undefined && !provesStopped(history)) add(known);
+    }
+  }
+  for (const [instance, all] of holders) {
+    const { resource } = holdingSubject(instance);
+    const known = retired.get(resource);
+    if (known && all.some(({ node }) => saysNothing(members.get(node), board, instance)))
+      add({ ...known, needsProbe: true });
+  }
+  return active;
+}
+
+/** True if the member is there and has no record that could tell of the holding. */
+function saysNothing(member: MemberRecord | undefined, board: MemberBoard, holding: string): boolean {
+  const entry = member?.status === 'admitted' && board.current(member.name, member.incarnation);
+  return entry ? !hasRecord(entry, holding) : false;
+}
+
+/**
+ * The configuration with what was deleted and still runs: to be stopped, in its old place among others. What needed it
+ * stops first and starts again afterwards by the rules of now, as if an operator had stopped the resource, waited, and
+ * then deleted it. What is the same service under another name starts once the old copy has ended.
+ */
+export function withRemoved(
+  configuration: Configuration,
+  active: ReadonlyMap<string, ActiveRetired>,
+): Configuration {
+  if (active.size === 0) return configuration;
+  const present = new Set(configuration.resources.flatMap(idsOf));
+  const added = new Map<string, Resource>();
+  const orders: Constraint[] = [];
+  for (const [id, { definition, top, needsProbe }] of active) {
+    if (idsOf(top).every((each) => !present.has(each) || added.has(top.id))) added.set(top.id, stopped(top));
+    else if (isPlain(top) && definition.kind === 'primitive') {
+      added.set(id, stopped(definition));
+      orders.push(...neighbours(definition, top, present));
+    } else if (
+      top.kind === 'clone' &&
+      definition.kind === 'primitive' &&
+      (needsProbe || top.child.id === id)
+    ) {
+      // The clone still exists with other children. The engine probes only configured instances, and only those can
+      // be ordered to stop before their successors start.
+      const former = { ...top, id: `${removedMark(id)}-clone`, child: definition };
+      added.set(former.id, stopped(former));
+    }
+  }
+  for (const id of [...added.values()].flatMap(idsOf)) present.add(id);
+  const known = new Set(configuration.constraints.map(({ id }) => id));
+  for (const retirement of retirementsOf(active))
+    for (const each of retirement.orders) {
+      const names = namesIn(each);
+      if (!names.some((name) => added.has(name) || active.has(name))) continue;
+      if (!names.every((name) => present.has(name))) continue;
+      const id = known.has(each.id) ? `${each.id}-before` : each.id;
+      if (!known.has(id)) orders.push({ ...each, id });
+      known.add(id);
+    }
+  return {
+    ...configuration,
+    templates: withTemplates(configuration.templates, active),
+    resources: [...configuration.resources, ...added.values()],
+    constraints: [...configuration.constraints, ...orders, ...heirs(configuration, active, present)],
+  };
+}
+
+/**
+ * Keeps the policy engine from probing a deleted resource on a node that runs the same service under another name and
+ * does not hold the old one. The probe would find the successor, and the stop after it would interrupt that.
+ *
+ * @param configuration the result of `withRemoved`
+ */
+export function withoutProbesOfHeirs(
+  configuration: Configuration,
+  active: ReadonlyMap<string, ActiveRetired>,
+  { members, holders, configuration: stored }: Pick<ReplicatedState, 'members' | 'holders' | 'configuration'>,
+  board: MemberBoard,
+): Configuration {
+  if (active.size === 0) return configuration;
+  const heirsOf = heirFinder(stored.configuration, active);
+  const running = new Map<string, Set<string>>();
+  const note = (instance: string, node: string) => {
+    const { resource } = holdingSubject(instance);
+    running.set(resource, (running.get(resource) ?? new Set()).add(node));
+  };
+  for (const { name, incarnation } of members.values())
+    for (const history of board.current(name, incarnation)?.histories.values() ?? [])
+      if (history.copy !== undefined && !provesStopped(history)) note(history.id, name);
+  const heirNodes = new Map(
+    [...active].map(([id, retired]) => [
+      id,
+      heirsOf(retired).flatMap((heir) => [...(running.get(heir) ?? [])]),
+    ]),
+  );
+  for (const [instance, all] of holders) for (const { node } of all) note(instance, node);
+  const configured = new Set(stored.configuration.resources.map(({ id }) => id));
+  const skips = configuration.resources
+    .filter(({ id }) => !configured.has(id))
+    .flatMap((top) => {
+      const ids = idsOf(top);
+      const nodes = new Set(ids.flatMap((id) => heirNodes.get(id) ?? []));
+      return [...nodes]
+        .filter((node) => !ids.some((id) => running.get(id)?.has(node)))
+        .map(
+          (node): Constraint => ({
+            kind: 'location',
+            id: `${removedMark(top.id)}-on-${node}`,
+            resource: top.id,
+            node,
+            score: '-INFINITY',
+            resourceDiscovery: 'never',
+            sets: [],
+            rules: [],
+          }),
+        );
+    });
+  return skips.length === 0
+    ? configuration
+    : { ...configuration, constraints: [...configuration.constraints, ...skips] };
+}
+
+function retirementsOf(active: ReadonlyMap<string, Retired>): Retirement[] {
+  return [...new Set([...active.values()].map(({ retirement }) => retirement))];
+}
+
+/** Copies of a member of a clone that still exists are the engine's matter: they go by the clone's instances. */
+function isPlain({ kind }: Resource): boolean {
+  return kind === 'primitive' || kind === 'group';
+}
+
+/** A member taken out of a group stops before those it needed, and after those that need it. */
+function neighbours(primitive: Primitive, top: Resource, present: ReadonlySet<string>): Constraint[] {
+  if (top.kind !== 'group') return [];
+  const ids = top.members.map(({ id }) => id);
+  const at = ids.indexOf(primitive.id);
+  const before = ids.slice(0, at).findLast((id) => present.has(id));
+  const after = ids.slice(at + 1).find((id) => present.has(id));
+  return [
+    ...(before === undefined ? [] : [order(before, primitive.id)]),
+    ...(after === undefined ? [] : [order(primitive.id, after)]),
+  ];
+}
+
+function order(first: string, then: string, more: Partial<OrderConstraint> = {}): OrderConstraint {
+  const id = `removed-${first}-${then}`;
+  return { kind: 'order', id, orderKind: 'Mandatory', first, then, sets: [], ...more };
+}
+
+function heirs(
+  configuration: Configuration,
+  active: ReadonlyMap<string, Retired>,
+  present: ReadonlySet<string>,
+): Constraint[] {
+  const stopFirst = { firstAction: 'stop', thenAction: 'start', symmetrical: 'false' };
+  const heirsOf = heirFinder(configuration, active);
+  return [...active]
+    .filter(([id]) => present.has(id))
+    .flatMap(([id, retired]) => heirsOf(retired).map((heir) => order(id, heir, stopFirst)));
+}
+
+/** Finds the configured resources that are the same service as a deleted one. */
+function heirFinder(
+  { resources }: Configuration,
+  active: ReadonlyMap<string, Retired>,
+): (retired: Retired) => string[] {
+  const byKey = new Map<string, string[]>();
+  for (const { definition } of active.values()) for (const key of serviceKeys(definition)) byKey.set(key, []);
+  for (const each of resources.flatMap(definitionsOf))
+    for (const key of serviceKeys(each)) byKey.get(key)?.push(each.id);
+  // Hundreds of deleted resources may share one key with hundreds of others.
+  const found = new Map<Retirement, Map<string, readonly string[]>>();
+  const heirsBy = (retirement: Retirement, key: string): readonly string[] => {
+    const known = found.get(retirement) ?? new Map<string, readonly string[]>();
+    const ids = known.get(key) ?? (byKey.get(key) ?? []).filter((id) => !wasPeer(retirement, key, id));
+    found.set(retirement, known.set(key, ids));
+    return ids;
+  };
+  return ({ definition, retirement }) => [
+    ...new Set(serviceKeys(definition).flatMap((key) => heirsBy(retirement, key))),
+  ];
+}
+
+function withTemplates(
+  templates: Configuration['templates'],
+  active: ReadonlyMap<string, Retired>,
+): Configuration['templates'] {
+  const known = new Set(templates.map(({ id }) => id));
+  const added: Configuration['templates'][number][] = [];
+  for (const old of retirementsOf(active).flatMap((each) => each.templates)) {
+    if (!known.has(old.id)) added.push(old);
+    known.add(old.id);
+  }
+  return added.length > 0 ? [...templates, ...added] : templates;
+}
+
+/** To be stopped whatever it says itself. */
+function stopped<T extends Resource>(resource: T): T {
+  switch (resource.kind) {
+    case 'primitive':
+      return { ...resource, meta: [toStop(resource.id), ...resource.meta] };
+    case 'group':
+      return { ...resource, members: resource.members.map(stopped) };
+    case 'clone':
+      return { ...resource, child: stopped(resource.child) };
+    case 'bundle':
+      return { ...resource, meta: [toStop(resource.id), ...resource.meta] };
+  }
+}
+
+function toStop(resource: string): AttributeBlock {
+  const values = { 'target-role': 'Stopped', 'is-managed': 'true', maintenance: 'false' };
+  const id = removedMark(resource);
+  const pairs = Object.entries(values).map(([name, value]) => ({ id: `${id}-${name}`, name, value }));
+  return { id, score: 'INFINITY', rules: [], pairs };
+}

@@ -1,0 +1,123 @@
+import { OCF, OP_STATUS, type OperationRecord, type Primitive, type ResourceHistory } from '@holdfast/model';
+import type { Holding } from '../../replicated/command.ts';
+import {
+  type ConfigurationFacts,
+  holdingSubject,
+  promotedHolding,
+} from '../../replicated/configuration-facts.ts';
+import type { MemberRecord } from '../../replicated/member-record.ts';
+import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+import { type Retirement, wasPeer } from '../../replicated/retirement.ts';
+import { bundleOfPart, serviceKeys } from '../../replicated/service-identity.ts';
+import { withFailedMigration } from './interrupted-migrations.ts';
+
+type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members' | 'retired'>;
+type Agent = Pick<ResourceHistory, 'class' | 'provider' | 'type'>;
+
+/**
+ * The instances that keep running on a node whose daemon was stopped in maintenance, as histories for the policy
+ * engine. They are derived from the holdings, so every leader sees the same.
+ */
+export function unattendedHistories(
+  state: OwnedState,
+  {
+    facts,
+    templates,
+  }: { facts: ConfigurationFacts; templates: readonly Pick<Primitive, 'id' | keyof Agent>[] },
+  node: string,
+): ResourceHistory[] {
+  const held = [...state.holdings.heldAt(node)].sort();
+  const instances = held.filter((each) => !holdingSubject(each).promotedRole);
+  const promoted = new Set<string>();
+  for (const { resource } of held.map(holdingSubject).filter(({ promotedRole }) => promotedRole)) {
+    // The log does not say which instance of a unique clone is promoted. Version 0.9.0 recorded only the role.
+    const instance = instances.find((each) => holdingSubject(each).resource === resource);
+    if (instance === undefined) instances.push(resource);
+    promoted.add(instance ?? resource);
+  }
+  return instances.map((id) => {
+    const { resource } = holdingSubject(id);
+    const retired = state.retired.get(resource);
+    const definition = facts.definitionOf(resource) ?? retired?.definition;
+    const { operations } = foundOn(state, { id, node, promoted: promoted.has(id) });
+    if (definition?.kind === 'bundle') {
+      const type = id.startsWith(`${bundleOfPart(id)}-ip-`) ? 'IPaddr2' : definition.container.runtime;
+      return { id, class: 'ocf', provider: 'heartbeat', type, operations };
+    }
+    const all = retired?.retirement.templates ?? templates;
+    const agent = all.find((each) => each.id === definition?.template) ?? definition;
+    const provider = agent?.provider === undefined ? {} : { provider: agent.provider };
+    return { id, class: agent?.class ?? 'ocf', ...provider, type: agent?.type ?? 'unknown', operations };
+  });
+}
+
+/** An instance whose live migration was never completed is not healthy. */
+function foundOn(
+  { holders }: OwnedState,
+  { id, node, promoted }: { id: string; node: string; promoted: boolean },
+): ResourceHistory {
+  const history = { id, class: '', type: '', operations: [foundActive(id, node, promoted)] };
+  const source = holders.get(id)?.find((each) => each.node === node)?.from?.node;
+  return source === undefined ? history : withFailedMigration(history, source);
+}
+
+function foundActive(id: string, node: string, promoted: boolean): OperationRecord {
+  const rcCode = promoted ? OCF.promoted : OCF.ok;
+  const transitionKey = `0:0:${rcCode}:unattended`;
+  return {
+    id: `${id}_last_0`,
+    operation: 'monitor',
+    operationKey: `${id}_monitor_0`,
+    intervalMs: 0,
+    callId: 1,
+    rcCode,
+    opStatus: OP_STATUS.done,
+    transitionKey,
+    transitionMagic: `${OP_STATUS.done}:${rcCode};${transitionKey}`,
+    onNode: node,
+  };
+}
+
+/**
+ * The configured resources that must not start because an absent node may run the same service under another name or in
+ * another form, each with the reason.
+ */
+export function blockedByFormerNames(
+  state: OwnedState,
+  facts: ConfigurationFacts,
+  absent: readonly MemberRecord['status'][],
+): Map<string, string> {
+  const blocked = new Map<string, string>();
+  const away = [...state.members.values()].filter(({ status }) => absent.includes(status));
+  if (away.length === 0) return blocked;
+  const reason = (node: string, instance: string) =>
+    `it may still be active on ${node} as ${instance.replace(promotedHolding(''), '')}`;
+  // Hundreds of deleted resources may share one key. One holding stands for each change, preferably a promoted role.
+  const byKey = new Map<string, Map<Retirement, Holding>>();
+  for (const [{ definition, retirement }, held] of state.retired.held(state.holdings))
+    for (const holding of held.filter(({ node }) => away.some(({ name }) => name === node)))
+      for (const key of serviceKeys(definition)) {
+        const known = byKey.get(key) ?? new Map<Retirement, Holding>();
+        if (!known.has(retirement) || holdingSubject(holding.instance).promotedRole)
+          known.set(retirement, holding);
+        byKey.set(key, known);
+      }
+  for (const definition of byKey.size > 0 ? facts.definitions() : [])
+    for (const key of serviceKeys(definition))
+      for (const [retirement, { node, instance }] of byKey.get(key) ?? []) {
+        const { resource, promotedRole } = holdingSubject(instance);
+        if (resource === definition.id || wasPeer(retirement, key, definition.id)) continue;
+        if (promotedRole || !facts.runsEverywhere(definition.id))
+          blocked.set(definition.id, reason(node, instance));
+      }
+  for (const { name } of away)
+    for (const instance of state.holdings.heldAt(name)) {
+      const { resource, promotedRole } = holdingSubject(instance);
+      const placed = facts.primitives.get(resource);
+      if (placed === undefined || promotedRole || facts.runsEverywhere(resource)) continue;
+      // The policy engine takes an instance of another form for a removed resource, and would start the present one.
+      if (placed.unique ? instance === resource : placed.exclusive && instance !== resource)
+        blocked.set(resource, reason(name, instance));
+    }
+  return blocked;
+}

@@ -1,0 +1,58 @@
+import type { FenceAttempt } from '@holdfast/fencing';
+import type { FenceCommand } from '@holdfast/protocol';
+import { fenceCommand } from '../../fence-setup.ts';
+import type { NodeContext } from '../../node-context.ts';
+
+interface Sent {
+  readonly host: string;
+  readonly command: FenceCommand;
+  againAtMs: number;
+}
+
+/** From this feature level on members know a repeated command and do not run its agent twice. */
+const KNOWS_REPEATS = 2;
+
+/** Commands to run fence agents that have no answer yet: repeated until then, given up when their member is lost. */
+export class FenceCommands {
+  readonly #context: NodeContext;
+  readonly #sent = new Map<number, Sent>();
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  send(attempt: FenceAttempt): void {
+    const { outbox, replica, nowMs, timing } = this.#context;
+    const { host } = attempt;
+    const command = fenceCommand(attempt, replica.consensus.term);
+    if (host !== replica.consensus.self)
+      this.#sent.set(attempt.attemptId, { host, command, againAtMs: nowMs + timing.repeatMs });
+    outbox.send(host, command);
+  }
+
+  answered(attempt: number): void {
+    this.#sent.delete(attempt);
+  }
+
+  /** Attempts whose answer cannot come any more, with the reason. Repeats the others that are due. */
+  advance(): { readonly attempt: number; readonly problem: string }[] {
+    const lost: { attempt: number; problem: string }[] = [];
+    const { outbox, replica, nowMs, timing } = this.#context;
+    for (const [attempt, each] of this.#sent) {
+      if (replica.state.members.get(each.host)?.status !== 'admitted') {
+        this.#sent.delete(attempt);
+        lost.push({ attempt, problem: `${each.host}, which ran the fence agent, is lost` });
+      } else if (each.againAtMs <= nowMs) {
+        each.againAtMs = nowMs + timing.repeatMs;
+        if (replica.state.featureLevel >= KNOWS_REPEATS) outbox.send(each.host, each.command);
+      }
+    }
+    return lost;
+  }
+
+  nextDeadlineMs(): number {
+    let soonestMs = Number.POSITIVE_INFINITY;
+    for (const { againAtMs } of this.#sent.values()) soonestMs = Math.min(soonestMs, againAtMs);
+    return soonestMs;
+  }
+}

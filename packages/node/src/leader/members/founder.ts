@@ -1,0 +1,23 @@
+import type { NodeContext } from '../../node-context.ts';
+
+/** The founder of a cluster puts itself on the member list. */
+export class Founder {
+  readonly #context: NodeContext;
+  /** The term in which it has proposed that. */
+  #proposedIn = 0;
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  advance(): void {
+    const { replica, options, wallMs } = this.#context;
+    const { consensus, state } = replica;
+    if (!consensus.hasCommittedOwnTerm || state.members.has(options.name)) return;
+    if (this.#proposedIn === consensus.term) return;
+    this.#proposedIn = consensus.term;
+    const { name, peerId, addresses } = options;
+    const base = { name, peerId, addresses, voter: true, witness: false, ticketPeerId: null };
+    replica.propose([{ kind: 'addMember', ...base, atMs: wallMs }]);
+  }
+}

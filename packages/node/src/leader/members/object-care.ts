@@ -1,0 +1,79 @@
+import type { WitnessObject } from '@holdfast/consensus';
+import { LOOK_MS, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '../../authority/witness-objects.ts';
+import type { NodeContext } from '../../node-context.ts';
+import type { TimedPart } from '../../timed-part.ts';
+
+/** How long the result of a store's trial stays valid. Milliseconds. */
+const TRIED_MS = 3_600_000;
+const AGAIN_MS = 1000;
+const NEVER = Number.POSITIVE_INFINITY;
+
+/**
+ * The leader's care for the witness object of two voters (rule 19): their list names one as long as the configuration
+ * asks for it, and another one once it has been created, which would let only its owner go on alone.
+ */
+export class ObjectCare implements TimedPart {
+  readonly #context: NodeContext;
+  /** The object whose markers are being created. */
+  #next: WitnessObject | undefined;
+  /** Name of the last object whose deletion was logged. */
+  #vanished = '';
+  #againAtMs = NEVER;
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  advance(): void {
+    const { replica, nowMs } = this.#context;
+    this.#againAtMs = NEVER;
+    const { members, index } = replica.consensus.members;
+    if (members.voters.length !== 2 || members.voters.some(({ witness }) => witness)) return;
+    const wanted = replica.facts.option('witness-object') || undefined;
+    if (members.object === undefined && wanted === undefined) return;
+    if (replica.state.featureLevel < WITNESS_OBJECT_LEVEL || index > replica.consensus.commitIndex) return;
+    if (members.object?.store === wanted && !this.#isSpent(members.object)) return;
+    const object = wanted === undefined ? null : this.#newObject(wanted);
+    if (object === undefined || (object === null && members.object === undefined)) return;
+    const refused = replica.proposeMembershipChange({ type: 'object', object }, nowMs);
+    if (refused === undefined) this.#next = undefined;
+    else this.#againAtMs = nowMs + AGAIN_MS;
+  }
+
+  nextDeadlineMs(): number {
+    return this.#againAtMs;
+  }
+
+  /** True if the object cannot decide a tie for both nodes: it is claimed, deleted, or has no markers. */
+  #isSpent(object: WitnessObject | undefined): boolean {
+    if (object === undefined) return false;
+    const { replica, witnessObjects, outbox, nowMs } = this.#context;
+    if (object.voters === undefined && replica.state.featureLevel >= WITNESS_MARKER_LEVEL) return true;
+    const answer = witnessObjects.ask('look', object, nowMs, LOOK_MS);
+    this.#againAtMs = nowMs + (answer === undefined || answer.problem !== undefined ? AGAIN_MS : LOOK_MS);
+    if (answer?.vanished && this.#vanished !== object.name) {
+      this.#vanished = object.name;
+      const text = `the witness object ${object.name} vanished from its store, and is being replaced`;
+      outbox.log('warn', 'witness-object-vanished', text, { object: object.name });
+    }
+    return answer?.owner !== undefined || answer?.vanished === true;
+  }
+
+  /** Undefined until the store has passed its trial and holds the markers; null if it has failed the trial. */
+  #newObject(store: string): WitnessObject | null | undefined {
+    const { options, replica, witnessObjects, nowMs } = this.#context;
+    const { term, lastIndex, members } = replica.consensus;
+    this.#againAtMs = nowMs + AGAIN_MS;
+    const trial = witnessObjects.ask('try', { store, name: `${options.clusterUuid}/try` }, nowMs, TRIED_MS);
+    if (trial?.unsafe) return null;
+    if (trial === undefined || trial.problem !== undefined) return undefined;
+    // A leader proposes at most one object for each term and position of its log.
+    const name = `${options.clusterUuid}/${term}-${lastIndex + 1}`;
+    if (replica.state.featureLevel < WITNESS_MARKER_LEVEL) return { store, name };
+    const voters = members.members.voters.map((voter) => voter.name);
+    if (this.#next?.store !== store || this.#next.voters?.join() !== voters.join())
+      this.#next = { store, name, voters };
+    const prepared = witnessObjects.ask('prepare', this.#next, nowMs, NEVER);
+    return prepared === undefined || prepared.problem !== undefined ? undefined : this.#next;
+  }
+}

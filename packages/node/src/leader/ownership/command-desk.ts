@@ -1,0 +1,83 @@
+import type { GraphAction } from '@holdfast/model';
+import type { Command } from '@holdfast/protocol';
+import type { NodeContext } from '../../node-context.ts';
+
+interface Outstanding {
+  readonly to: string;
+  readonly command: Command;
+  received: boolean;
+  repeatAtMs: number;
+}
+
+/** A command that a member has is asked about again after so long, until it has ended. Milliseconds. */
+const ASK_AGAIN_MS = 1000;
+/** From this feature level on members tell a command that they execute from one that was overtaken. */
+const KNOWS_ITS_WORK = 2;
+
+/**
+ * Commands of one transition: repeated until the member has them, and asked about until they have ended. A member that
+ * is at work on one says nothing, one that has ended it repeats the answer, and one that never had it begins or
+ * refuses.
+ */
+export class CommandDesk {
+  readonly #context: NodeContext;
+  readonly #outstanding = new Map<number, Outstanding>();
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  send(to: string, incarnation: number, transition: number, action: GraphAction): void {
+    const { replica, outbox, nowMs, timing } = this.#context;
+    const { term } = replica.consensus;
+    const command: Command = {
+      kind: 'command',
+      token: { term, transition, configIndex: replica.state.configIndex, incarnation },
+      afterIndex: replica.appliedIndex,
+      action,
+    };
+    this.#outstanding.set(action.id, { to, command, received: false, repeatAtMs: nowMs + timing.repeatMs });
+    outbox.send(to, command);
+  }
+
+  received(from: string, transition: number, actions: readonly number[]): void {
+    for (const id of actions) {
+      const entry = this.#outstanding.get(id);
+      if (!entry || entry.to !== from || entry.command.token.transition !== transition || entry.received)
+        continue;
+      entry.received = true;
+      entry.repeatAtMs = this.#context.nowMs + ASK_AGAIN_MS;
+    }
+  }
+
+  /** The action has ended. */
+  settle(action: number): void {
+    this.#outstanding.delete(action);
+  }
+
+  /** Actions that were sent to this member and have not ended. */
+  openOn(member: string): number[] {
+    return [...this.#outstanding].filter(([, { to }]) => to === member).map(([id]) => id);
+  }
+
+  advance(): void {
+    if (this.#outstanding.size === 0) return;
+    const { nowMs, timing, outbox } = this.#context;
+    for (const entry of this.#outstanding.values()) {
+      if (entry.repeatAtMs > nowMs || !this.#isRepeated(entry)) continue;
+      entry.repeatAtMs = nowMs + (entry.received ? ASK_AGAIN_MS : timing.repeatMs);
+      outbox.send(entry.to, entry.command);
+    }
+  }
+
+  nextDeadlineMs(): number {
+    let soonestMs = Number.POSITIVE_INFINITY;
+    for (const entry of this.#outstanding.values())
+      if (this.#isRepeated(entry)) soonestMs = Math.min(soonestMs, entry.repeatAtMs);
+    return soonestMs;
+  }
+
+  #isRepeated({ received }: Outstanding): boolean {
+    return !received || this.#context.replica.state.featureLevel >= KNOWS_ITS_WORK;
+  }
+}

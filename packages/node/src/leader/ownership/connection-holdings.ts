@@ -1,0 +1,40 @@
+import { findUnsupported } from '@holdfast/model';
+import type { NodeContext } from '../../node-context.ts';
+import type { Holding } from '../../replicated/command.ts';
+import type { TimedPart } from '../../timed-part.ts';
+
+/**
+ * Releases the holdings that an earlier version granted for connections to remote nodes. A connection is not a
+ * process and is never probed, so no other evidence would release it, and its holder could not leave the cluster.
+ */
+export class ConnectionHoldings implements TimedPart {
+  readonly #context: NodeContext;
+  #isDone = false;
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  /** Runs once per term, because this leader grants no such holding. */
+  advance(): void {
+    if (this.#isDone) return;
+    this.#isDone = true;
+    const { replica } = this.#context;
+    const unsupported = findUnsupported(replica.state.configuration.configuration);
+    if (unsupported.length === 0) return;
+    const isConnection = (instance: string): boolean =>
+      unsupported.some(({ kind, id, guest }) => {
+        if (kind === 'connection') return instance === id;
+        if (replica.facts.primitives.has(instance)) return false;
+        return instance === guest || (kind === 'bundled' && /^(.*)-\d+$/.exec(instance)?.[1] === id);
+      });
+    const holdings = [...replica.state.holders].flatMap(([instance, holders]): Holding[] =>
+      isConnection(instance) ? holders.map(({ node, incarnation }) => ({ instance, node, incarnation })) : [],
+    );
+    if (holdings.length > 0) replica.propose([{ kind: 'release', holdings, evidence: 'stopped' }]);
+  }
+
+  nextDeadlineMs(): number {
+    return Number.POSITIVE_INFINITY;
+  }
+}

@@ -1,0 +1,136 @@
+import type { ResourceHistory } from '@holdfast/model';
+import { FEATURE_LEVEL } from '@holdfast/protocol';
+import { isFailedProbe, isFoundPromoted } from '../../member/operation-history.ts';
+import type { NodeContext } from '../../node-context.ts';
+import type { Holder, Holding } from '../../replicated/command.ts';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import { newlyExclusive } from '../../replicated/newly-exclusive.ts';
+import { neverRan } from '../engine-input/never-ran.ts';
+import type { BoardEntry, MemberBoard } from '../members/member-board.ts';
+import { holdingName } from './arrivals.ts';
+import { judge } from './holding-evidence.ts';
+import type { OwnershipDesk } from './ownership-desk.ts';
+
+/** Begins the audit record of a resource that was found active twice. */
+export const RUNNING_TWICE = 'running-twice';
+
+/**
+ * Copies that may be active on a member without ever having been granted to it: a probe found them, because somebody
+ * started them by hand, or a change of the configuration has made them exclusive. The log has to name their holder like
+ * any other (S2): else they would be started elsewhere, without fencing, once the member is lost.
+ */
+export class FoundCopies {
+  readonly #context: NodeContext;
+  readonly #board: MemberBoard;
+  /** Grants on their way into the log. */
+  readonly #granting = new Set<string>();
+  /** Double copies that are on record. */
+  readonly #told = new Set<string>();
+  readonly #ownership: OwnershipDesk;
+  #configuration: NodeContext['replica']['state']['configuration'];
+
+  constructor(context: NodeContext, board: MemberBoard, ownership: OwnershipDesk) {
+    this.#context = context;
+    this.#board = board;
+    this.#ownership = ownership;
+    this.#configuration = context.replica.state.configuration;
+  }
+
+  /** A member has told of these. */
+  reported(member: string, histories: readonly ResourceHistory[]): void {
+    if (histories.length === 0) return;
+    this.reconfigured();
+    const { facts } = this.#context.replica;
+    const holdings: string[] = [];
+    for (const { id } of histories) {
+      const role = facts.promotedRole(id);
+      if (role !== undefined) holdings.push(role);
+      if (facts.isExclusive(id)) holdings.push(id);
+    }
+    this.#look(member, holdings);
+  }
+
+  /** The configuration changed. What lost members may have of it the log itself has put down. */
+  reconfigured(): void {
+    const before = this.#configuration;
+    this.#configuration = this.#context.replica.state.configuration;
+    const holdings = newlyExclusive(before.configuration, this.#configuration.configuration, FEATURE_LEVEL);
+    if (holdings.length === 0) return;
+    for (const member of this.#context.replica.state.members.keys()) this.#look(member, holdings, true);
+  }
+
+  #look(member: string, instances: readonly string[], changed = false): void {
+    const { state, facts } = this.#context.replica;
+    const record = state.members.get(member);
+    const entry = record?.status === 'admitted' && this.#board.current(member, record.incarnation);
+    if (!entry) return;
+    const { incarnation } = record;
+    const found: Holding[] = [];
+    for (const instance of instances) {
+      const holders = state.holders.get(instance) ?? [];
+      if (holders.some((each) => each.node === member && each.incarnation === incarnation)) continue;
+      const isKnown = (history: ResourceHistory) => !neverRan(state, record, entry, history);
+      if (!isHere(entry, instance, isKnown)) continue;
+      const holding = { instance, node: member, incarnation };
+      found.push(holding);
+      // Several instances are expected of a clone that was just deleted, or that a change has made exclusive.
+      const isDeleted = facts.definitionOf(holdingSubject(instance).resource) === undefined;
+      if (!changed && !isDeleted && !this.#granting.has(holdingName(holding)))
+        this.#noteTwice(instance, member, holders);
+    }
+    this.#grant(member, found);
+  }
+
+  /**
+   * S1 was broken, by somebody who started it by hand or by a system that does so at boot. The plan that follows ends
+   * the copies; what happened has to be known afterwards.
+   */
+  #noteTwice(instance: string, member: string, holders: readonly Holder[]): void {
+    const { replica, outbox, wallMs } = this.#context;
+    const others = holders.filter(({ node, arriving }) => node !== member && !arriving);
+    const active = others.filter(({ node, incarnation }) => {
+      const entry = this.#board.current(node, incarnation);
+      return entry !== undefined && isHere(entry, instance, () => true);
+    });
+    const key = `${instance} ${member}`;
+    if (active.length === 0 || this.#told.has(key)) return;
+    this.#told.add(key);
+    const where = `found on ${member} while it ran on ${active.map(({ node }) => node).join(', ')}`;
+    outbox.log('error', 'running-twice', `${instance} was ${where}`, { resource: instance, node: member });
+    const who = replica.consensus.self;
+    replica.propose([
+      { kind: 'audit', action: `${RUNNING_TWICE} ${instance}`, who, reason: where, atMs: wallMs },
+    ]);
+  }
+
+  #grant(member: string, found: readonly Holding[]): void {
+    const holdings = found.filter((each) => !this.#granting.has(holdingName(each)));
+    if (holdings.length === 0) return;
+    for (const each of holdings) this.#granting.add(holdingName(each));
+    this.#context.replica.propose([{ kind: 'grant', holdings }], (outcomes) => {
+      for (const each of holdings) this.#granting.delete(holdingName(each));
+      // It may have been reported stopped before the log had it.
+      if (outcomes !== null) this.#ownership.review(member);
+    });
+  }
+}
+
+/**
+ * It has to be seen, or to have been started: a probe that ended with an error has found nothing, and every member has
+ * probes; nor has a stop that failed where no copy is known of. A role has to be seen: a copy that merely failed would
+ * keep every other one from being promoted.
+ */
+function isHere(
+  entry: BoardEntry,
+  instance: string,
+  isKnown: (history: ResourceHistory) => boolean,
+): boolean {
+  const { resource, promotedRole } = holdingSubject(instance);
+  if (!promotedRole) {
+    const history = entry.histories.get(instance);
+    if (history === undefined || isFailedProbe(history) || !isKnown(history)) return false;
+    return judge(entry, instance) === 'held';
+  }
+  const copies = [...entry.histories.values()].filter(({ id }) => holdingSubject(id).resource === resource);
+  return copies.some(isFoundPromoted);
+}

@@ -1,0 +1,74 @@
+import { OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import { provesStopped } from '../../member/operation-history.ts';
+import type { NodeContext } from '../../node-context.ts';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import type { MemberBoard } from '../members/member-board.ts';
+
+/** Choice of the failures that are forgotten. */
+export interface ForgottenFailures {
+  /** Null: all resources. */
+  readonly resource: string | null;
+  /** Default: all of them. */
+  readonly operation?: string | undefined;
+  /** Default: on every member. */
+  readonly node?: string | undefined;
+}
+
+/**
+ * Names under which members keep records of a resource, or of everything inside a container: each instance of a unique
+ * clone has its own.
+ */
+export function recordsOf({ replica }: NodeContext, board: MemberBoard, resource: string): readonly string[] {
+  const inside = [...replica.facts.primitives]
+    .filter(([id, { parents }]) => id === resource || parents.includes(resource))
+    .map(([id]) => id);
+  const ids = new Set(inside.length > 0 ? inside : [resource]);
+  for (const name of replica.state.members.keys())
+    for (const id of board.get(name)?.histories.keys() ?? [])
+      if (inside.includes(holdingSubject(id).resource)) ids.add(id);
+  return [...ids];
+}
+
+/** Has members forget failures, so that what failed may be tried again there. */
+export function forgetFailures(context: NodeContext, { resource, operation, node }: ForgottenFailures): void {
+  const { replica, outbox } = context;
+  const { term } = replica.consensus;
+  for (const { name, status } of replica.state.members.values()) {
+    if (status !== 'admitted' || (node !== undefined && node !== name)) continue;
+    const order = { kind: 'records', term, order: 'cleanup', resource, name: null, value: null } as const;
+    outbox.send(name, { ...order, operation: operation ?? null });
+  }
+}
+
+/**
+ * Has members look anew at what is stopped there as far as they know: somebody may have started it by hand, or by
+ * another manager. Nothing is started before all of them have. An active instance is probed only if no monitor watches
+ * it and it has a holding, which keeps its dependents running until the result is known.
+ */
+export function probeAgain(context: NodeContext, board: MemberBoard, choice: ForgottenFailures): void {
+  const { replica, outbox } = context;
+  const { term } = replica.consensus;
+  for (const { name, status } of replica.state.members.values()) {
+    if (status !== 'admitted' || (choice.node !== undefined && choice.node !== name)) continue;
+    const histories = board.get(name)?.histories ?? new Map<string, ResourceHistory>();
+    const asked = choice.resource === null ? [...histories.values()] : [histories.get(choice.resource)];
+    for (const history of asked) {
+      if (history === undefined) continue;
+      const { id: resource } = history;
+      if (provesStopped(history)) board.forget(name, resource);
+      else if (!replica.facts.isExclusive(resource) || !isUnmonitored(history)) continue;
+      const order = { kind: 'records', term, order: 'reprobe', resource, name: null, value: null } as const;
+      outbox.send(name, { ...order, operation: null });
+    }
+  }
+}
+
+/** True for an active instance that has no recurring monitor and no operation in progress. */
+function isUnmonitored({ copy, operations }: ResourceHistory): boolean {
+  return (
+    copy !== undefined &&
+    operations.every(({ intervalMs, opStatus }) =>
+      intervalMs > 0 ? opStatus === OP_STATUS.cancelled : opStatus !== OP_STATUS.pending,
+    )
+  );
+}

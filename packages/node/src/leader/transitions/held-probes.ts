@@ -1,0 +1,41 @@
+import type { ActionGraph, Configuration } from '@holdfast/model';
+import { isProbe, placeOf } from '@holdfast/transition';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import type { Holdings } from '../../replicated/holdings.ts';
+import { Families } from './independent-part.ts';
+import { dependsOn } from './probed-last.ts';
+
+/**
+ * The graph in which everything related to a held instance waits for its probe. After a restart of the daemon, the
+ * policy engine takes the instance for stopped and would stop its dependents. A probe that finds it aborts the graph.
+ */
+export function withHeldProbedFirst(
+  graph: ActionGraph,
+  holdings: Holdings,
+  configuration: Configuration,
+): ActionGraph {
+  const probes = graph.synapses.filter(
+    ({ action }) =>
+      isProbe(action) &&
+      action.resource !== undefined &&
+      holdings.wasGranted(holdingSubject(action.resource.id).resource, placeOf(action), 0),
+  );
+  if (probes.length === 0) return graph;
+  const families = new Families(configuration);
+  const byFamily = Map.groupBy(probes, ({ action }) => families.of(action.resource?.id ?? ''));
+  byFamily.delete(undefined);
+  const byId = new Map(graph.synapses.map((synapse) => [synapse.action.id, synapse]));
+  const synapses = graph.synapses.map((synapse) => {
+    const { action } = synapse;
+    if (action.resource === undefined || !/^(stop|demote|migrate_to|notify)$/.test(action.operation))
+      return synapse;
+    const first = (byFamily.get(families.of(action.resource.id)) ?? [])
+      .filter((probe) => !dependsOn(byId, probe, action.id))
+      .map((probe) => probe.action.id);
+    if (first.length === 0) return synapse;
+    const later = { ...synapse, inputs: [...new Set([...synapse.inputs, ...first])] };
+    byId.set(action.id, later);
+    return later;
+  });
+  return { ...graph, synapses };
+}

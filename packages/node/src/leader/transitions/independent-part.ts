@@ -1,0 +1,119 @@
+import {
+  type ActionGraph,
+  type Configuration,
+  type GraphAction,
+  primitivesOf,
+  type Resource,
+} from '@holdfast/model';
+import { placeOf } from '@holdfast/transition';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+
+/** Operations that bring something up: none of them on a member whose probes are not all recorded (rule 6). */
+const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
+
+/**
+ * Resources in families: whatever groups, clones, bundles, orders and colocations tie together is one. Tags and
+ * templates tie their resources only where such a constraint names them.
+ */
+export class Families {
+  readonly #parents = new Map<string, string>();
+  readonly #bundles: readonly string[];
+
+  constructor({ resources, constraints, tags }: Configuration) {
+    for (const resource of resources) this.#add(resource, resource.id);
+    this.#bundles = resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id);
+    const stoodFor = new Map<string, readonly string[]>(tags.map(({ id, members }) => [id, members]));
+    for (const { id, template } of resources.flatMap(primitivesOf))
+      if (template !== undefined) stoodFor.set(template, [...(stoodFor.get(template) ?? []), id]);
+    for (const constraint of constraints) {
+      if (constraint.kind !== 'order' && constraint.kind !== 'colocation') continue;
+      const { id, sets } = constraint;
+      const ends =
+        constraint.kind === 'order'
+          ? [constraint.first, constraint.then]
+          : [constraint.resource, constraint.withResource];
+      for (const end of [...ends, ...sets.flatMap(({ members }) => members)])
+        if (end !== undefined)
+          for (const resource of this.#parents.has(end) ? [end] : (stoodFor.get(end) ?? [end]))
+            this.#join(`constraint ${id}`, resource);
+    }
+  }
+
+  /** The family of a resource or an instance of it; undefined when the configuration does not name it. */
+  of(instance: string): string | undefined {
+    const { resource } = holdingSubject(instance);
+    const known =
+      [instance, resource, resource.replace(/:\d+$/, '')].find((id) => this.#parents.has(id)) ??
+      this.#bundles.find((id) => resource.startsWith(`${id}-`));
+    return known === undefined ? undefined : this.#find(known);
+  }
+
+  #add(resource: Resource, root: string): void {
+    this.#join(root, resource.id);
+    if (resource.kind === 'group') for (const member of resource.members) this.#add(member, root);
+    else if (resource.kind === 'clone' || (resource.kind === 'bundle' && resource.child))
+      this.#add(resource.child as Resource, root);
+  }
+
+  #join(a: string, b: string): void {
+    const [left, right] = [this.#find(a), this.#find(b)];
+    if (left !== right) this.#parents.set(left, right);
+  }
+
+  #find(id: string): string {
+    let at = id;
+    for (let up = this.#parents.get(at); up !== undefined && up !== at; up = this.#parents.get(at)) at = up;
+    if (!this.#parents.has(at)) this.#parents.set(at, at);
+    this.#parents.set(id, at);
+    return at;
+  }
+}
+
+/** Limits to the part of a plan that can begin beside those under way. */
+export interface Untouchable {
+  readonly families: Families;
+  /** Actions that are still under way for plans made before. */
+  readonly underWay: readonly GraphAction[];
+  /** True if everything that may be active on a member is on record. */
+  readonly isProbed: (member: string) => boolean;
+  /** True for a probe that nothing elsewhere waits for. @default none is */
+  readonly isAside?: (action: GraphAction) => boolean;
+}
+
+/**
+ * The part of a plan that has nothing to do with what is still under way: no action of a resource in a family in which
+ * something is, nothing that waits for such an action, and no fencing, which is seen to at once elsewhere. Undefined
+ * when nothing of use is left.
+ */
+export function independentPart(
+  graph: ActionGraph,
+  { families, underWay, isProbed, isAside = () => false }: Untouchable,
+): ActionGraph | undefined {
+  const aside = new Set(underWay.filter(isAside).map(nameOf));
+  const busy = new Set(
+    underWay
+      .filter((each) => !aside.has(nameOf(each)))
+      .map(({ resource }) => resource && families.of(resource.id)),
+  );
+  const isHeld = (action: GraphAction) => {
+    if (action.kind === 'pseudo') return false;
+    if (aside.has(nameOf(action))) return true;
+    const family = action.resource && families.of(action.resource.id);
+    if (action.kind !== 'resource' || family === undefined || busy.has(family)) return true;
+    // An action on a guest depends on the resource that is the guest.
+    if (placeOf(action) !== action.onNode) return true;
+    return STARTING.has(action.operation) && !isProbed(placeOf(action));
+  };
+  const held = new Set(graph.synapses.filter(({ action }) => isHeld(action)).map(({ action }) => action.id));
+  for (let before = -1; before !== held.size; ) {
+    before = held.size;
+    for (const { action, inputs } of graph.synapses)
+      if (!held.has(action.id) && inputs.some((input) => held.has(input))) held.add(action.id);
+  }
+  const synapses = graph.synapses.filter(({ action }) => !held.has(action.id));
+  return synapses.some(({ action }) => action.kind === 'resource') ? { ...graph, synapses } : undefined;
+}
+
+function nameOf(action: GraphAction): string {
+  return `${action.operationKey} ${placeOf(action)}`;
+}

@@ -1,0 +1,50 @@
+import type { ActionGraph, Synapse } from '@holdfast/model';
+import { isProbe, placeOf } from '@holdfast/transition';
+import { type ConfigurationFacts, holdingSubject } from '../../replicated/configuration-facts.ts';
+import type { RetiredResources } from '../../replicated/retired-resources.ts';
+import { isHeir } from '../../replicated/retirement.ts';
+
+/**
+ * The plan in which what may be the same service under another name is looked for only after the old name has stopped
+ * it. A probe before that finds the old copy, which is gone a moment later: that would pass for a failure.
+ */
+export function withHeirsProbedLast(
+  graph: ActionGraph,
+  retired: RetiredResources,
+  facts: ConfigurationFacts,
+): ActionGraph {
+  if (retired.size === 0) return graph;
+  const stops = graph.synapses.filter(
+    ({ action }) => action.operation === 'stop' && retired.get(subjectOf(action)) !== undefined,
+  );
+  if (stops.length === 0) return graph;
+  const byId = new Map(graph.synapses.map((synapse) => [synapse.action.id, synapse]));
+  const synapses = graph.synapses.map((synapse) => {
+    const { action } = synapse;
+    const heir = isProbe(action) ? facts.definitionOf(subjectOf(action)) : undefined;
+    if (heir === undefined) return synapse;
+    const before = stops.filter((stop) => {
+      const old = retired.get(subjectOf(stop.action));
+      const isHere = placeOf(stop.action) === placeOf(action);
+      return isHere && old && isHeir(old, heir) && !dependsOn(byId, stop, action.id);
+    });
+    if (before.length === 0) return synapse;
+    const inputs = [...new Set([...synapse.inputs, ...before.map((stop) => stop.action.id)])];
+    const later = { ...synapse, inputs };
+    // Two names that were exchanged must not wait for each other.
+    byId.set(action.id, later);
+    return later;
+  });
+  return { ...graph, synapses };
+}
+
+function subjectOf({ resource }: Synapse['action']): string {
+  return resource === undefined ? '' : holdingSubject(resource.id).resource;
+}
+
+/** True if an action waits for another one, at once or by way of others. */
+export function dependsOn(byId: ReadonlyMap<number, Synapse>, { inputs }: Synapse, id: number): boolean {
+  const seen = new Set(inputs);
+  for (const input of seen) for (const next of byId.get(input)?.inputs ?? []) seen.add(next);
+  return seen.has(id);
+}

@@ -1,0 +1,193 @@
+import { type ClusterInformation, metaValues, parseDurationMs } from '@holdfast/model';
+import type { PolicyAnswer } from '../../io.ts';
+import type { NodeContext } from '../../node-context.ts';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import { forgetFailures } from './forget-failures.ts';
+import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-trial.ts';
+
+interface Retry {
+  pauseMs: number;
+  /** Time of the next attempt; undefined while it is being tried, or runs. */
+  dueAtMs: number | undefined;
+  /** The newest plan that found it failed everywhere. */
+  seenAtMs: number;
+  /** It was tried again after this pause. */
+  tried: boolean;
+  /** The nodes from which only its failures keep it. */
+  nodes: readonly string[];
+  /** Why the last attempt was not made. */
+  obstacle?: string | undefined;
+}
+
+/** The examination of one retry: the policy engine computes its effect for one node after the other. */
+interface Trial {
+  readonly resource: string;
+  readonly input: ClusterInformation;
+  /** The first one is being computed. */
+  readonly nodes: string[];
+  readonly harmless: string[];
+  readonly disrupted: Set<string>;
+  token: number;
+}
+
+/** The next retry of a resource, as status reports it. */
+export interface PlannedRetry {
+  readonly inMs: number;
+  readonly nodes: readonly string[];
+  /** Why the last attempt was not made. The next one is examined again. */
+  readonly obstacle: string | undefined;
+}
+
+/** The planner's part in a retry. */
+export interface RetryPlanner {
+  /** The present input of the policy engine. */
+  view(): ClusterInformation;
+  /** Has the policy engine compute a transition that is not executed, and returns its token. */
+  compute(input: ClusterInformation): number;
+}
+
+/** Longest pause between two attempts. Milliseconds. */
+const LONGEST_PAUSE_MS = 15 * 60_000;
+/** Time that a resource has to run beyond its last pause before its pauses begin anew. Milliseconds. */
+const WELL_MS = 60_000;
+const NEVER = Number.POSITIVE_INFINITY;
+
+/**
+ * `start-retry-interval`: a resource that has failed on every node that may run it is tried again, after a pause that
+ * doubles. Its cause is often somewhere else, a name server or a disk that is away for a minute, and nobody should have
+ * to come for that. Its failures are cleared only on nodes where, according to the policy engine, the start disrupts no
+ * other resource. A new leader begins with the first pause.
+ */
+export class StartRetries {
+  readonly #context: NodeContext;
+  readonly #planner: RetryPlanner;
+  readonly #retries = new Map<string, Retry>();
+  #trial: Trial | undefined;
+
+  constructor(context: NodeContext, planner: RetryPlanner) {
+    this.#context = context;
+    this.#planner = planner;
+  }
+
+  /** Takes over what the newest plan found failed everywhere. A trial is about the state before that plan. */
+  learn(exhausted: NonNullable<PolicyAnswer['exhausted']>): void {
+    const { nowMs } = this.#context;
+    const now = new Map(Object.entries(exhausted));
+    this.#trial = undefined;
+    for (const [id, retry] of this.#retries) {
+      const nodes = now.get(id);
+      Object.assign(retry, nodes ? { seenAtMs: nowMs, nodes } : { dueAtMs: undefined, obstacle: undefined });
+      if (nowMs > retry.seenAtMs + retry.pauseMs + WELL_MS) this.#retries.delete(id);
+    }
+    for (const [id, nodes] of now) {
+      const firstMs = this.#firstPauseMs(id);
+      const known = this.#retries.get(id);
+      if (firstMs <= 0) this.#retries.delete(id);
+      if (known?.dueAtMs !== undefined || firstMs <= 0) continue;
+      const pauseMs = known?.tried ? this.#doubled(id, known) : (known?.pauseMs ?? firstMs);
+      this.#retries.set(id, { pauseMs, dueAtMs: nowMs + pauseMs, seenAtMs: nowMs, tried: false, nodes });
+    }
+  }
+
+  /** The next retry of a primitive or of one of its instances; undefined if there will be none. */
+  next(resource: string): PlannedRetry | undefined {
+    const isInstance = (id: string) => holdingSubject(id).resource === resource;
+    const retry =
+      this.#retries.get(resource) ??
+      (this.#context.replica.facts.primitives.get(resource)?.unique
+        ? [...this.#retries].find(([id, { dueAtMs }]) => isInstance(id) && dueAtMs !== undefined)?.[1]
+        : undefined);
+    if (retry?.dueAtMs === undefined) return undefined;
+    const { dueAtMs, nodes, obstacle } = retry;
+    return { inMs: Math.max(0, dueAtMs - this.#context.nowMs), nodes, obstacle };
+  }
+
+  /** Begins the trial of a retry that is due. To be called while no transition is computed or executed. */
+  advance(): void {
+    const { nowMs, autonomy } = this.#context;
+    for (const [resource, retry] of this.#retries) {
+      if (this.#trial) return;
+      if (retry.dueAtMs === undefined || retry.dueAtMs > nowMs) continue;
+      const nodes = retry.nodes.filter((node) => autonomy.mayRetryStart(resource, node));
+      if (nodes.length === 0) retry.dueAtMs = undefined;
+      else {
+        this.#trial = {
+          resource,
+          input: this.#planner.view(),
+          nodes,
+          harmless: [],
+          disrupted: new Set(),
+          token: 0,
+        };
+        this.#ask(this.#trial);
+      }
+    }
+  }
+
+  /**
+   * Takes the answer to a trial. Returns true if failures were cleared.
+   * @param isCurrent false if something has changed since the trial began
+   */
+  computed(token: number, { graph }: PolicyAnswer, isCurrent: boolean): boolean {
+    const trial = this.#trial;
+    if (trial?.token !== token) return false;
+    const node = trial.nodes.shift() ?? '';
+    const disrupted = disruptedBy(graph);
+    for (const each of disrupted) trial.disrupted.add(each);
+    if (disrupted.size === 0 && startsOn(graph, trial.resource, node)) trial.harmless.push(node);
+    if (isCurrent && trial.nodes.length > 0) {
+      this.#ask(trial);
+      return false;
+    }
+    this.#trial = undefined;
+    return isCurrent && this.#conclude(trial);
+  }
+
+  nextDeadlineMs(): number {
+    let soonestMs = NEVER;
+    // A retry that is due waits for the end of a transition or a trial, and needs no timer.
+    for (const { dueAtMs = NEVER } of this.#retries.values())
+      if (dueAtMs > this.#context.nowMs) soonestMs = Math.min(soonestMs, dueAtMs);
+    return soonestMs;
+  }
+
+  #ask(trial: Trial): void {
+    const { input, resource, nodes } = trial;
+    trial.token = this.#planner.compute(
+      afterCleanup(input, resource, nodesToClear(input, resource, nodes[0] ?? '')),
+    );
+  }
+
+  #conclude({ resource, input, harmless, disrupted }: Trial): boolean {
+    const { nowMs, outbox } = this.#context;
+    const retry = this.#retries.get(resource);
+    if (retry === undefined) return false;
+    if (harmless.length === 0) {
+      retry.obstacle =
+        disrupted.size > 0
+          ? `it would stop or move ${[...disrupted].join(', ')}`
+          : 'something else prevents its start';
+      retry.pauseMs = this.#doubled(resource, retry);
+      retry.dueAtMs = nowMs + retry.pauseMs;
+      outbox.log('info', 'start-not-retried', `${resource} is not tried again: ${retry.obstacle}`, {
+        resource,
+      });
+      return false;
+    }
+    Object.assign(retry, { dueAtMs: undefined, tried: true, obstacle: undefined });
+    const text = `${resource} has failed everywhere and is tried again on ${harmless.join(', ')}`;
+    outbox.log('info', 'start-retried', text, { resource });
+    for (const node of new Set(harmless.flatMap((each) => nodesToClear(input, resource, each))))
+      forgetFailures(this.#context, { resource, node });
+    return true;
+  }
+
+  #firstPauseMs(id: string): number {
+    const metaOf = metaValues(this.#context.replica.state.configuration.configuration);
+    return parseDurationMs(metaOf(holdingSubject(id).resource, 'start-retry-interval') ?? '') ?? 0;
+  }
+
+  #doubled(id: string, { pauseMs }: Retry): number {
+    return Math.min(Math.max(LONGEST_PAUSE_MS, this.#firstPauseMs(id)), 2 * pauseMs);
+  }
+}

@@ -1,0 +1,31 @@
+import { findVoter } from '@holdfast/consensus';
+import { placeInLine } from '../../authority/leader-suspicion.ts';
+import type { OperationDesk } from '../../member/operation-desk.ts';
+import type { NodeContext } from '../../node-context.ts';
+import { ownView } from '../../status/own-resources.ts';
+import type { TimedPart } from '../../timed-part.ts';
+
+/**
+ * The next in line for the leadership has the policy engine at hand before it leads: its thread starts, and learns the
+ * configuration, while there is time. On a busy machine both take seconds, in which nothing would be recovered.
+ */
+export class Successor implements TimedPart {
+  readonly #context: NodeContext;
+  readonly #desk: OperationDesk;
+  #isPrepared = false;
+
+  constructor(context: NodeContext, desk: OperationDesk) {
+    this.#context = context;
+    this.#desk = desk;
+  }
+
+  advance(): void {
+    if (this.#isPrepared) return;
+    const { replica, outbox } = this.#context;
+    const { leader, self, members } = replica.consensus;
+    if (leader === undefined || leader === self || replica.facts.primitives.size === 0) return;
+    if (findVoter(members.members, self)?.witness !== false || placeInLine(this.#context) > 0) return;
+    this.#isPrepared = true;
+    outbox.emit({ kind: 'prepare', input: ownView(this.#context, this.#desk) });
+  }
+}

@@ -1,0 +1,345 @@
+import type { ActionGraph, ClusterInformation, GraphAction, RevisionedConfiguration } from '@holdfast/model';
+import type { PolicyAnswer } from '../../io.ts';
+import { utcOffsetOf } from '../../local-time.ts';
+import type { NodeContext } from '../../node-context.ts';
+import { ConfigurationFacts } from '../../replicated/configuration-facts.ts';
+import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+import { clusterView } from '../engine-input/cluster-view.ts';
+import { CopiesInCare } from '../engine-input/copies-in-care.ts';
+import { sentByLostNodes } from '../engine-input/interrupted-migrations.ts';
+import { activeRetired } from '../engine-input/removed-resources.ts';
+import { UnclearProbes } from '../engine-input/unclear-probes.ts';
+import { isAside, notYetPlaces, withoutPlaces, withoutWaits } from '../engine-input/unprobed-members.ts';
+import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
+import { AwaitedReports } from '../members/awaited-reports.ts';
+import type { MemberBoard } from '../members/member-board.ts';
+import { ProbeSurvey } from '../ownership/probe-survey.ts';
+import { Families, independentPart } from './independent-part.ts';
+import { plannedSteps } from './planned-steps.ts';
+import { StartRetries } from './start-retries.ts';
+import { TransitionWalk, type WalkParts } from './transition-walk.ts';
+
+/** One computed transition with what it was computed from, kept to be explained. */
+export interface KeptTransition {
+  readonly id: string;
+  readonly input: ClusterInformation;
+  readonly answer: PolicyAnswer;
+  /** Version of the members' reports that the plan was made from. */
+  readonly boardVersion: number;
+  readonly atMs: number;
+}
+
+interface Computing {
+  readonly token: number;
+  readonly input: ClusterInformation;
+  readonly boardVersion: number;
+  /** Asked while plans are under way: for whom to fence, and for what has nothing to do with them. */
+  readonly beside: boolean;
+}
+
+/** Parts of the leader that plans are made with. */
+export interface PlannerParts extends Omit<WalkParts, 'survey'> {
+  readonly fencing: FenceCoordinator;
+}
+
+const KEPT = 10;
+/** Transitions walked at once. */
+const MOST_WALKS = 8;
+/** From this feature level on members tell a command that they execute from one that was overtaken. */
+const KNOWS_ITS_WORK = 2;
+
+/**
+ * Has the policy engine compute transitions, one at a time, and has them carried out. After news the actions of a
+ * transition that have not begun are dropped. The next transition waits for those under way, except for the part of it
+ * that has nothing to do with them.
+ */
+export class TransitionPlanner {
+  readonly kept: KeptTransition[] = [];
+  /** Why the engine had no answer the last time that it was asked for a plan; undefined when it had one. */
+  problem: string | undefined;
+  readonly retries: StartRetries;
+  readonly #context: NodeContext;
+  readonly #parts: PlannerParts;
+  readonly #survey: ProbeSurvey;
+  readonly #reports: AwaitedReports;
+  readonly #care: CopiesInCare;
+  readonly #unclear: UnclearProbes;
+  /** Members on which the newest plan places nothing, since they are still being probed. */
+  #notYet: readonly string[] = [];
+  /** Transitions under way, the oldest first. */
+  #walks: readonly TransitionWalk[] = [];
+  #computing: Computing | undefined;
+  #nextToken = 1;
+  /** True if a deleted resource still ran when the last plan was asked for. */
+  #isRemoving = false;
+  /** Number of migrations that the last plan left alone until their sources are fenced. */
+  #heldMigrations = 0;
+
+  constructor(context: NodeContext, parts: PlannerParts) {
+    this.#context = context;
+    this.#parts = parts;
+    this.retries = new StartRetries(context, {
+      view: () => withoutPlaces(this.view(), this.#notYet),
+      compute: (input) => this.#emit(input),
+    });
+    this.#survey = new ProbeSurvey(context, parts.board);
+    this.#reports = new AwaitedReports(context, parts.board);
+    this.#care = new CopiesInCare(context);
+    this.#unclear = new UnclearProbes(context, parts.board, this.#care);
+  }
+
+  get state(): 'idle' | 'computing' | 'running' | 'blocked' {
+    const { current, schedule } = this.#parts;
+    if (this.#computing) return 'computing';
+    if (this.#walks.length > 0) return 'running';
+    return current.refused.size > 0 || schedule.isOutdated ? 'blocked' : 'idle';
+  }
+
+  /** True if nothing is under way, and nothing is to be computed. */
+  get isAtRest(): boolean {
+    return this.#walks.length === 0 && !this.#computing && !this.#parts.schedule.isOutdated;
+  }
+
+  /** True if no transition is computed, executed or due. One that keeps failing is due only after its back-off. */
+  get #isQuiet(): boolean {
+    const { schedule } = this.#parts;
+    return this.#walks.length === 0 && !this.#computing && !(schedule.isOutdated && schedule.isPlanDue);
+  }
+
+  /** Goes on as far as possible. */
+  advance(): void {
+    const { schedule, planned } = this.#parts;
+    schedule.advance();
+    this.#unclear.advance();
+    for (const walk of this.#walks) walk.advance();
+    for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
+    this.#noteProbed();
+    this.#noteFencedSources();
+    if (this.#isQuiet) this.retries.advance();
+    if (!schedule.isOutdated || this.#computing || !this.#reports.areHere()) return;
+    if (this.#walks.length === 0) {
+      if (schedule.isPlanDue && !this.#survey.isRecording) this.#compute();
+    } else if (schedule.isLookDue) {
+      schedule.looking();
+      if (schedule.waitsForProbes) {
+        schedule.lookLater();
+        return;
+      }
+      planned.looking();
+      this.#ask(true);
+    }
+  }
+
+  nextDeadlineMs(): number {
+    return Math.min(
+      this.#parts.schedule.nextDeadlineMs(this.#walks.length === 0 && !this.#computing),
+      ...this.#walks.map((walk) => walk.nextDeadlineMs()),
+      this.retries.nextDeadlineMs(),
+      this.#unclear.nextDeadlineMs(),
+      this.#reports.nextDeadlineMs(),
+    );
+  }
+
+  computed(token: number, answer: PolicyAnswer): void {
+    if (this.retries.computed(token, answer, this.#isQuiet))
+      this.#parts.schedule.renewed('what failed everywhere is tried again');
+    const computing = this.#computing;
+    if (computing?.token !== token) return;
+    this.#computing = undefined;
+    const { schedule, planned } = this.#parts;
+    if (answer.error === undefined) {
+      planned.learn(answer);
+      this.retries.learn(answer.exhausted ?? {});
+    }
+    if (computing.beside) {
+      if (this.#walks.length > 0 && answer.error === undefined) this.#beside(computing, answer);
+      return;
+    }
+    this.problem = answer.error;
+    if (answer.error !== undefined) {
+      this.#context.outbox.log('error', 'policy-failed', answer.error, {});
+      schedule.failed();
+      return;
+    }
+    if (schedule.discards()) return;
+    this.#begin(computing, answer, this.#withoutWaits(answer.graph));
+    schedule.begun(answer);
+  }
+
+  /**
+   * Resources that are active on a member and not managed, by a plan that has taken everything known into account: in
+   * maintenance, or because somebody said so. A failure that blocks a resource is neither.
+   */
+  leftAlone(member: string): readonly string[] {
+    const instances = this.state === 'idle' ? (this.kept[0]?.answer.instances ?? []) : [];
+    return instances
+      .filter(({ node, managed, blocked }) => node === member && !managed && !blocked)
+      .map(({ resource }) => resource);
+  }
+
+  /** Members that have told all that they have can take services from now on. */
+  #noteProbed(): void {
+    const { members } = this.#context.replica.state;
+    const probed = this.#notYet.filter((name) => members.get(name)?.probed !== false);
+    if (probed.length === 0) return;
+    this.#notYet = this.#notYet.filter((name) => !probed.includes(name));
+    this.#parts.schedule.changed(`${probed.join(', ')} can take services now`);
+  }
+
+  #noteFencedSources(): void {
+    if (this.#heldMigrations === 0) return;
+    const held = sentByLostNodes(this.#context.replica.state).length;
+    if (held < this.#heldMigrations)
+      this.#parts.schedule.renewed('the source of a live migration was fenced');
+    this.#heldMigrations = held;
+  }
+
+  /**
+   * Uses an answer that was asked for while transitions are under way: fences members at once, and begins the part that
+   * has nothing to do with those transitions.
+   */
+  #beside(computing: Computing, answer: PolicyAnswer): void {
+    const { current, schedule, planned } = this.#parts;
+    const { state } = this.#context.replica;
+    const fences = planned.answered(answer);
+    const mayBegin =
+      !schedule.hasNews && this.#walks.length < MOST_WALKS && state.featureLevel >= KNOWS_ITS_WORK;
+    const part = mayBegin
+      ? independentPart(this.#withoutWaits(answer.graph), {
+          families: new Families(computing.input.configuration),
+          underWay: current.inFlight(),
+          isProbed: (member) => state.members.get(member)?.probed === true,
+          isAside: this.#isAside,
+        })
+      : undefined;
+    if (part) this.#begin(computing, answer, part);
+    else if (fences) this.#keep(++current.newest, computing, answer);
+  }
+
+  #begin(computing: Computing, answer: PolicyAnswer, graph: PolicyAnswer['graph']): void {
+    const { current, board, schedule } = this.#parts;
+    const number = ++current.newest;
+    this.#keep(number, computing, answer);
+    // A plan beside others has only some of the probes, and says nothing about all that there is to be probed.
+    const survey = this.#walks.length === 0 ? this.#survey : new ProbeSurvey(this.#context, board);
+    const walk = new TransitionWalk(this.#context, { ...this.#parts, survey }, { number, graph });
+    current.number = number;
+    this.#setWalks([...this.#walks, walk]);
+    if (graph.synapses.length === 0) return;
+    const { token } = computing;
+    this.#context.outbox.emit({ kind: 'keepInput', token, transition: current.id });
+    this.#context.outbox.log('info', 'transition', answer.summary.join('; ') || 'transition begins', {
+      transition: current.id,
+      actions: graph.synapses.length,
+      causes: schedule.causes.newest,
+      steps: plannedSteps(graph),
+    });
+  }
+
+  #conclude(ended: TransitionWalk): void {
+    const conclusion = ended.conclude();
+    this.#setWalks(this.#walks.filter((walk) => walk !== ended));
+    this.#parts.schedule.ended(conclusion, this.#isRemoving);
+    // The log is about to say so, and another plan follows.
+    if (this.#walks.length === 0 && this.#notYet.length > 0)
+      this.#parts.schedule.changed('members were probed');
+  }
+
+  readonly #isAside = (action: GraphAction): boolean =>
+    isAside(this.#context, { care: this.#care, board: this.#parts.board }, action) ||
+    this.#unclear.isAsked(action);
+
+  /** Probes of a member that has just come back keep nothing elsewhere from being recovered. */
+  #withoutWaits(graph: ActionGraph): ActionGraph {
+    return withoutWaits(graph, this.#isAside);
+  }
+
+  #setWalks(walks: readonly TransitionWalk[]): void {
+    this.#walks = walks;
+    this.#parts.current.walks = walks;
+  }
+
+  #keep(transition: number, { input, boardVersion }: Computing, answer: PolicyAnswer): void {
+    const { replica, wallMs } = this.#context;
+    const id = `${replica.consensus.term}.${transition}`;
+    this.kept.unshift({ id, input, answer, boardVersion, atMs: wallMs });
+    this.kept.length = Math.min(this.kept.length, KEPT);
+  }
+
+  #compute(): void {
+    this.#parts.schedule.planning();
+    this.#survey.begin();
+    this.#ask(false);
+  }
+
+  #ask(beside: boolean): void {
+    const { board } = this.#parts;
+    const { replica } = this.#context;
+    this.#care.look();
+    this.#unclear.look();
+    this.#notYet = notYetPlaces(this.#context, board);
+    const input = withoutPlaces(this.view(), this.#notYet);
+    this.#heldMigrations = sentByLostNodes(replica.state).length;
+    this.#isRemoving = activeRetired(replica.state, board).size > 0;
+    this.#computing = { token: this.#emit(input), input, boardVersion: board.version, beside };
+  }
+
+  #emit(input: ClusterInformation): number {
+    const token = this.#nextToken++;
+    this.#context.outbox.emit({ kind: 'compute', token, input });
+    return token;
+  }
+
+  /**
+   * Input of the policy engine as it would be once a member had ended.
+   * @param proof true if that is proven, false if it could not be
+   */
+  viewWithout(member: string, proof: boolean): ClusterInformation {
+    const members = new Map(this.#context.replica.state.members);
+    const record = members.get(member);
+    if (record) members.set(member, { ...record, status: proof ? 'fenced' : 'lost' });
+    return this.view(undefined, { members, board: this.#parts.board.without(member) });
+  }
+
+  /**
+   * Input of the policy engine now; with a configuration, as it would be if that were committed.
+   * @param imagined members that are not as they are, and what is known of them
+   */
+  view(
+    configuration?: RevisionedConfiguration,
+    imagined?: { readonly members: ReplicatedState['members']; readonly board: MemberBoard },
+  ): ClusterInformation {
+    const { fencing } = this.#parts;
+    const { replica, wallMs } = this.#context;
+    const { state } = replica;
+    const { members, board } = imagined ?? { members: state.members, board: this.#parts.board };
+    const isFencing = configuration ? fencing.enabledBy(configuration.configuration) : fencing.enabled;
+    const facts = configuration ? new ConfigurationFacts(configuration.configuration) : replica.facts;
+    const { holders, holdings, stopAll, siteTickets } = state;
+    const retired = configuration
+      ? state.retired.after(state.configuration.configuration, configuration.configuration, state)
+      : state.retired;
+    return clusterView({
+      state: {
+        members,
+        holders,
+        holdings,
+        stopAll,
+        retired,
+        siteTickets,
+        configuration: configuration ?? state.configuration,
+      },
+      facts,
+      board,
+      leader: replica.consensus.self,
+      wallMs,
+      fencing: isFencing,
+      haveWatchdog: false,
+      liveMigration: isFencing || !facts.flag('unsafe-recovery', false),
+      read: (member, entry, history) =>
+        this.#parts.ownership.arrivals.read(member.name, entry, this.#unclear.read(member, entry, history)),
+      unfences: (agent) => this.#context.fenceAgents.traitsOf(agent).unfences,
+      utcOffsetSeconds: utcOffsetOf(this.#context),
+    });
+  }
+}

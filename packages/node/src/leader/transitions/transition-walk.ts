@@ -1,0 +1,158 @@
+import type { GraphAction } from '@holdfast/model';
+import type { CommandResult } from '@holdfast/protocol';
+import { GraphWalker, isProbe, placeOf } from '@holdfast/transition';
+import type { PolicyAnswer } from '../../io.ts';
+import type { NodeContext } from '../../node-context.ts';
+import type { PlannedFencing } from '../fencing/planned-fencing.ts';
+import { Dispatch, type DispatchParts } from '../ownership/dispatch.ts';
+import { withHeldProbedFirst } from './held-probes.ts';
+import { withNumberedStops } from './numbered-instances.ts';
+import { withPatience } from './patience.ts';
+import type { Conclusion } from './plan-schedule.ts';
+import { withHeirsProbedLast } from './probed-last.ts';
+import type { UnderWay } from './transitions-under-way.ts';
+
+/** Parts of the leader that a transition is carried out with. */
+export interface WalkParts extends DispatchParts {
+  readonly planned: PlannedFencing;
+}
+
+/** Exit codes of a probe that say how things are. */
+const TELLING: ReadonlySet<number> = new Set([0, 7, 8]);
+
+/** Carries out one transition: sends each action to its member as soon as it may run, and notes the results. */
+export class TransitionWalk implements UnderWay {
+  readonly number: number;
+  readonly walker: GraphWalker;
+  readonly #context: NodeContext;
+  readonly #parts: WalkParts;
+  readonly #dispatch: Dispatch;
+  readonly #beganAtMs: number;
+  #progress = 0;
+
+  constructor(
+    context: NodeContext,
+    parts: WalkParts,
+    plan: { number: number; graph: PolicyAnswer['graph'] },
+  ) {
+    const { number, graph } = plan;
+    const { replica, options } = context;
+    const { facts } = replica;
+    const { maxParallelActions, cores } = options;
+    const perNode = facts.count('node-action-limit', 0) || maxParallelActions || 2 * cores;
+    this.#context = context;
+    this.#parts = parts;
+    this.number = number;
+    this.#beganAtMs = context.nowMs;
+    this.#dispatch = new Dispatch(context, number, parts);
+    const { holdings, retired, configuration } = replica.state;
+    const patient = withPatience(withNumberedStops(graph, parts.board), parts.board);
+    const ordered = withHeirsProbedLast(patient, retired, facts);
+    this.walker = new GraphWalker({
+      graph: withHeldProbedFirst(ordered, holdings, configuration.configuration),
+      limits: {
+        batchLimit: Number(graph.header['batch-limit'] ?? 0) || 0,
+        migrationLimit: Number(graph.header['migration-limit'] ?? 0) || 0,
+        nodeActionLimit: () => perNode,
+      },
+      counts: parts.current.counts,
+      clusterDelayMs: facts.durationMs('cluster-delay', 60_000),
+      defaultTimeoutMs: 20_000,
+    });
+  }
+
+  /** Goes on as far as possible. */
+  advance(): void {
+    const { walker } = this;
+    this.#dispatch.commands.advance();
+    if (walker.ended) return;
+    const { nowMs } = this.#context;
+    if (walker.nextDeadlineMs() <= nowMs) this.#expire();
+    const forMembers = walker
+      .next(nowMs)
+      .filter((action) => action.kind !== 'cluster' || !this.#clusterAction(action));
+    this.#dispatch.begin(walker, forMembers);
+  }
+
+  nextDeadlineMs(): number {
+    return Math.min(this.#dispatch.commands.nextDeadlineMs(), this.walker.nextDeadlineMs());
+  }
+
+  received(from: string, actions: readonly number[]): void {
+    this.#dispatch.commands.received(from, this.number, actions);
+  }
+
+  result(from: string, result: CommandResult): void {
+    const { walker } = this;
+    const { schedule } = this.#parts;
+    const action = walker.action(result.action);
+    if (!action || placeOf(action) !== from) return;
+    this.#dispatch.commands.settle(result.action);
+    // A notification that was not taken is nobody's failure; members from before say it was one.
+    const done = result.outcome === 'done' || (action.operation === 'notify' && result.outcome === 'failed');
+    const tells = isProbe(action) && result.outcome !== 'refused' && TELLING.has(result.rcCode);
+    // To end a monitor is no progress: the record of its failure stays, so that each plan ends it again.
+    if ((done && action.operation !== 'cancel') || tells) this.#progress++;
+    walker.complete(result.action, done);
+    if (done) return;
+    const text = `${action.operationKey} on ${from}: ${result.outcome} (${result.reason ?? result.rcCode})`;
+    if (tells) schedule.surprised(text);
+    else schedule.changed(text);
+  }
+
+  openOn(member: string): readonly number[] {
+    return this.#dispatch.commands.openOn(member);
+  }
+
+  memberGone(member: string): void {
+    for (const id of this.openOn(member)) {
+      this.#dispatch.commands.settle(id);
+      this.walker.complete(id, false);
+    }
+  }
+
+  /** Ends the transition: has the log say which lives are probed now, and returns the outcome. */
+  conclude(): Conclusion {
+    const { size, phase, doneCount: done, failedCount: failed } = this.walker;
+    this.#parts.survey.review(this.walker);
+    const transition = this.#parts.current.idOf(this.number);
+    if (size > 0)
+      this.#context.outbox.log('info', 'transition-ended', `transition ${transition}: ${phase}`, {
+        transition,
+        phase,
+        done,
+        failed,
+        tookMs: this.#context.nowMs - this.#beganAtMs,
+      });
+    return { complete: phase === 'complete', hadActions: size > 0, progress: this.#progress };
+  }
+
+  #expire(): void {
+    const { current, schedule } = this.#parts;
+    for (const action of this.walker.expire(this.#context.nowMs)) {
+      const node = placeOf(action);
+      this.#dispatch.commands.settle(action.id);
+      schedule.changed(`${action.operationKey} on ${node} gave no answer in time`);
+      // A command that was lost on the way must not take effect later.
+      current.barrier(node);
+    }
+  }
+
+  /** Returns true when the action is dealt with here, false when it is a command for a member. */
+  #clusterAction(action: GraphAction): boolean {
+    const { current, planned } = this.#parts;
+    const complete = (success: boolean) => {
+      if (current.find(this.number) !== this) return;
+      if (success) this.#progress++;
+      this.walker.complete(action.id, success);
+    };
+    if (action.operation === 'stonith') {
+      planned.carryOut(action, complete);
+      return true;
+    }
+    if (action.operation === 'clear_failcount' || action.operation === 'lrm_delete') return false;
+    // Nothing is done for it, as for the end of a member that leaves: that is no progress, and each plan has it again.
+    this.walker.complete(action.id, true);
+    return true;
+  }
+}

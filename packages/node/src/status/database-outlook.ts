@@ -1,0 +1,107 @@
+import {
+  acceptedLoss,
+  blocksCommits,
+  type CopyReport,
+  choiceWithoutPrimary,
+  copyReportFromText,
+  privateAttribute,
+  replicaProblem,
+  replicaSetState,
+  replicationRecordFromText,
+  replicationRecordName,
+  resourceValues,
+} from '@holdfast/model';
+import type { LossForecast, LostService, ResourceReport } from '@holdfast/protocol';
+import type { MemberBoard } from '../leader/members/member-board.ts';
+import type { NodeContext } from '../node-context.ts';
+
+/** The state of the replicated databases, as far as the policy engine cannot see it in promotion scores. */
+export interface DatabaseOutlook {
+  /** One sentence for each broken, paused or unproven instance. */
+  readonly warnings: readonly string[];
+  /** By node: the databases that could not fail over if that node were lost. */
+  readonly losses: ReadonlyMap<string, readonly LostService[]>;
+  /** The databases that elect their own primary and have none. */
+  readonly withoutPrimary: ReadonlySet<string>;
+}
+
+const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
+
+/** Reads the records and reports of the database agents (rule 23). */
+export function databaseOutlook(
+  { replica, handsOff, wallMs }: NodeContext,
+  board: MemberBoard,
+  resources: readonly ResourceReport[],
+): DatabaseOutlook {
+  const { facts, state } = replica;
+  const warnings: string[] = [];
+  const losses = new Map<string, LostService[]>();
+  const withoutPrimary = new Set<string>();
+  const addLoss = (node: string, resource: string, reason: string) => {
+    const known = losses.get(node) ?? [];
+    if (known.every((each) => each.resource !== resource))
+      losses.set(node, [...known, { resource, unpromoted: true, reason }]);
+  };
+  for (const { id, maintenance } of resources) {
+    const name = replicationRecordName(id);
+    const attribute = privateAttribute(name);
+    const reports = [...state.members.values()].flatMap(
+      ({ name: node, status, incarnation }): CopyReport[] => {
+        const told = status === 'admitted' && board.current(node, incarnation)?.attributes[attribute];
+        const report = told ? copyReportFromText(node, told) : undefined;
+        return report ? [report] : [];
+      },
+    );
+    // In maintenance no monitor runs, so the reports grow old without any fault, and the last ones count.
+    const replicaSet = replicaSetState(reports, maintenance ? 0 : wallMs);
+    for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
+    const text = facts.option(name);
+    const record = text === undefined ? undefined : replicationRecordFromText(text);
+    if (maintenance || !(record || replicaSet)) continue;
+    for (const report of reports) {
+      const problem = replicaProblem(report, wallMs)?.replace(/\.$/, '');
+      if (problem) warnings.push(`Database ${id} on ${report.node}: ${problem}. See: holdfast db status`);
+    }
+    if (replicaSet?.hasPrimary === false) withoutPrimary.add(id);
+    for (const problem of replicaSet?.problems ?? [])
+      warnings.push(`Database ${id}: ${problem}. See: holdfast db status`);
+    if (!record) continue;
+    const parameterOf = resourceValues(state.configuration.configuration, 'params');
+    const parameter = (each: string) => parameterOf(id, each);
+    const loss = acceptedLoss(parameter('synchronous'), parameter('maximum_lag_on_failover'));
+    // A replica in maintenance is not monitored: its server may be down, and its agent would not report a position.
+    const monitored = reports.filter(({ node }) => node === record.primary || !handsOff.coversNode(node));
+    // With asynchronous replication the operator has chosen to fail over at the cost of the newest commits.
+    if (loss !== true && choiceWithoutPrimary(record, monitored, wallMs, loss)?.kind === 'refused') {
+      const reason = loss
+        ? 'no replica within maximum_lag_on_failover can take over'
+        : 'no replica can take over with every acknowledged commit';
+      addLoss(record.primary, id, reason);
+    }
+    if (blocksCommits(parameter, reports, wallMs))
+      warnings.push(`Database ${id}: ${TOO_FEW}. See: holdfast db status`);
+    for (const { node } of reports)
+      if (blocksCommits(parameter, monitored, wallMs, [node])) addLoss(node, id, TOO_FEW);
+  }
+  return { warnings, losses, withoutPrimary };
+}
+
+/** A resource's report, marked if it is a replica set without a primary, which the policy engine cannot see. */
+export function withMissingPrimary(
+  report: ResourceReport,
+  outlook: DatabaseOutlook | undefined,
+): ResourceReport {
+  return outlook?.withoutPrimary.has(report.id) ? { ...report, lacksPromoted: true } : report;
+}
+
+/** The policy engine's forecast, with the failovers that the database agents would refuse. */
+export function withDatabaseLosses(
+  forecast: readonly LossForecast[],
+  { losses }: DatabaseOutlook,
+): readonly LossForecast[] {
+  return forecast.map((loss) => {
+    const isNew = ({ resource }: LostService) => !loss.stops.some((each) => each.resource === resource);
+    const more = (losses.get(loss.member) ?? []).filter(isNew);
+    return more.length === 0 ? loss : { ...loss, stops: [...more, ...loss.stops] };
+  });
+}

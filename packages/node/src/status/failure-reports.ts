@@ -1,0 +1,74 @@
+import { OCF, type OperationRecord, type ResourceHistory } from '@holdfast/model';
+import type { FailureReport } from '@holdfast/protocol';
+import type { Leadership } from '../leader/leadership.ts';
+import type { BoardEntry } from '../leader/members/member-board.ts';
+import { isFailedMigration } from '../member/operation-history.ts';
+import type { NodeContext } from '../node-context.ts';
+
+/** Failures on each member with their number: from the records, and from counts that outlived their record. */
+export function failureReports({ replica }: NodeContext, { board, planner }: Leadership): FailureReport[] {
+  const failures: FailureReport[] = [];
+  for (const { name, incarnation, status } of replica.state.members.values()) {
+    // A node may still report after it was declared lost. No cleanup reaches it once it is off.
+    const entry = status === 'admitted' ? board.current(name, incarnation) : undefined;
+    if (entry) failures.push(...recorded(name, entry), ...onlyCounted(name, entry));
+  }
+  return failures.map((failure) => {
+    const retry = planner.retries.next(failure.resource);
+    const isRetried = retry?.obstacle === undefined && retry?.nodes.includes(failure.node);
+    return retry && isRetried ? { ...failure, retryInMs: retry.inMs } : failure;
+  });
+}
+
+/** A failed half of a live migration has a record of its own until the next start or stop. */
+function lastFailure(history: ResourceHistory | undefined): OperationRecord | undefined {
+  return history?.operations.findLast(
+    (each) => each.id.endsWith('_last_failure_0') || isFailedMigration(each),
+  );
+}
+
+function recorded(node: string, { histories, attributes }: BoardEntry): FailureReport[] {
+  const failures: FailureReport[] = [];
+  for (const history of histories.values()) {
+    const record = lastFailure(history);
+    if (record) {
+      failures.push({
+        resource: history.id,
+        node,
+        operation: record.operation,
+        rcCode: record.rcCode,
+        exitReason: record.exitReason ?? null,
+        failCount: countOf(attributes[`fail-count-${history.id}#${record.operation}_${record.intervalMs}`]),
+        atMs: (record.lastRcChange ?? 0) * 1000,
+      });
+    }
+  }
+  return failures;
+}
+
+/** The daemon that saw it fail was another life, or another failure of the resource came later. */
+function onlyCounted(node: string, { histories, attributes }: BoardEntry): FailureReport[] {
+  const failures: FailureReport[] = [];
+  for (const [name, value] of Object.entries(attributes)) {
+    if (!name.startsWith('fail-count-')) continue;
+    const found = /^fail-count-((.+)#(.+)_(\d+))$/.exec(name);
+    const [, key = '', resource = '', operation = '', intervalMs] = found ?? [];
+    if (!found) continue;
+    const failure = lastFailure(histories.get(resource));
+    if (failure?.operation === operation && failure.intervalMs === Number(intervalMs)) continue;
+    failures.push({
+      resource,
+      node,
+      operation,
+      rcCode: OCF.unknown,
+      exitReason: null,
+      failCount: countOf(value),
+      atMs: Number(attributes[`last-failure-${key}`] ?? 0) * 1000,
+    });
+  }
+  return failures;
+}
+
+function countOf(value: string | undefined): number {
+  return value === 'INFINITY' ? 1_000_000 : Number(value ?? 0);
+}

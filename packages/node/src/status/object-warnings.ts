@@ -1,0 +1,38 @@
+import { storeTroubleOf } from '../authority/store-watch.ts';
+import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
+import type { NodeContext } from '../node-context.ts';
+
+/** Words for a tie that a witness object decides; undefined: there is none, or this member has not asked yet. */
+export function claimText({ tie: { claim }, options }: NodeContext, other: string): string | undefined {
+  if (claim?.problem !== undefined)
+    return `The witness object cannot be created: ${asSentence(claim.problem)}`;
+  if (claim?.owner === undefined || claim.owner === options.name) return undefined;
+  return `${claim.owner} has created the witness object and goes on alone: ${options.name} waits for ${other}.`;
+}
+
+/** Warnings about a witness object that the configuration asks for and that would decide nothing. */
+export function objectWarnings(context: NodeContext): string[] {
+  const { replica, witnessObjects, wonObjects } = context;
+  if (wonObjects.vanishedAgainst !== undefined)
+    return [
+      `The witness object vanished from its store while ${wonObjects.vanishedAgainst} is away, and was written again. ` +
+        'Exempt its folder from lifecycle rules, and do not restore the store from a backup.',
+    ];
+  const { members } = replica.consensus.members;
+  const store = replica.facts.option('witness-object');
+  if (!store || members.voters.length !== 2 || replica.consensus.leader === undefined) return [];
+  if (replica.state.featureLevel < WITNESS_OBJECT_LEVEL)
+    return ['The witness object counts once all members are upgraded.'];
+  if (members.object?.store !== store) {
+    const problem = witnessObjects.problemOf(store);
+    return problem === undefined ? [] : [`The witness object does not count: ${asSentence(problem)}`];
+  }
+  return members.voters.flatMap(({ name }) => {
+    const problem = storeTroubleOf(context, name);
+    return problem === undefined ? [] : [`${name} does not reach the witness object: ${asSentence(problem)}`];
+  });
+}
+
+function asSentence(text: string): string {
+  return text.endsWith('.') ? text : `${text}.`;
+}

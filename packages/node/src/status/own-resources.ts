@@ -1,0 +1,86 @@
+import type { ClusterInformation } from '@holdfast/model';
+import { computeTransition, RUNNING_CLUSTER, readCluster } from '@holdfast/policy-engine';
+import type { ResourceReport } from '@holdfast/protocol';
+import { fenceBans } from '../fence-bans.ts';
+import { clusterView } from '../leader/engine-input/cluster-view.ts';
+import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
+import { MemberBoard } from '../leader/members/member-board.ts';
+import { utcOffsetOf } from '../local-time.ts';
+import type { OperationDesk } from '../member/operation-desk.ts';
+import type { NodeContext } from '../node-context.ts';
+import { holdingSubject } from '../replicated/configuration-facts.ts';
+import { byResource, partOf } from './resource-reading.ts';
+import { reportResources } from './resource-reports.ts';
+
+/**
+ * Resources as a member knows them by itself: those that its own records say are here, read as a leader would read
+ * them. Of all others it cannot say where they run.
+ */
+export function ownResources(context: NodeContext, desk: OperationDesk): ResourceReport[] {
+  const { facts } = context.replica;
+  const view = ownView(context, desk);
+  const ids = new Set([...desk.slots.all()].map(({ id }) => holdingSubject(id).resource));
+  const asked = { ...RUNNING_CLUSTER, definitions: view.configuration };
+  const reports = reportResources({
+    primitives: facts.primitives,
+    bundles: view.configuration.resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
+    found: byResource(readCluster(partOf(view, ids), asked).instances),
+    held: new Set(),
+    away: new Set(),
+    refused: new Map(),
+    unusable: new Map(),
+    waits: new Map(),
+    nextRetry: () => undefined,
+    reasons: {},
+    postponed: new Map(),
+  });
+  return reports.map((each) =>
+    each.nodes.length > 0 ? each : { ...each, role: 'Unknown', reason: 'this member has no quorum' },
+  );
+}
+
+/** The nodes that location constraints keep each fence device from, as a leader's policy engine would find them. */
+export function ownFenceBans(context: NodeContext, desk: OperationDesk): FenceBans {
+  const view = ownView(context, desk);
+  const part = partOf(view, new Set(context.fenceSetup.devices.map(({ id }) => id)));
+  const constraints = view.configuration.constraints.filter(({ kind }) => kind === 'location');
+  const input = { ...part, configuration: { ...part.configuration, constraints } };
+  return fenceBans(computeTransition(input, { ...RUNNING_CLUSTER, definitions: view.configuration }).state);
+}
+
+/** Input that a leader would give the policy engine if only this member had told it about itself. */
+export function ownView(context: NodeContext, desk: OperationDesk): ClusterInformation {
+  const { replica, options, incarnation, wallMs } = context;
+  const { state } = replica;
+  const histories = [...desk.slots.all()].map((slot) => slot.toReport());
+  const board = new MemberBoard();
+  board.take(options.name, {
+    kind: 'report',
+    term: replica.consensus.term,
+    incarnation,
+    sequence: 1,
+    full: true,
+    unsolicited: false,
+    obeyed: { term: 0, transition: 0 },
+    histories,
+    removed: [],
+    attributes: desk.attributes.toRecord(),
+    results: [],
+    inFlight: [],
+    appliedIndex: replica.appliedIndex,
+    stateHash: '',
+  });
+  return clusterView({
+    state,
+    facts: replica.facts,
+    board,
+    leader: options.name,
+    wallMs,
+    // Its devices are no resources that run here, and nobody is fenced by what is read.
+    fencing: true,
+    haveWatchdog: false,
+    liveMigration: true,
+    unfences: () => false,
+    utcOffsetSeconds: utcOffsetOf(context),
+  });
+}

@@ -1,0 +1,210 @@
+import type { GraphAction } from '@holdfast/model';
+import { type InstanceState, summarizeResource } from '@holdfast/policy-engine';
+import type { LostService, ResourceReport } from '@holdfast/protocol';
+import { placeOf } from '@holdfast/transition';
+import type { PolicyAnswer } from '../io.ts';
+import { heldBy } from '../leader/engine-input/cluster-view.ts';
+import { hasArrived, openMigrations } from '../leader/engine-input/interrupted-migrations.ts';
+import { whyUnusable } from '../leader/engine-input/never-ran.ts';
+import { blockedByFormerNames } from '../leader/engine-input/unattended.ts';
+import { inertPrimitives } from '../leader/engine-input/without-unsupported.ts';
+import type { Leadership } from '../leader/leadership.ts';
+import type { MemberBoard } from '../leader/members/member-board.ts';
+import type { PlannedRetry } from '../leader/transitions/start-retries.ts';
+import type { NodeContext } from '../node-context.ts';
+import { holdingSubject } from '../replicated/configuration-facts.ts';
+import type { ReplicatedState } from '../replicated/replicated-state.ts';
+import type { InstancesByResource } from './resource-reading.ts';
+
+/** Everything that is known of the resources, each by the id of its primitive. */
+export interface ResourceFacts {
+  readonly primitives: ReadonlyMap<string, { readonly parents: readonly string[] }>;
+  /** Ids of bundles: their containers are no primitives of the configuration. */
+  readonly bundles: readonly string[];
+  readonly found: InstancesByResource;
+  /** Resources that a lost member may still have. */
+  readonly held: ReadonlySet<string>;
+  /** Resources that go on at a member that left in maintenance. */
+  readonly away: ReadonlySet<string>;
+  /** Starts that the release gate refused, with the reason. */
+  readonly refused: ReadonlyMap<string, string>;
+  /** Resources that an absent node may run under another name. @default none */
+  readonly renamed?: ReadonlySet<string>;
+  /** Instances whose live migration has begun and is not complete. @default none */
+  readonly migrating?: ReadonlySet<string>;
+  /** Resources that never ran and cannot, with the words of their agent. */
+  readonly unusable: ReadonlyMap<string, string>;
+  /** Starts that wait for something else, by primitive: for what. */
+  readonly waits: ReadonlyMap<string, string>;
+  /** The next automatic retry of a resource; undefined if there is none. */
+  readonly nextRetry: (resource: string) => PlannedRetry | undefined;
+  /** Why something is stopped or blocked, by the last plan. */
+  readonly reasons: Readonly<Record<string, string>>;
+  /** Instances of globally-unique clones. @default none */
+  readonly uniqueInstances?: readonly string[];
+  /** Moves and restarts of resources that run, with what they wait for. */
+  readonly postponed: ReadonlyMap<string, string>;
+}
+
+/** This leader's report on each resource. */
+export function resourceReports({ replica }: NodeContext, leadership: Leadership): ResourceReport[] {
+  const { kept, retries } = leadership.planner;
+  const { resources } = replica.state.configuration.configuration;
+  const renamed = blockedByFormerNames(replica.state, replica.facts, ['left', 'lost']);
+  return reportResources({
+    primitives: replica.facts.primitives,
+    bundles: resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
+    found: leadership.reading.latest().instances,
+    held: heldBy(replica.state, ['lost']),
+    away: heldBy(replica.state, ['left']),
+    refused: new Map([...leadership.current.refused, ...renamed]),
+    renamed: new Set(renamed.keys()),
+    migrating: migratingInstances(replica.state, leadership.board),
+    unusable: unusableResources(replica.state, leadership.board),
+    waits: startsThatWait(leadership.current.waits()),
+    nextRetry: (resource) => retries.next(resource),
+    reasons: {
+      ...kept[0]?.answer.reasons,
+      ...Object.fromEntries(inertPrimitives(replica.state.configuration.configuration)),
+    },
+    uniqueInstances: kept[0]?.answer.uniqueInstances ?? [],
+    postponed: postponedMoves(replica.state, kept[0]?.answer),
+  });
+}
+
+/** Starts that wait, by resource, with what they wait for in words. */
+function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<string, string> {
+  const found = new Map<string, string>();
+  for (const [action, awaited] of waits) {
+    if (action.operation !== 'start' || action.resource === undefined) continue;
+    found.set(holdingSubject(action.resource.id).resource, `waits for ${inWords(awaited)}`);
+  }
+  return found;
+}
+
+/** Moves and restarts that the last plan puts off until members are fenced that are not yet. */
+function postponedMoves({ members }: ReplicatedState, answer: PolicyAnswer | undefined): Map<string, string> {
+  const found = new Map<string, string>();
+  for (const [resource, { plan, fencing }] of Object.entries(answer?.postponed ?? {})) {
+    const open = fencing.filter((name) => members.get(name)?.status !== 'fenced');
+    if (open.length > 0) found.set(resource, `${plan} waits for the fencing of ${open.join(', ')}`);
+  }
+  return found;
+}
+
+function inWords(action: GraphAction): string {
+  const { operation, resource, attributes } = action;
+  const node = placeOf(action);
+  if (operation === 'stonith') return `the fencing of ${node}`;
+  const what = operation === 'monitor' && (attributes.CRM_meta_interval ?? '0') === '0' ? 'probe' : operation;
+  return resource === undefined ? `${what} on ${node}` : `the ${what} of ${resource.id} on ${node}`;
+}
+
+function migratingInstances(state: ReplicatedState, board: MemberBoard): Set<string> {
+  const found = new Set<string>();
+  for (const [instance, { node, from }] of openMigrations(state)) {
+    const [target, source] = [node, from.node].map((name) => board.get(name)?.histories.get(instance));
+    const hasBegun = source?.operations.some(({ operation }) => operation === 'migrate_to') ?? false;
+    if (hasBegun && !(target && hasArrived(target))) found.add(instance);
+  }
+  return found;
+}
+
+function unusableResources(state: ReplicatedState, board: MemberBoard): Map<string, string> {
+  const found = new Map<string, string>();
+  for (const member of state.members.values()) {
+    const entry = board.current(member.name, member.incarnation);
+    if (member.status !== 'admitted' || !entry) continue;
+    for (const history of entry.histories.values()) {
+      const why = whyUnusable(state, member, entry, history);
+      if (why !== undefined) found.set(holdingSubject(history.id).resource, why);
+    }
+  }
+  return found;
+}
+
+/**
+ * Reports on the resources for people: the state that the policy engine found, and what keeps a resource from running.
+ */
+export function reportResources(facts: ResourceFacts): ResourceReport[] {
+  const { primitives, found } = facts;
+  const unique = new Set(facts.uniqueInstances);
+  const reports = [...primitives].map(([id, { parents }]) => {
+    const instances = (found.get(id) ?? []).map((each) =>
+      each.pending === null && !each.failed && facts.migrating?.has(each.id)
+        ? { ...each, pending: 'migrate_from' }
+        : each,
+    );
+    const report = explained(reportOf(id, parents, instances), facts);
+    const missing = report.nodes.length === 0 ? [] : missingOf(instances, unique, facts.reasons);
+    return missing.length === 0 ? report : { ...report, missing };
+  });
+  for (const [id, instances] of found) {
+    if (primitives.has(id) || instances.every(({ node }) => node === null)) continue;
+    const report = reportOf(id, [], instances);
+    if (facts.bundles.some((bundle) => id.startsWith(`${bundle}-`))) reports.push(report);
+    else reports.push({ ...report, removed: true, reason: whyStillThere(report) });
+  }
+  return reports;
+}
+
+/** Instances that are to run and do not, of those whose work no other copy does. */
+function missingOf(
+  instances: readonly InstanceState[],
+  unique: ReadonlySet<string>,
+  reasons: ResourceFacts['reasons'],
+): LostService[] {
+  return instances
+    .filter(({ id, node, disabled, removed }) => unique.has(id) && node === null && !disabled && !removed)
+    .map(({ id }) => ({ resource: id, ...(reasons[id] === undefined ? {} : { reason: reasons[id] }) }));
+}
+
+function whyStillThere({ managed }: ResourceReport): string {
+  if (managed) return 'it was deleted and is being stopped';
+  return 'it was deleted, and is stopped once the cluster manages it again';
+}
+
+/** The report with what keeps the resource from running, if anything does. */
+function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport {
+  const { id, role } = report;
+  const { held, away, refused, reasons } = facts;
+  const isHeld = held.has(id);
+  const isRenamed = facts.renamed?.has(id) === true;
+  const isAway = away.has(id) && !isRenamed;
+  const unusable = role === 'Stopped' ? facts.unusable.get(id) : undefined;
+  const blocked = report.blocked || isHeld || refused.has(id) || unusable !== undefined;
+  const absent = isHeld
+    ? 'a lost member may still run it and there is no proof that it does not'
+    : isAway
+      ? 'it keeps running, unmanaged, on a node whose daemon was stopped in maintenance'
+      : undefined;
+  const retry = () => withRetry(reasons[id], facts.nextRetry(id));
+  const why = absent ?? refused.get(id) ?? unusable ?? facts.waits.get(id) ?? retry();
+  return {
+    ...report,
+    // To leave alone what a lost member may have is the cluster's decision, nobody's wish.
+    managed: report.managed || isHeld || isRenamed,
+    failed: report.failed || unusable !== undefined,
+    blocked,
+    reason: (role === 'Stopped' || blocked || isAway ? why : facts.postponed.get(id)) ?? null,
+  };
+}
+
+/** The retry goes before the advice, which readers cut off. */
+function withRetry(reason: string | undefined, retry: PlannedRetry | undefined): string | undefined {
+  if (reason === undefined || retry === undefined) return reason;
+  const { inMs, nodes, obstacle } = retry;
+  const text =
+    obstacle === undefined
+      ? `tried again by itself in ${Math.ceil(inMs / 1000)} s on ${nodes.join(', ')}`
+      : `not tried again by itself while ${obstacle}`;
+  return reason.replace(/(; when that is put right: .*)?$/, (advice) => ` (${text})${advice}`);
+}
+
+function reportOf(
+  id: string,
+  parents: readonly string[],
+  instances: readonly InstanceState[],
+): ResourceReport {
+  return { ...summarizeResource(id, parents, instances), reason: null };
+}

@@ -1,0 +1,175 @@
+import { isOutdated, type StatusReport } from '@holdfast/protocol';
+import type { LeaderSeat } from '../leader/leader-seat.ts';
+import type { LocalMember } from '../member/local-member.ts';
+import type { NodeContext } from '../node-context.ts';
+import type { NewestReport } from './newest-report.ts';
+import { ownResources } from './own-resources.ts';
+import { statusReport } from './status-report.ts';
+
+/** Gossip topic on which the leader tells everybody the status. */
+export const STATUS_TOPIC = 'status';
+/** Changes are collected this long, and reports are at least this far apart. Milliseconds. */
+const COLLECT_MS = 50;
+const APART_MS = 250;
+/**
+ * A report of a large cluster takes long to make, and on a busy machine much longer: it takes a twentieth of the
+ * leader's time at most, as long as that keeps it no older than so long for each resource. Milliseconds.
+ */
+const PART_OF_TIME = 1 / 20;
+const OLDEST_PER_RESOURCE_MS = 5;
+/** An unchanged status is repeated this often, so that its age stays small. Milliseconds. */
+const REPEAT_MS = 5000;
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** Parts of a member that its status is made of. */
+export interface StatusSources {
+  readonly seat: LeaderSeat;
+  readonly member: LocalMember;
+  readonly newest: NewestReport;
+}
+
+/** The status as the leader spreads it and as the others know it. */
+export class StatusBoard {
+  readonly #context: NodeContext;
+  readonly #seat: LeaderSeat;
+  readonly #member: LocalMember;
+  readonly #newest: NewestReport;
+  #dueMs = NEVER;
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #apartMs = APART_MS;
+  /** The step in which the last report was made, until the next one tells how long that took. */
+  #madeIn: number | undefined;
+  /** The step in which a report was put off for what else that had to send. */
+  #gaveWayIn: number | undefined;
+  #index = -1;
+  #resources = 0;
+  /** The leader had applied the log up to here when it last answered a request made through this member. */
+  #answeredIndex = 0;
+
+  constructor(context: NodeContext, { seat, member, newest }: StatusSources) {
+    this.#context = context;
+    this.#seat = seat;
+    this.#member = member;
+    this.#newest = newest;
+  }
+
+  heard(topic: string, payload: unknown): void {
+    const report = payload as StatusReport | null;
+    if (topic !== STATUS_TOPIC || typeof report?.term !== 'number' || !Array.isArray(report.nodes)) return;
+    const known = this.#newest.report;
+    if (known && isOutdated(report, known)) return;
+    this.#newest.keep(report, this.#context.nowMs);
+  }
+
+  /** The leader has answered a request made through this member, with the log applied up to this index. */
+  answered(appliedIndex: number): void {
+    this.#answeredIndex = Math.max(this.#answeredIndex, appliedIndex);
+  }
+
+  /** Something worth telling happened. */
+  news(): void {
+    this.#dueMs = Math.min(
+      this.#dueMs,
+      Math.max(this.#context.nowMs + COLLECT_MS, this.#lastMs + this.#apartMs),
+    );
+  }
+
+  /** Status of the cluster: made now by the leader, elsewhere the newest that is known. */
+  now(): StatusReport {
+    const { leadership } = this.#seat;
+    return leadership && !leadership.reading.isBlind
+      ? statusReport(this.#context, leadership)
+      : this.latest();
+  }
+
+  /** The same for questions about this machine: while no leader tells the resources, its own records do. */
+  ofSelf(): StatusReport {
+    const status = this.now();
+    // Until its first transition, a new leader may lack this member's report and then knows of no resource here.
+    const isIncomplete = status.transition?.id === `${status.term}.0`;
+    if (status.leader !== null && status.ageMs !== null && !isIncomplete) return status;
+    return { ...status, resources: ownResources(this.#context, this.#member.desk) };
+  }
+
+  /** The newest status known here, with its age. Without a majority: what this member knows by itself. */
+  latest(): StatusReport {
+    const context = this.#context;
+    const newest = this.#newest;
+    const heardReport = newest.report;
+    const own = statusReport(context, undefined);
+    const isCutOff = own.leader === null && own.votes.present < own.votes.needed;
+    const ageMs = newest.ageMs(context.nowMs);
+    if (isCutOff) {
+      const { appliedIndex } = heardReport ?? own;
+      return { ...own, ageMs, appliedIndex, resources: ownResources(context, this.#member.desk) };
+    }
+    if (!heardReport || heardReport.term < own.term) return own;
+    return {
+      ...heardReport,
+      answeredBy: context.options.name,
+      leader: own.leader,
+      quorate: own.quorate,
+      votes: own.votes,
+      ...(own.leader === null ? { nodes: own.nodes, fencing: own.fencing } : {}),
+      // A leader that lacked votes wrote its warnings from its own point of view.
+      ...(own.leader === null || !heardReport.quorate ? { warnings: own.warnings } : {}),
+      transition: this.#transitionOf(heardReport),
+      ageMs,
+    };
+  }
+
+  /** Whoever has just changed something here must not read that nothing is under way, from before the change. */
+  #transitionOf({ transition, appliedIndex }: StatusReport): StatusReport['transition'] {
+    const isOlder = appliedIndex < this.#answeredIndex;
+    return transition && isOlder ? { ...transition, state: 'computing' } : transition;
+  }
+
+  advance(): void {
+    const { leadership } = this.#seat;
+    if (!leadership) {
+      // What the last report took nobody can tell any more, and the next one is due once this member leads again.
+      this.#madeIn = undefined;
+      this.#dueMs = NEVER;
+      this.#index = -1;
+      return;
+    }
+    const { nowMs, outbox, replica } = this.#context;
+    if (replica.appliedIndex !== this.#index) {
+      this.#index = replica.appliedIndex;
+      this.news();
+    }
+    const { step } = outbox;
+    if (this.#madeIn !== undefined && this.#madeIn !== step) this.#measure();
+    if (nowMs < this.#dueMs) return;
+    // Heartbeats and leases do not wait for it: they leave before the next step, which comes at once.
+    if (outbox.hasMessages && (this.#gaveWayIn ?? step) === step) {
+      this.#gaveWayIn = step;
+      return;
+    }
+    this.#gaveWayIn = undefined;
+    if (leadership.reading.isBlind) {
+      this.#dueMs = nowMs + APART_MS;
+      return;
+    }
+    this.#lastMs = nowMs;
+    this.#dueMs = nowMs + REPEAT_MS;
+    const payload = statusReport(this.#context, leadership);
+    this.#resources = payload.resources.length;
+    this.#madeIn = step;
+    this.#newest.keep(payload, nowMs);
+    outbox.emit({ kind: 'gossip', topic: STATUS_TOPIC, payload });
+  }
+
+  nextDeadlineMs(): number {
+    if (!this.#seat.leadership) return NEVER;
+    return this.#madeIn === undefined ? this.#dueMs : this.#lastMs;
+  }
+
+  #measure(): void {
+    this.#madeIn = undefined;
+    const tookMs = this.#context.nowMs - this.#lastMs;
+    const longestMs = Math.min(this.#resources * OLDEST_PER_RESOURCE_MS, REPEAT_MS);
+    this.#apartMs = Math.max(APART_MS, Math.min(tookMs / PART_OF_TIME, longestMs));
+    this.#dueMs = Math.max(this.#dueMs, this.#lastMs + this.#apartMs);
+  }
+}

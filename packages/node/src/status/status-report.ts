@@ -1,0 +1,221 @@
+import { isMajority, majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
+import { findSharedAddresses, findUnsupported, isTrue } from '@holdfast/model';
+import type { NodeStanding } from '@holdfast/policy-engine';
+import type { NodeReport, StatusReport } from '@holdfast/protocol';
+import { neverJoined } from '../leader/engine-input/cluster-view.ts';
+import type { Leadership } from '../leader/leadership.ts';
+import { FeatureLevels } from '../leader/members/feature-levels.ts';
+import { RUNNING_TWICE } from '../leader/ownership/found-copies.ts';
+import type { NodeContext } from '../node-context.ts';
+import { plainValue } from '../replicated/configuration-facts.ts';
+import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
+import { databaseOutlook, withDatabaseLosses, withMissingPrimary } from './database-outlook.ts';
+import { failureReports } from './failure-reports.ts';
+import { missingPromotions } from './missing-promotions.ts';
+import { objectWarnings } from './object-warnings.ts';
+import { resourceReports } from './resource-reports.ts';
+import { fencingWarnings, isStoppingAll, isVotePresent, tieFencings, voteWarnings } from './vote-warnings.ts';
+
+/** Status of the cluster as this member can tell it: as leader everything, else what the log and its own ears tell. */
+export function statusReport(context: NodeContext, leadership: Leadership | undefined): StatusReport {
+  const { options, replica } = context;
+  const { consensus, state } = replica;
+  const { voters, object } = consensus.members.members;
+  const standings = leadership?.reading.latest().nodes ?? new Map<string, NodeStanding>();
+  const isHere = (name: string) => isVotePresent(context, name);
+  // Without plans nothing would be recovered, whatever was foreseen.
+  const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
+  const advice = adviceOf(context, leadership);
+  const unreached = leadership?.hosts.answers.unreached() ?? [];
+  const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances) : [];
+  const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
+  const resources = leadership ? resourceReports(context, leadership) : [];
+  const databases = leadership && databaseOutlook(context, leadership.board, resources);
+  const report: StatusReport = {
+    cluster: {
+      name: options.clusterName,
+      uuid: options.clusterUuid,
+      ...(state.recovery ? { recovery: state.recovery } : {}),
+    },
+    answeredBy: options.name,
+    leader: consensus.leader ?? null,
+    term: consensus.term,
+    quorate: consensus.leader !== undefined && isMajority(voters, isHere),
+    votes: {
+      total: totalWeight(voters),
+      present: weightOf(voters, isHere),
+      needed: majorityWeight(voters),
+      ...(object === undefined ? {} : { object: object.store }),
+    },
+    appliedIndex: replica.appliedIndex,
+    ageMs: leadership ? 0 : null,
+    nodes: [...state.members.keys()].map((name) => nodeReport(context, name, standings.get(name))),
+    resources: resources.map((each) =>
+      withAwaitedTicket(withMissingPrimary(each, databases), tickets, awaited),
+    ),
+    ...(tickets.length === 0 ? {} : { tickets }),
+    fencing: {
+      configured: context.fenceSetup.enabled,
+      unsafe: replica.facts.flag('unsafe-recovery', false),
+      pending: leadership?.fencing.pendingReports() ?? [],
+      history: leadership?.fencing.history ?? tieFencings(context),
+      ...(unreached.length === 0 ? {} : { unreached }),
+    },
+    failures: leadership ? failureReports(context, leadership) : [],
+    transition: leadership
+      ? {
+          id: leadership.current.id,
+          state: leadership.planner.state,
+          pending: leadership.current.pendingCount,
+          done: leadership.current.doneCount,
+        }
+      : null,
+    warnings: [
+      ...voteWarnings(context),
+      ...warnings(context, leadership),
+      ...(databases?.warnings ?? []),
+      ...ticketWarnings(tickets),
+      ...advice,
+    ],
+    advice,
+    ...(forecast && databases ? { forecast: withDatabaseLosses(forecast, databases) } : {}),
+  };
+  return leadership ? leadership.troubles.stamp(report, context.wallMs) : report;
+}
+
+function nodeReport(context: NodeContext, name: string, standing: NodeStanding | undefined): NodeReport {
+  const { replica, membership, options, nowMs } = context;
+  const record = replica.state.members.get(name);
+  const { voters } = replica.consensus.members.members;
+  const node = replica.state.configuration.configuration.nodes.find((each) => each.name === name);
+  const isSet = (attribute: string) => isTrue(plainValue(node?.attributes ?? [], attribute));
+  const links = name === options.name ? [] : (membership.peer(name)?.links ?? []);
+  const states = {
+    new: 'offline',
+    lost: 'unclean',
+    fenced: 'fenced',
+    left: 'offline',
+    admitted: record?.probed ? 'online' : 'pending',
+  } as const;
+  const state = states[record?.status ?? 'new'];
+  return {
+    name,
+    peerId: record?.peerId ?? '',
+    voter: voters.some((each) => each.name === name),
+    witness: record?.witness ?? false,
+    incarnation: record?.incarnation ?? 0,
+    state: stateWithoutLeader(context, name) ?? state,
+    standby: standing?.standby ?? isSet('standby'),
+    ...(standing?.standbyOnFail ? { standbyOnFail: true } : {}),
+    maintenance: standing?.maintenance ?? isSet('maintenance'),
+    links: links.map(({ link, up, lastHeardMs }) => ({
+      link: Number(link),
+      up,
+      lastHeardMs: lastHeardMs === undefined ? null : nowMs - lastHeardMs,
+    })),
+  };
+}
+
+/** Without a leader the log may be old: only what is heard here counts, and of oneself only what was admitted. */
+function stateWithoutLeader(context: NodeContext, name: string): 'unknown' | 'pending' | undefined {
+  const { replica, membership, options, incarnation } = context;
+  if (replica.consensus.leader !== undefined) return undefined;
+  const record = replica.state.members.get(name);
+  const isAdmitted = record?.status === 'admitted';
+  if (name === options.name) return isAdmitted && record.incarnation === incarnation ? undefined : 'pending';
+  return isAdmitted && membership.stateOf(name) !== 'alive' ? 'unknown' : undefined;
+}
+
+/** A disk that confirms nothing for so long hangs, in detection times. */
+const HUNG_DETECTIONS = 5;
+/** Somebody should see it the next morning. */
+const TWICE_SHOWN_MS = 24 * 3_600_000;
+
+function warnings(context: NodeContext, leadership: Leadership | undefined): string[] {
+  const { replica, nowMs, wallMs, membership, timing, options } = context;
+  const found: string[] = [];
+  const { state, facts } = replica;
+  if (facts.flag('maintenance-mode', false))
+    found.push(
+      'The whole cluster is in maintenance: resources are neither managed nor watched. To end that: ' +
+        'holdfast maintenance off',
+    );
+  if (facts.flag('stop-all-resources', false))
+    found.push(
+      'All resources are kept stopped (stop-all-resources). To let them start: ' +
+        'holdfast configure property stop-all-resources=false',
+    );
+  const problem = leadership?.planner.problem;
+  if (problem !== undefined)
+    found.push(
+      `Nothing is started, moved or recovered, since the policy engine has no answer (${problem}). ` +
+        'To see what was changed last: holdfast history',
+    );
+  found.push(...fencingWarnings(context, context.fenceSetup.enabled), ...objectWarnings(context));
+  for (const { name, status, outdated, witness } of state.members.values()) {
+    if (outdated)
+      found.push(
+        `The store of ${name} is older than what it has promised: it does not count. Wipe it and join it anew.`,
+      );
+    if (status === 'lost' && !witness)
+      found.push(`${name} is lost and not proven to be off; what it held stays blocked.`);
+  }
+  for (const name of state.members.keys()) {
+    const problem = context.deafPeers.problem(name, context.nowMs);
+    if (problem !== undefined) found.push(`${problem}.`);
+  }
+  const undecidedMs = nowMs - (replica.consensus.undecidedSinceMs ?? nowMs);
+  if (undecidedMs >= HUNG_DETECTIONS * timing.detectionMs)
+    found.push(
+      `Nothing could be decided since ${new Date(wallMs - undecidedMs).toISOString()}: fewer disks than a majority take ` +
+        'anything in. Nothing is taken over, and what is told of machines and services may be from before.',
+    );
+  for (const { name, status } of state.members.values()) {
+    if (status !== 'admitted' && leadership?.admissions.resets.isOften(name))
+      found.push(
+        `${name} was reset again and again: it is let in once it was heard for 45 s without a break. ` +
+          'Look at its network, and at the machine.',
+      );
+    const isHere = name === options.name || membership.stateOf(name) === 'alive';
+    const hungMs = nowMs - (replica.consensus.storesNothingSinceMs(name) ?? nowMs);
+    if (!isHere || hungMs < HUNG_DETECTIONS * timing.detectionMs) continue;
+    found.push(
+      `The disk of ${name} has taken nothing since ${new Date(wallMs - hungMs).toISOString()}: what runs there goes on, but the cluster can change ` +
+        'nothing there. Look at that disk.',
+    );
+  }
+  for (const name of neverJoined(state))
+    found.push(`${name} is configured as a node but has never joined: let it join, or delete it.`);
+  for (const [instance, reason] of leadership?.current.refused ?? [])
+    found.push(`${instance} is not started: ${reason}.`);
+  if (leadership) {
+    const told = (node: string) => leadership.board.get(node)?.attributes ?? {};
+    found.push(...missingPromotions(context, leadership.reading.latest().instances, told));
+  }
+  for (const { action, reason, atMs } of state.audits.records) {
+    if (!action.startsWith(RUNNING_TWICE) || wallMs - atMs > TWICE_SHOWN_MS) continue;
+    const instance = action.slice(RUNNING_TWICE.length + 1);
+    const what = `${instance} ran twice at ${new Date(atMs).toISOString()}: ${reason}`;
+    found.push(`${what}. Let nothing but the cluster start it.`);
+  }
+  for (const { problem } of findSharedAddresses(state.configuration.configuration)) found.push(`${problem}.`);
+  for (const { problem } of findUnsupported(state.configuration.configuration))
+    found.push(`The cluster ignores a part of its configuration. ${problem}.`);
+  if (isStoppingAll(context)) found.push('The whole cluster is being stopped.');
+  found.push(...(leadership?.planner.kept[0]?.answer.warnings ?? []));
+  return found;
+}
+
+/** Advice about what would be better otherwise, though nothing is wrong now. */
+function adviceOf({ replica }: NodeContext, leadership: Leadership | undefined): string[] {
+  const found: string[] = [];
+  const { voters, object } = replica.consensus.members.members;
+  if (voters.length === 2 && object === undefined)
+    found.push('There are two voters: losing one needs proof of its end. Add a witness.');
+  const laggards = FeatureLevels.laggards({ replica });
+  if (leadership && laggards.length > 0)
+    found.push(
+      `The cluster stays at feature level ${replica.state.featureLevel} until these are upgraded: ${laggards.join(', ')}.`,
+    );
+  return found;
+}
