@@ -5,7 +5,6 @@ import { build } from 'esbuild';
 import { buildAgents } from '../resource-agents/build.mjs';
 import { bundleCli } from './bundle-cli.mjs';
 import { bundleDashboard } from './bundle-dashboard.mjs';
-import { cheapNoise } from './cheap-noise.mjs';
 import { lazyBuiltins } from './lazy-builtins.mjs';
 import { FIND_NODE } from './node-launcher.mjs';
 import { ROOT } from './setup.mjs';
@@ -68,7 +67,7 @@ await Promise.all(
       banner: {
         js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",
       },
-      plugins: [lazyBuiltins, cheapNoise],
+      plugins: [lazyBuiltins],
       logLevel: 'warning',
     }),
   ),

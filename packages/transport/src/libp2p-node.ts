@@ -10,6 +10,8 @@ import { noiseCrypto } from './noise-crypto.ts';
 import { quietLogger } from './quiet-logger.ts';
 import type { TransportOptions } from './transport-options.ts';
 
+const WINDOW_BYTES = 1024 * 1024;
+
 export interface DialOptions {
   readonly signal: AbortSignal;
   readonly localAddress?: string;
@@ -55,8 +57,8 @@ export async function makeLibp2pNode(
       yamux({
         enableKeepAlive: false,
         maxInboundStreams: 128,
-        // Without keep-alive pings yamux does not measure round trips and never widens the window by itself.
-        streamOptions: { initialStreamWindowSize: 1024 * 1024 },
+        // A fixed window bounds what a peer can have in flight. Yamux would widen it once a ping has been answered.
+        streamOptions: { initialStreamWindowSize: WINDOW_BYTES, maxStreamWindowSize: WINDOW_BYTES },
       }),
     ],
     connectionGater: parts.gater,

@@ -13,7 +13,7 @@ import { PeerDirectory } from './peer-directory.ts';
 import type { DialAttempt, PeerLink } from './peer-link.ts';
 import { RequestClient, type TransportRequest } from './request-client.ts';
 import { serveRequest } from './request-streams.ts';
-import { abortConnection, mergeSmallWrites } from './stream-tuning.ts';
+import { abortConnection } from './stream-tuning.ts';
 import { takesConnection } from './takes-connection.ts';
 import {
   TRANSPORT_LIMITS,
@@ -181,17 +181,11 @@ export class Libp2pTransport implements Transport {
         }
         handshakes.release(socket);
         // One that knocks although it can be heard has a question: `accept` takes no link of it.
-        if (!this.#directory.dials(peer) || this.#table.isHeard(peer.name)) {
-          mergeSmallWrites(socket);
-          return false;
-        }
+        if (!this.#directory.dials(peer) || this.#table.isHeard(peer.name)) return false;
         this.#table.knocked(peer.name);
         return true;
       },
-      denyOutboundEncryptedConnection: (peerId: PeerId, socket) => {
-        mergeSmallWrites(socket);
-        return !this.#directory.byId(peerId.toString());
-      },
+      denyOutboundEncryptedConnection: (peerId: PeerId) => !this.#directory.byId(peerId.toString()),
     };
   }
 

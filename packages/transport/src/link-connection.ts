@@ -1,6 +1,6 @@
 import { encodeFrame, FrameDecoder, frameMalformed } from '@holdfast/protocol';
 import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface';
-import { abortConnection, announceWindowAtHalf, askThrough } from './stream-tuning.ts';
+import { abortConnection, pingOf } from './stream-tuning.ts';
 import { MAX_LINKS, type TransportLimits } from './transport-options.ts';
 
 /** Events of a link connection, for its owner. */
@@ -20,6 +20,7 @@ export interface LinkConnectionEvents {
 export class LinkConnection {
   readonly connection: Connection;
   readonly #stream: Stream;
+  readonly #ping: () => Promise<unknown>;
   readonly #decoder: FrameDecoder;
   readonly #limits: TransportLimits;
   readonly #events: LinkConnectionEvents;
@@ -43,6 +44,7 @@ export class LinkConnection {
   constructor(connection: Connection, stream: Stream, limits: TransportLimits, events: LinkConnectionEvents) {
     this.connection = connection;
     this.#stream = stream;
+    this.#ping = pingOf(connection);
     this.#limits = limits;
     this.#events = events;
     this.#decoder = new FrameDecoder(limits.maxFrameBytes);
@@ -99,7 +101,7 @@ export class LinkConnection {
     if (this.#isAsking || this.#closed || nowMs - this.#askedMs < everyMs) return;
     this.#askedMs = nowMs;
     this.#isAsking = true;
-    askThrough(this.connection).then(
+    this.#ping().then(
       () => {
         this.#isAsking = false;
       },
@@ -179,7 +181,6 @@ export class LinkConnection {
       return;
     }
     this.#helloSeen = true;
-    announceWindowAtHalf(this.#stream);
     this.#events.onHello(this, link);
   }
 
