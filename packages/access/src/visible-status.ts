@@ -1,4 +1,4 @@
-import type { StatusReport } from '@holdfast/protocol';
+import { type StatusReport, warningFields } from '@holdfast/protocol';
 import type { AccessMarks } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
 
@@ -28,7 +28,7 @@ export function visibleStatus(status: StatusReport, marks: AccessMarks): StatusR
     failures: status.failures.filter(({ resource, node }) => seesHistory(resource, node)),
     fencing: seesAll ? status.fencing : { ...status.fencing, pending: [], history: [] },
     ...(status.tickets && !seesAll ? { tickets: [] } : {}),
-    warnings: seesAll ? status.warnings : [],
+    ...(seesAll ? {} : warningFields([])),
   };
 }
 

@@ -1,4 +1,5 @@
 import { lossOf, type NodeReport, type ResourceReport, type StatusReport } from '@holdfast/client';
+import { reasonsByNode, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { formatBrief } from '../src/status/format-brief.ts';
 import { paint } from '../src/status/paint.ts';
@@ -88,7 +89,18 @@ describe('a status in short', () => {
       nodes: [node('n1'), node('n2'), node('n3', { state: 'unclean', sinceMs })],
       resources: [
         resource('ip'),
-        resource('db', { role: 'Stopped', nodes: [], reason, sinceMs }),
+        resource('db', {
+          role: 'Stopped',
+          nodes: [],
+          reason,
+          reasonParts: {
+            byNode: [
+              { nodes: ['n1'], why: 'failed 3 times there' },
+              { nodes: ['n2'], why: 'banned by loc-7' },
+            ],
+          },
+          sinceMs,
+        }),
         ...['a', 'b', 'c', 'd', 'e', 'f'].map((id) =>
           resource(id, { role: 'Stopped', nodes: [], blocked: true, reason: 'n3 may still run it', sinceMs }),
         ),
@@ -113,8 +125,12 @@ describe('a status in short', () => {
           atMs: sinceMs,
         },
       ],
-      warnings: ['n3 is lost and not proven to be off; what it held stays blocked.', 'There are two voters.'],
-      advice: ['There are two voters.'],
+      ...warningFields([
+        statusWarning('NODE_LOST', 'n3 is lost and not proven to be off; what it held stays blocked.', {
+          nodes: ['n3'],
+        }),
+        statusWarning('TWO_VOTERS', 'There are two voters.'),
+      ]),
     });
     expect(text).toMatchInlineSnapshot(`
       "7 of 8 services do not run.
@@ -173,10 +189,16 @@ describe('a status in short', () => {
       ageMs: 8000,
       votes: { total: 2, present: 1, needed: 2 },
       resources: [resource('ip'), resource('power-n2', { agent: 'stonith:fence_ipmilan' })],
-      warnings: [
-        `1 of 2 votes since ${since}: services stay where they are, and nothing is taken over until n2 is back.`,
-        'If you have seen that n2 has no power: holdfast node confirm n2 --powered-off --reason TEXT',
-      ],
+      ...warningFields([
+        statusWarning(
+          'NO_QUORUM',
+          `1 of 2 votes since ${since}: services stay where they are, and nothing is taken over until n2 is back.`,
+        ),
+        statusWarning(
+          'FENCING_UNCONFIRMED',
+          'If you have seen that n2 has no power: holdfast node confirm n2 --powered-off --reason TEXT',
+        ),
+      ]),
     });
     expect(text).toMatchInlineSnapshot(`
       "n1 has NO QUORUM and starts nothing; 1 service still runs
@@ -299,16 +321,28 @@ describe('what is not well is not called well', () => {
 
   test('a database without a primary', () => {
     const db = resource('db', { role: 'Unpromoted', nodes: ['n1', 'n2'], lacksPromoted: true });
-    const warnings = ['No copy of db is promoted: its agent has set no promotion score on any node.'];
-    expect(check({ resources: [db], warnings })).toEqual(['CRITICAL: db has no promoted copy.', 2, false]);
-    expect(brief({ resources: [db], warnings })).toContain(
+    const cause = 'its agent has set no promotion score on any node';
+    const warnings = warningFields([
+      statusWarning('NO_PROMOTION_SCORE', `No copy of db is promoted: ${cause}.`, {
+        resources: ['db'],
+        cause,
+      }),
+    ]);
+    expect(check({ resources: [db], ...warnings })).toEqual(['CRITICAL: db has no promoted copy.', 2, false]);
+    expect(brief({ resources: [db], ...warnings })).toContain(
       'its agent has set no promotion score on any node',
     );
   });
 
   test('a globally-unique clone without one of its instances', () => {
     const reason = 'n1: no more instances fit on the node; n2: no more instances fit on the node';
-    const missing = [{ resource: 'web:2', reason }];
+    const missing = [
+      {
+        resource: 'web:2',
+        reason,
+        reasonParts: { byNode: [{ nodes: ['n1', 'n2'], why: 'no more instances fit on the node' }] },
+      },
+    ];
     const web = resource('web', { nodes: ['n1', 'n2'], missing, sinceMs: NOW_MS - 130_000 });
     expect(check({ resources: [web] })).toEqual(['CRITICAL: web:2 does not run.', 2, false]);
     const text = brief({ resources: [resource('ip'), web] });
@@ -317,8 +351,30 @@ describe('what is not well is not called well', () => {
     expect(text).toContain('n1, n2: no more instances fit on the node\n    > holdfast resource why web');
   });
 
+  test('the level of a warning decides the exit code, whatever its text and code are', () => {
+    const exit = (level: 'critical' | 'warning' | 'note') =>
+      checkExit(status(warningFields([{ ...statusWarning('NO_FENCING', 'Reworded.'), level }])));
+    expect([exit('note'), exit('warning'), exit('critical')]).toEqual([0, 1, 2]);
+  });
+
+  test.each<[string, Partial<StatusReport>]>([
+    ['All resources are kept stopped (stop-all-resources).', { resources: [] }],
+    ['1 of 3 votes, 2 needed.', { quorate: false, leader: null, votes: { total: 3, present: 1, needed: 2 } }],
+    ['3 of 3 votes are here, and no leader could be elected.', { quorate: false, leader: null }],
+    ['n3 is lost and not proven to be off.', { nodes: [node('n1'), node('n3', { state: 'unclean' })] }],
+    ['web is not started: n3 may run it.', { resources: [resource('web', { nodes: [], blocked: true })] }],
+    ['No copy of db is promoted.', { resources: [resource('db', { lacksPromoted: true })] }],
+  ])('an outage that 0.9.0 reports without a code is critical: %s', (text, changes) => {
+    expect(checkExit(status({ ...changes, warnings: [text] }))).toBe(2);
+  });
+
   test('a service that waits for its start', () => {
-    const web = resource('web', { role: 'Stopped', nodes: [], reason: 'waits for the probe of web on n2' });
+    const web = resource('web', {
+      role: 'Stopped',
+      nodes: [],
+      reason: 'waits for the probe of web on n2',
+      reasonParts: { waiting: true },
+    });
     expect(check({ resources: [web] })).toEqual(['WARNING: web does not run.', 1, false]);
   });
 
@@ -435,13 +491,15 @@ describe('what is not well is not called well', () => {
   });
 
   test('that no further machine may be lost is said once', () => {
-    const warnings = ['2 of 3 votes, without n3: one more loss stops the cluster.'];
+    const warnings = warningFields([
+      statusWarning('QUORUM_AT_RISK', '2 of 3 votes, without n3: one more loss stops the cluster.'),
+    ]);
     const votes = { total: 3, present: 2, needed: 2 };
     const forecast = ['n1', 'n2'].map((member) => ({ member, quorum: false, proof: true, stops: [] }));
-    const text = brief({ votes, warnings, forecast });
+    const text = brief({ votes, ...warnings, forecast });
     expect(text).toContain('You can lose none of 2 machines');
     expect(text).not.toContain('one more loss');
-    expect(brief({ votes, warnings })).toContain('one more loss');
+    expect(brief({ votes, ...warnings })).toContain('one more loss');
   });
 
   test('services that nobody watches', () => {
@@ -455,7 +513,14 @@ describe('what is not well is not called well', () => {
   test('a service that nobody starts, with the reason once for all machines', () => {
     const why = 'it is not managed, so it stays where it is';
     const reason = ['n1', 'n2', 'n3'].map((name) => `${name}: ${why}`).join('; ');
-    const web = resource('web', { managed: false, role: 'Stopped', nodes: [], reason });
+    const byNode = reasonsByNode(['n1', 'n2', 'n3'].map((name) => ({ node: name, whyNot: why })));
+    const web = resource('web', {
+      managed: false,
+      role: 'Stopped',
+      nodes: [],
+      reason,
+      reasonParts: { byNode },
+    });
     const text = brief({ resources: [web] }).replace(/\n +/g, ' ');
     expect(text).toContain(`! web does not run n1, n2, n3: ${why} > holdfast resource manage web`);
     expect(text).not.toContain('- web');

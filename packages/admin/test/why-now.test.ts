@@ -1,5 +1,6 @@
 import type { ResourceReport, StatusReport } from '@holdfast/client';
 import { parseCib } from '@holdfast/formats';
+import { type StatusWarning, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { reportsOfDocument } from '../../../test/conformance/status/told.ts';
 import { whyNow } from '../src/status/why-now.ts';
@@ -13,7 +14,7 @@ interface Drawn {
   /** Node on which it runs; `failedOn`: the one on which its monitor failed. */
   readonly on?: string;
   readonly failedOn?: string;
-  readonly warnings?: readonly string[];
+  readonly warnings?: readonly StatusWarning[];
   readonly missing?: ResourceReport['missing'];
   /** It is the second one of the group `site`. */
   readonly inGroup?: boolean;
@@ -59,7 +60,7 @@ function why({
     <constraints>${constraints}</constraints></configuration><status>${status.join('')}</status></cib>`;
   const resources = reportsOfDocument(document, 1000).map((each) => ({ ...each, missing }));
   const nodes = NODES.map((name) => ({ name, state: 'online', standby: false, links: [] }));
-  const report = { ...EMPTY, nodes, resources, warnings } as unknown as StatusReport;
+  const report = { ...EMPTY, nodes, resources, ...warningFields(warnings) } as unknown as StatusReport;
   return whyNow({ id: 'web', status: report, now: parseCib(document) }).join('\n');
 }
 
@@ -99,7 +100,12 @@ describe('why a resource is where it is', () => {
     const meta = '<nvpair id="m1" name="maintenance" value="true"/>';
     const end = 'in maintenance: nobody looks whether it still runs. To end that:';
     expect(why({ meta, on: 'n1' })).toContain(`${end} holdfast resource maintenance web off`);
-    const warnings = ['The whole cluster is in maintenance. To end that: holdfast maintenance off'];
+    const warnings = [
+      statusWarning(
+        'CLUSTER_MAINTENANCE',
+        'The whole cluster is in maintenance. To end that: holdfast maintenance off',
+      ),
+    ];
     expect(why({ meta, on: 'n1', warnings })).toContain(`${end} holdfast maintenance off`);
   });
 

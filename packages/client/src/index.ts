@@ -2,7 +2,14 @@
 
 export { type ErrorCode, HoldfastError } from '@holdfast/model';
 export type * from '@holdfast/protocol';
-export { DRILL_KINDS, readTokenBody, splitJoinToken, TOKEN_LIMITS } from '@holdfast/protocol';
+export {
+  DRILL_KINDS,
+  readTokenBody,
+  reasonsByNode,
+  splitJoinToken,
+  TOKEN_LIMITS,
+  warningsOf,
+} from '@holdfast/protocol';
 export * from './control-client.ts';
 export { describeFailed } from './failure-words.ts';
 export { countServices, headlineOf, isUnheard, type ServiceCount } from './headline.ts';
@@ -10,9 +17,5 @@ export { durationText, eventText } from './history/event-words.ts';
 export { isAbout, type Story, type Subject, storiesOf } from './history/stories.ts';
 export { listed } from './listed.ts';
 export { lossOf, lossSentence } from './loss-sentence.ts';
-export {
-  levelOf,
-  type Problem,
-  type ProblemLevel,
-  problemsOf,
-} from './problems.ts';
+export type { Problem, ProblemLevel } from './problem.ts';
+export { levelOf, problemsOf } from './problems.ts';

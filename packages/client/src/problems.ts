@@ -1,29 +1,7 @@
-import type { NodeReport, StatusReport } from '@holdfast/protocol';
+import { type NodeReport, type StatusReport, type StatusWarning, warningsOf } from '@holdfast/protocol';
 import { listed } from './listed.ts';
-import { ALL_STOPPED, noCopy, resourceProblems } from './resource-problems.ts';
-
-/**
- * Weight of a problem: `critical` is an outage or one that nothing would heal, `warning` wants a look, `note` is advice
- * or what somebody decided.
- */
-export type ProblemLevel = 'critical' | 'warning' | 'note';
-
-/** Something that is not as it should be, the same for all that it names. */
-export interface Problem {
-  readonly level: ProblemLevel;
-  /** Resources or members. Empty: the text is the whole sentence. */
-  readonly subjects: readonly string[];
-  /** Trouble that the subjects have: `does not run`. With several of them `manyText` is used. */
-  readonly text: string;
-  readonly manyText?: string;
-  /** Time at which it began, if it still is so. Epoch milliseconds. */
-  readonly sinceMs?: number;
-  /** Time at which it happened, if it is over. Epoch milliseconds. */
-  readonly atMs?: number;
-  readonly cause?: string;
-  /** Command that helps, or shows more. */
-  readonly help?: string;
-}
+import type { Problem, ProblemLevel } from './problem.ts';
+import { resourceProblems } from './resource-problems.ts';
 
 const RANK: readonly ProblemLevel[] = ['critical', 'warning', 'note'];
 
@@ -46,7 +24,7 @@ const WORKS_WITHOUT_QUORUM = /holdfast (cluster recover|node confirm \S+ --power
 function withoutQuorum(problem: Problem): Problem {
   const { help } = problem;
   if (help === undefined || WORKS_WITHOUT_QUORUM.test(help)) return problem;
-  return { ...problem, help: `once there is quorum: ${help}` };
+  return { ...problem, help: `once there is quorum: ${help}`, needsQuorum: true };
 }
 
 /** Level of the worst problem; `well` if there is nothing above a note. */
@@ -54,15 +32,10 @@ export function levelOf(problems: readonly Problem[]): ProblemLevel | 'well' {
   return RANK.slice(0, 2).find((level) => problems.some((each) => each.level === level)) ?? 'well';
 }
 
-/** First words of a member's sentence about its missing votes and what helps. */
-function missingVotes({ votes }: StatusReport): string {
-  return `${votes.present} of ${votes.total} votes`;
-}
-
 function quorumProblems(status: StatusReport): Problem[] {
-  const { quorate, leader, votes, nodes, cluster, answeredBy, warnings } = status;
+  const { quorate, leader, votes, nodes, cluster, answeredBy } = status;
   const found: Problem[] = [];
-  if (!quorate && !warnings.some((each) => each.startsWith(missingVotes(status)))) {
+  if (!quorate && !warningsOf(status).some(({ code }) => code === 'NO_QUORUM' || code === 'NO_LEADER')) {
     const isElecting = leader === null && votes.present >= votes.needed;
     const missing = nodes
       .filter(({ name, voter, state }) => voter && name !== answeredBy && state !== 'online')
@@ -155,23 +128,21 @@ const WITH_COMMAND = /^(.*?): (holdfast \S.*)$/s;
 
 /** Sentences of the leader, or of a member without one, that nothing above has said. */
 function warningProblems(status: StatusReport): Problem[] {
-  const { warnings, advice = [], nodes, resources, quorate, forecast = [] } = status;
-  const lost = nodes.filter(({ state }) => state === 'unclean').map(({ name }) => `${name} is lost`);
-  const blocked = resources.filter((each) => each.blocked).map(({ id }) => id);
-  const unpromoted = resources.filter((each) => each.lacksPromoted).map(({ id }) => id);
-  const isLastMajority = quorate && forecast.length > 0 && forecast.every((each) => !each.quorum);
-  const isTold = (text: string): boolean =>
-    (isLastMajority && text.startsWith(missingVotes(status))) ||
-    lost.some((beginning) => text.startsWith(beginning)) ||
-    blocked.some((id) => text.startsWith(`${id} is not started: `)) ||
-    unpromoted.some((id) => text.startsWith(noCopy(id)));
-  return warnings
-    .filter((text) => !isTold(text))
-    .map((text) => {
-      const isOutage = (!quorate && text.startsWith(missingVotes(status))) || text.startsWith(ALL_STOPPED);
+  const { nodes, resources, quorate, forecast = [] } = status;
+  const isAbout = (ids: readonly string[], flag: 'blocked' | 'lacksPromoted') =>
+    resources.some((each) => each[flag] && ids.includes(each.id));
+  const isReported = ({ code, ...about }: StatusWarning): boolean =>
+    (code === 'QUORUM_AT_RISK' && quorate && forecast.length > 0 && forecast.every((each) => !each.quorum)) ||
+    (code === 'NODE_LOST' &&
+      nodes.some(({ name, state }) => state === 'unclean' && about.nodes.includes(name))) ||
+    (code === 'START_REFUSED' && isAbout(about.resources, 'blocked')) ||
+    (code === 'NO_PROMOTION_SCORE' && isAbout(about.resources, 'lacksPromoted'));
+  return warningsOf(status)
+    .filter((warning) => !isReported(warning))
+    .map(({ level, text }) => {
       const [, sentence = text, help] = WITH_COMMAND.exec(text) ?? [];
       return {
-        level: isOutage ? 'critical' : advice.includes(text) ? 'note' : 'warning',
+        level,
         subjects: [],
         text: help === undefined ? text : `${sentence}:`,
         ...(help === undefined ? {} : { help }),
@@ -191,7 +162,7 @@ function together(problems: readonly Problem[]): Problem[] {
       (text ?? '').split(NAME_END).map((word) => (word === subject ? '*' : word));
     const key =
       subject === ''
-        ? problem.text
+        ? `${problem.level} ${problem.text}`
         : JSON.stringify([problem.level, problem.text, about(problem.cause), about(problem.help)]);
     const known = groups.get(key);
     if (known === undefined || subject === '') groups.set(key, problem);

@@ -1,15 +1,14 @@
 import {
   type FailureReport,
   isStoppedOnPurpose,
+  type ReasonParts,
   type ResourceReport,
   type StatusReport,
+  warningsOf,
 } from '@holdfast/protocol';
 import { describeFailed } from './failure-words.ts';
 import { listed } from './listed.ts';
-import type { Problem, ProblemLevel } from './problems.ts';
-
-/** Beginning of the leader's sentence while an option keeps everything stopped. */
-export const ALL_STOPPED = 'All resources are kept stopped';
+import type { Problem, ProblemLevel } from './problem.ts';
 
 const NOT_RUNNING = { text: 'does not run', manyText: 'do not run' } as const;
 
@@ -29,13 +28,13 @@ function missingInstances({ resources }: StatusReport): Problem[] {
   return resources
     .filter(({ disabled, removed }) => !disabled && !removed)
     .flatMap(({ id, sinceMs, missing = [] }) =>
-      missing.map(({ resource, reason }) => ({
+      missing.map(({ resource, reason, reasonParts }) => ({
         // Without a reason it has a place, and waits for its turn there.
         level: reason === undefined ? 'warning' : 'critical',
         subjects: [resource],
         ...NOT_RUNNING,
         ...(sinceMs === undefined ? {} : { sinceMs }),
-        ...(reason === undefined ? {} : { cause: remedyAside(reason) }),
+        ...(reason === undefined ? {} : { cause: causeOf(reason, reasonParts) }),
         help: `holdfast resource why ${id}`,
       })),
     );
@@ -53,28 +52,33 @@ function unreachedDevices({ fencing: { unreached = [] } }: StatusReport): Proble
   }));
 }
 
-function troubles({ nodes, resources, failures, fencing, warnings }: StatusReport): Problem[] {
+function troubles(status: StatusReport): Problem[] {
+  const { nodes, resources, failures, fencing } = status;
+  const warnings = warningsOf(status);
   const found: Problem[] = [];
   const lost = nodes.filter(({ state }) => state === 'unclean').map(({ name }) => name);
   // What has a place and nothing against it is not started before the end of a lost member is proven.
   const unproven = lost.length === 0 ? undefined : `waits for a proof that ${listed(lost)} is off`;
   const told = new Set<string>();
   const isFencing = fencing.pending.length > 0;
-  const isAllStopped = warnings.some((each) => each.startsWith(ALL_STOPPED));
+  const isAllStopped = warnings.some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
   for (const resource of resources) {
     const text = troubleOf(resource);
     const own = failures.filter((each) => each.resource.replace(/:\d+$/, '') === resource.id);
-    const { id, reason, sinceMs, blocked, failed } = resource;
+    const { id, reason, reasonParts, sinceMs, blocked, failed } = resource;
     if (text === undefined || (isAllStopped && !blocked && !failed)) continue;
     told.add(id);
     const last = [...own].sort((a, b) => b.atMs - a.atMs)[0];
-    const why = reason === null ? (resource.nodes.length === 0 ? unproven : undefined) : remedyAside(reason);
-    const unpromoted = warnings.find((each) => each.startsWith(noCopy(id)))?.slice(noCopy(id).length);
+    const why =
+      reason === null ? (resource.nodes.length === 0 ? unproven : undefined) : causeOf(reason, reasonParts);
+    const unpromoted = warnings.find(
+      (each) => each.code === 'NO_PROMOTION_SCORE' && each.resources.includes(id),
+    );
     // The reason of each node has the agent's words, too.
     const isTold = last?.exitReason ? why?.includes(last.exitReason) : false;
-    const causes = [last && !isTold ? describeFailed(last) : undefined, why, unpromoted?.replace(/\.$/, '')];
+    const causes = [last && !isTold ? describeFailed(last) : undefined, why, unpromoted?.cause];
     const cause = causes.filter((each) => each !== undefined).join('. ');
-    const isUnderWay = resource.role === 'Starting' || reason?.startsWith('waits for') === true || isFencing;
+    const isUnderWay = resource.role === 'Starting' || reasonParts?.waiting === true || isFencing;
     const waits = isUnderWay && !failed && !blocked;
     found.push({
       level: waits ? 'warning' : levelOfTrouble(resource, last !== undefined),
@@ -97,17 +101,11 @@ function levelOfTrouble({ agent, failed, blocked }: ResourceReport, hasFailures:
   return failed || blocked || hasFailures ? 'warning' : 'note';
 }
 
-/** The reason alone: what helps is told apart. */
-function remedyAside(reason: string): string {
-  const [, why = '', retry = ''] =
-    /^(.*?)( \((?:not )?tried again by itself [^)]*\))?(?:; when that is put right: .*)?$/s.exec(reason) ??
-    [];
-  return `${eachReasonOnce(why)}${retry}`;
-}
-
-/** Beginning of the leader's reason why a promotable resource has no promoted copy. */
-export function noCopy(resource: string): string {
-  return `No copy of ${resource} is promoted: `;
+/** The reason without its remedy. Nodes with the same reason are named together. */
+function causeOf(reason: string, { byNode, retry }: ReasonParts = {}): string {
+  if (byNode === undefined) return reason;
+  const cause = byNode.map(({ nodes, why }) => `${listed(nodes)}: ${why}`).join('; ');
+  return retry === undefined ? cause : `${cause} (${retry})`;
 }
 
 function remedyOf(resource: ResourceReport, failure: FailureReport | undefined): string {
@@ -144,8 +142,9 @@ function unattendedResources({ resources, nodes }: StatusReport): Problem[] {
 }
 
 /** Resources that somebody has taken from the cluster: they may fail and nobody does anything. */
-function unmanagedResources({ resources, nodes, warnings }: StatusReport): Problem[] {
-  if (warnings.some((each) => each.startsWith('The whole cluster is in maintenance'))) return [];
+function unmanagedResources(status: StatusReport): Problem[] {
+  const { resources, nodes } = status;
+  if (warningsOf(status).some(({ code }) => code === 'CLUSTER_MAINTENANCE')) return [];
   const paused = new Set(
     nodes.filter(({ maintenance, state }) => maintenance || state === 'offline').map(({ name }) => name),
   );
@@ -201,16 +200,4 @@ function pastFailures(
     const about = { subjects: [failure.resource], atMs: failure.atMs, cause: describeFailed(failure) };
     return [{ level: 'warning', ...about, text: `failed on ${failure.node}`, help }];
   });
-}
-
-/** The reason for which a resource runs nowhere, `n1: WHY; n2: WHY`, with the nodes together that have the same one. */
-function eachReasonOnce(reason: string): string {
-  const parts = reason.split('; ').map((part) => /^([^\s:]+): (.+)$/s.exec(part));
-  const nodes = new Map<string, string[]>();
-  for (const part of parts) {
-    if (part === null) return reason;
-    const [, node = '', why = ''] = part;
-    nodes.set(why, [...(nodes.get(why) ?? []), node]);
-  }
-  return [...nodes].map(([why, names]) => `${listed(names)}: ${why}`).join('; ');
 }

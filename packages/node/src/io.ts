@@ -11,7 +11,7 @@ import type {
   StoreOperation,
   TransportPeer,
 } from '@holdfast/ports';
-import type { ApiRequest, ApiResponse, AuditRecord, LostService } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse, AuditRecord, LostService, ReasonParts } from '@holdfast/protocol';
 import type { RememberedPeer } from './lives/peer-memory.ts';
 
 /**
@@ -182,6 +182,10 @@ export interface PolicyAnswer {
   readonly summary: readonly string[];
   /** Resource or instance id -> why it is stopped or blocked. */
   readonly reasons: Readonly<Record<string, string>>;
+  /** The parts of those `reasons` that list every node; `remedy` is the end of the text. Default: none. */
+  readonly unplaced?: Readonly<
+    Record<string, Required<Pick<ReasonParts, 'byNode'>> & { readonly remedy: string }>
+  >;
   /** Primitives that depend on a ticket which is revoked or in standby. Default: none. */
   readonly awaitedTickets?: Readonly<Record<string, TicketNeed>>;
   /** Instances of globally-unique clones. Default: none. */

@@ -7,6 +7,7 @@ import {
   type PolicyResult,
   whyHeldBack,
 } from '@holdfast/policy-engine';
+import { reasonsByNode } from '@holdfast/protocol';
 import { exhaustedResources } from './exhausted-resources.ts';
 import { fenceBans } from './fence-bans.ts';
 import type { PolicyAnswer, PostponedMove } from './io.ts';
@@ -14,6 +15,7 @@ import type { PolicyAnswer, PostponedMove } from './io.ts';
 /** Reduces a policy result to what the node needs, with a reason for each resource that is blocked or runs nowhere. */
 export function policyAnswer(result: PolicyResult): PolicyAnswer {
   const reasons: Record<string, string> = {};
+  const unplaced: Record<string, NonNullable<PolicyAnswer['unplaced']>[string]> = {};
   for (const { subject, blocked, reason } of result.decisions) {
     if (blocked && reason) reasons[subject] = reason;
   }
@@ -27,12 +29,15 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
       contributions.some(({ source, score }) => score < 0 && FAILURE_SOURCES.has(source)),
     );
     const help = hasFailed ? `; when that is put right: holdfast resource cleanup ${resource}` : '';
+    if (why !== '' && reasons[resource] === undefined)
+      unplaced[resource] = { byNode: reasonsByNode(nodes), remedy: help };
     reasons[resource] ??= why === '' ? 'no node may run it' : `${why}${help}`;
   }
   return {
     graph: result.graph,
     summary: result.decisions.map(describeDecision),
     reasons,
+    unplaced,
     awaitedTickets: awaitedTickets(result),
     uniqueInstances: uniqueInstances(result),
     postponed: postponed(result),

@@ -50,7 +50,7 @@ import { HandsOff } from './replicated/hands-off.ts';
 import { Replica } from './replicated/replica.ts';
 import type { ReadSnapshot } from './replicated/snapshot-data.ts';
 import { NewestReport } from './status/newest-report.ts';
-import { StatusBoard } from './status/status-board.ts';
+import { STATUS_TOPIC, StatusBoard } from './status/status-board.ts';
 import { soonestMs, type TimedPart } from './timed-part.ts';
 import { deriveTiming } from './timing.ts';
 
@@ -164,7 +164,13 @@ export class RunningNode {
     const newest = new NewestReport();
     const seat = new LeaderSeat(context, { member, leases, tieBreak, newest });
     const requests = new RequestDesk(context);
-    const statusBoard = new StatusBoard(context, { seat, member, newest });
+    const statusBoard = new StatusBoard(context, {
+      seat,
+      own: member.desk,
+      newest,
+      outbox,
+      publish: (payload) => outbox.emit({ kind: 'gossip', topic: STATUS_TOPIC, payload }),
+    });
     const suspicion = new LeaderSuspicion(context);
     const members = new MemberList(context, first);
     const departure = new Departure(context, { member, raiseIncarnation: init.raiseIncarnation });

@@ -54,7 +54,7 @@ function outlook(changes: Record<string, Partial<CopyReport>>, params = '', inMa
     { current } as unknown as MemberBoard,
     [{ id: 'db' } as ResourceReport],
   );
-  return { warnings, harmful: [...losses.keys()] };
+  return { warnings: warnings.map(({ text }) => text), harmful: [...losses.keys()] };
 }
 
 describe('rule 23: the status promises only a failover that the agents would make', () => {

@@ -18,4 +18,5 @@ export * from './page-token.ts';
 export * from './peer/index.ts';
 export type * from './site-ticket.ts';
 export * from './status-report.ts';
+export * from './status-warning.ts';
 export * from './store-trial.ts';

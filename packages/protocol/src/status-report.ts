@@ -1,4 +1,5 @@
 import type { TicketReport } from './site-ticket.ts';
+import type { StatusWarning } from './status-warning.ts';
 
 /** Knowledge that a member has of the cluster; every part says how fresh it is. */
 export interface StatusReport {
@@ -46,6 +47,8 @@ export interface StatusReport {
   } | null;
   /** Sentences an operator has to know: no fencing configured, tie, blocked resources, ... Empty means all is well. */
   readonly warnings: readonly string[];
+  /** The code, level and subjects of each warning. Absent from 0.9.0: read it through `warningsOf`. */
+  readonly warningDetails?: readonly StatusWarning[];
   /** Those of the warnings that are advice: nothing is wrong now. */
   readonly advice?: readonly string[];
   /** Forecast of the loss of each member in contact, one at a time. Absent: not computed yet for what is so now. */
@@ -89,6 +92,25 @@ export interface LostService {
   readonly unpromoted?: true;
   /** The reasons against each node. */
   readonly reason?: string;
+  readonly reasonParts?: ReasonParts;
+}
+
+/** The parts of a `reason` that a client needs separately, so that it does not parse the text. */
+export interface ReasonParts {
+  /** The start is scheduled and waits for another action. */
+  readonly waiting?: true;
+  /** No node may run the resource: each reason once, with the nodes to which it applies. */
+  readonly byNode?: readonly { readonly nodes: readonly string[]; readonly why: string }[];
+  /** When the cluster retries the start, or why it does not. */
+  readonly retry?: string;
+}
+
+/** Groups the policy engine's reasons against nodes for `ReasonParts.byNode`. */
+export function reasonsByNode(
+  nodes: readonly { readonly node: string; readonly whyNot?: string | undefined }[],
+): NonNullable<ReasonParts['byNode']> {
+  const groups = Map.groupBy(nodes, ({ whyNot }) => whyNot ?? 'not allowed');
+  return [...groups].map(([why, group]) => ({ nodes: group.map(({ node }) => node), why }));
 }
 
 /** A forced recovery: what a person decided, and what may have been lost by it. */
@@ -150,6 +172,7 @@ export interface ResourceReport {
   readonly copies?: readonly CopyReport[];
   /** Why it is not running or blocked, or what its move waits for while it runs, in words; else null. */
   readonly reason: string | null;
+  readonly reasonParts?: ReasonParts;
   /** Since when it does not run as it should; absent while it does. Epoch milliseconds. */
   readonly sinceMs?: number;
   /** It is not configured any more, and shown until the last copy has stopped. */

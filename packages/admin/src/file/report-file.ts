@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import type { FailureReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/client';
+import { reasonsByNode } from '@holdfast/client';
 import { findInBlocks } from '@holdfast/formats';
 import { type Configuration, primitivesOf, type Resource } from '@holdfast/model';
 import {
@@ -92,8 +93,7 @@ function resourceReports(
   const reasons = new Map(explanation.map((each) => [each.resource, whyStopped(each)]));
   const report = (id: string, parents: readonly string[], of: readonly InstanceState[]): ResourceReport => {
     const summary = summarizeResource(id, parents, of);
-    const reason = reasons.get(id) ?? null;
-    return { ...summary, reason: summary.role === 'Stopped' ? reason : null };
+    return { ...summary, reason: null, ...(summary.role === 'Stopped' ? reasons.get(id) : {}) };
   };
   const configured = resources.flatMap((resource) =>
     [...withParents(resource)].map(([id, parents]) => report(id, parents, found.get(id) ?? [])),
@@ -105,15 +105,17 @@ function resourceReports(
   return [...configured, ...others];
 }
 
-function whyStopped(explanation: PolicyResult['explanation'][number]): string {
+function whyStopped(
+  explanation: PolicyResult['explanation'][number],
+): Pick<ResourceReport, 'reason' | 'reasonParts'> {
   const held = whyHeldBack(explanation);
-  if (held !== undefined) return held;
+  if (held !== undefined) return { reason: held };
   const { nodes } = explanation;
   const chosen = nodes.find((each) => each.chosen);
-  if (chosen) return `a cluster would start it on ${chosen.node} next`;
-  return (
-    nodes.map(({ node, whyNot }) => `${node}: ${whyNot ?? 'not allowed'}`).join('; ') || 'there is no node'
-  );
+  if (chosen) return { reason: `a cluster would start it on ${chosen.node} next` };
+  if (nodes.length === 0) return { reason: 'there is no node' };
+  const reason = nodes.map(({ node, whyNot }) => `${node}: ${whyNot ?? 'not allowed'}`).join('; ');
+  return { reason, reasonParts: { byNode: reasonsByNode(nodes) } };
 }
 
 /** Each primitive inside with the containers it is in, from the outermost inward. */

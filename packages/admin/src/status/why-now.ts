@@ -1,4 +1,4 @@
-import { listed, problemsOf, type StatusReport } from '@holdfast/client';
+import { listed, type StatusReport, warningsOf } from '@holdfast/client';
 import type { ClusterInformation } from '@holdfast/model';
 import {
   computeTransition,
@@ -29,7 +29,7 @@ export function whyNow({ id, status, now }: WhyQuestion): string[] {
   );
   const here = nodesOf(status, id);
   return [
-    ...stateLines(status, id, parts),
+    ...stateLines(status, id),
     ...(here.length > 0 ? reasonsFor(parts, here) : []),
     ...reasonsAgainst(parts, here, explanation),
     ...missingInstances(status, id),
@@ -39,22 +39,21 @@ export function whyNow({ id, status, now }: WhyQuestion): string[] {
 }
 
 /** State of the resource; a reason that only repeats those of the nodes is left to them. */
-function stateLines(status: StatusReport, id: string, parts: readonly ResourceExplanation[]): string[] {
+function stateLines(status: StatusReport, id: string): string[] {
   const here = nodesOf(status, id);
   if (isRunning(status, id)) return [`${id} runs on ${listed(here, 12)}`];
-  const nodes = new Set(parts.flatMap((each) => each.nodes.map(({ node }) => node)));
-  const reasons = reportsOf(status, id).flatMap(({ reason }) => (reason === null ? [] : [reason]));
-  const own = [...new Set(reasons)].filter((reason) => !nodes.has(/^([^:,]+)[:,]/.exec(reason)?.[1] ?? ''));
-  if (own.length > 0) return [explainState(status, id)];
+  const hasOwn = reportsOf(status, id).some(
+    ({ reason, reasonParts }) => reason !== null && !reasonParts?.byNode,
+  );
+  if (hasOwn) return [explainState(status, id)];
   return [here.length > 0 ? `${id} runs on ${listed(here, 12)} only in part` : `${id} does not run`];
 }
 
 /** The leader's note on the next automatic retry, which is part of its reason. */
 function retries(status: StatusReport, id: string): string[] {
-  return reportsOf(status, id).flatMap(({ id: resource, reason }) => {
-    const note = /\(((?:not )?tried again by itself [^)]*)\)/.exec(reason ?? '')?.[1];
-    return note === undefined ? [] : [`  ${resource} is ${note}`];
-  });
+  return reportsOf(status, id).flatMap(({ id: resource, reasonParts }) =>
+    reasonParts?.retry === undefined ? [] : [`  ${resource} is ${reasonParts.retry}`],
+  );
 }
 
 /** Reasons that speak for the places it has. */
@@ -126,8 +125,8 @@ function unwatched(status: StatusReport, id: string): string[] {
 
 /** Command that ends the maintenance which a resource is in: of the cluster, of its node, or its own. */
 function endOfMaintenance(status: StatusReport, id: string): string {
-  const ofAll = 'holdfast maintenance off';
-  if (problemsOf(status).some(({ help }) => help === ofAll)) return ofAll;
+  if (warningsOf(status).some(({ code }) => code === 'CLUSTER_MAINTENANCE'))
+    return 'holdfast maintenance off';
   const here = nodesOf(status, id);
   const node = status.nodes.find(({ name, maintenance }) => maintenance && here.includes(name));
   return node ? `holdfast node ready ${node.name}` : `holdfast resource maintenance ${id} off`;
@@ -149,9 +148,9 @@ function remedies(status: StatusReport, id: string, parts: readonly ResourceExpl
   const byHand = constraints.filter((each) => each.startsWith('cli-'));
   const others = constraints.filter((each) => !each.startsWith('cli-'));
   const lost = status.nodes.filter(({ state }) => state === 'unclean');
-  const allStopped = problemsOf(status).find(({ help }) => help?.includes('stop-all-resources'));
+  const isAllStopped = warningsOf(status).some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
   const found = [
-    allStopped?.help ?? '',
+    isAllStopped ? 'holdfast configure property stop-all-resources=false' : '',
     reports.some(({ disabled }) => disabled) ? `holdfast resource start ${id}` : '',
     reports.some(({ managed, maintenance }) => !managed && !maintenance)
       ? `holdfast resource manage ${id}`

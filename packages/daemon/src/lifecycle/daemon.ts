@@ -1,6 +1,7 @@
 import { EventSource, History } from '@holdfast/observe';
 import type { LogRecord } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse, DaemonReport, StatusReport } from '@holdfast/protocol';
+import { statusWarning, warningFields, warningsOf } from '@holdfast/protocol';
 import { AccessControl } from '../access/access-control.ts';
 import { AccessThread } from '../access/access-thread.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
@@ -210,10 +211,15 @@ export class Daemon {
     const answer = await member.request(request);
     if (request.kind !== 'status' || !answer.ok) return answer;
     const status = answer.value as StatusReport;
-    const warnings = [...status.warnings, ...member.warnings()];
+    const warnings = [...warningsOf(status), ...member.warnings()];
     const { problem } = this.#options.logger;
-    if (problem !== undefined) warnings.push(`${status.answeredBy} goes on without a log: ${problem}`);
-    return { ok: true, value: { ...status, warnings } };
+    if (problem !== undefined)
+      warnings.push(
+        statusWarning('LOG_UNWRITABLE', `${status.answeredBy} goes on without a log: ${problem}`, {
+          nodes: [status.answeredBy],
+        }),
+      );
+    return { ok: true, value: { ...status, ...warningFields(warnings) } };
   }
 
   #report(): DaemonReport {

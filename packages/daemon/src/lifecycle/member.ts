@@ -25,7 +25,7 @@ import type {
   StoreTrialRequest,
   StoreTrialsReport,
 } from '@holdfast/protocol';
-import { errorResponse } from '@holdfast/protocol';
+import { errorResponse, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import { CallPort } from '../agent-commands/call-port.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
@@ -239,9 +239,12 @@ export class Member implements MeasuredMember {
     return member;
   }
 
-  /** Sentences about this cluster that its leader does not know. */
-  warnings(): string[] {
-    return [...this.alerts.warnings(), ...this.early.warnings()];
+  /** Warnings that the leader does not know. */
+  warnings(): StatusWarning[] {
+    return [
+      ...this.alerts.warnings().map((text) => statusWarning('ALERT_UNDELIVERED', text)),
+      ...this.early.warnings(),
+    ];
   }
 
   get cluster(): { readonly name: string; readonly uuid: string } {

@@ -186,7 +186,8 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (deed: De
 /** Steps are indented under the sentence that leads to them. */
 function Lines({ lines }: { readonly lines: readonly string[] }) {
   const steps = lines.filter((line) => line.startsWith('  '));
-  const sentences = lines.filter((line) => !line.startsWith('  ') && !/^it would lead to this:$/.test(line));
+  const isHeading = (line: string, at: number) => line.endsWith(':') && lines[at + 1]?.startsWith('  ');
+  const sentences = lines.filter((line, at) => !line.startsWith('  ') && !isHeading(line, at));
   return (
     <>
       {steps.length > 0 && (

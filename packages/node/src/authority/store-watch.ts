@@ -2,6 +2,7 @@ import { findVoter } from '@holdfast/consensus';
 import { privateAttribute } from '@holdfast/model';
 import type { TransientAttributes } from '../member/transient-attributes.ts';
 import type { NodeContext } from '../node-context.ts';
+import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { TimedPart } from '../timed-part.ts';
 import { LOOK_MS, TROUBLE_MS } from './witness-objects.ts';
 
@@ -47,12 +48,12 @@ export class StoreWatch implements TimedPart {
 }
 
 /** Why a voter does not reach the store, by its own word; undefined: it does, or has not said yet. */
-export function storeTroubleOf({ replica }: NodeContext, voter: string): string | undefined {
-  const said = replica.state.attributes.of(voter)[STORE_ATTRIBUTE];
+export function storeTroubleOf({ attributes }: ReplicatedState, voter: string): string | undefined {
+  const said = attributes.of(voter)[STORE_ATTRIBUTE];
   return said === REACHED ? undefined : said;
 }
 
 /** True if a voter has said that it reaches the store. */
-export function reachesStore({ replica }: NodeContext, voter: string): boolean {
-  return replica.state.attributes.of(voter)[STORE_ATTRIBUTE] === REACHED;
+export function reachesStore({ attributes }: ReplicatedState, voter: string): boolean {
+  return attributes.of(voter)[STORE_ATTRIBUTE] === REACHED;
 }

@@ -87,7 +87,13 @@ export class Leadership {
     const { planner } = this;
     this.reading = new ResourceReading(context, board, this.planner);
     this.admissions = new Admissions(context, { board, leases, fencing, schedule, current, planner });
-    this.losses = new LossForecaster(context, { board, fencing, hosts, planner });
+    this.losses = new LossForecaster(context, {
+      board,
+      fencing,
+      hosts,
+      planner,
+      foresee: (query) => context.outbox.emit({ kind: 'foresee', ...query }),
+    });
     this.#trials = new DeviceTrials(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>

@@ -11,14 +11,20 @@ import {
   replicationRecordName,
   resourceValues,
 } from '@holdfast/model';
-import type { LossForecast, LostService, ResourceReport } from '@holdfast/protocol';
+import {
+  type LossForecast,
+  type LostService,
+  type ResourceReport,
+  type StatusWarning,
+  statusWarning,
+} from '@holdfast/protocol';
 import type { MemberBoard } from '../leader/members/member-board.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { StatusView } from './status-view.ts';
 
 /** The state of the replicated databases, as far as the policy engine cannot see it in promotion scores. */
 export interface DatabaseOutlook {
-  /** One sentence for each broken, paused or unproven instance. */
-  readonly warnings: readonly string[];
+  /** One warning for each broken, paused or unproven instance. */
+  readonly warnings: readonly StatusWarning[];
   /** By node: the databases that could not fail over if that node were lost. */
   readonly losses: ReadonlyMap<string, readonly LostService[]>;
   /** The databases that elect their own primary and have none. */
@@ -29,12 +35,16 @@ const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict co
 
 /** Reads the records and reports of the database agents (rule 23). */
 export function databaseOutlook(
-  { replica, handsOff, wallMs }: NodeContext,
-  board: MemberBoard,
+  { replica, handsOff, wallMs }: StatusView,
+  board: Pick<MemberBoard, 'current'>,
   resources: readonly ResourceReport[],
 ): DatabaseOutlook {
   const { facts, state } = replica;
-  const warnings: string[] = [];
+  const warnings: StatusWarning[] = [];
+  const warn = (id: string, problem: string, node?: string) => {
+    const text = `Database ${id}${node ? ` on ${node}` : ''}: ${problem}. See: holdfast db status`;
+    warnings.push(statusWarning('DATABASE_DEGRADED', text, { resources: [id], nodes: node ? [node] : [] }));
+  };
   const losses = new Map<string, LostService[]>();
   const withoutPrimary = new Set<string>();
   const addLoss = (node: string, resource: string, reason: string) => {
@@ -60,11 +70,10 @@ export function databaseOutlook(
     if (maintenance || !(record || replicaSet)) continue;
     for (const report of reports) {
       const problem = replicaProblem(report, wallMs)?.replace(/\.$/, '');
-      if (problem) warnings.push(`Database ${id} on ${report.node}: ${problem}. See: holdfast db status`);
+      if (problem) warn(id, problem, report.node);
     }
     if (replicaSet?.hasPrimary === false) withoutPrimary.add(id);
-    for (const problem of replicaSet?.problems ?? [])
-      warnings.push(`Database ${id}: ${problem}. See: holdfast db status`);
+    for (const problem of replicaSet?.problems ?? []) warn(id, problem);
     if (!record) continue;
     const parameterOf = resourceValues(state.configuration.configuration, 'params');
     const parameter = (each: string) => parameterOf(id, each);
@@ -78,8 +87,7 @@ export function databaseOutlook(
         : 'no replica can take over with every acknowledged commit';
       addLoss(record.primary, id, reason);
     }
-    if (blocksCommits(parameter, reports, wallMs))
-      warnings.push(`Database ${id}: ${TOO_FEW}. See: holdfast db status`);
+    if (blocksCommits(parameter, reports, wallMs)) warn(id, TOO_FEW);
     for (const { node } of reports)
       if (blocksCommits(parameter, monitored, wallMs, [node])) addLoss(node, id, TOO_FEW);
   }

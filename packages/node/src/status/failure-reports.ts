@@ -1,12 +1,12 @@
 import { OCF, type OperationRecord, type ResourceHistory } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
-import type { Leadership } from '../leader/leadership.ts';
 import type { BoardEntry } from '../leader/members/member-board.ts';
 import { isFailedMigration } from '../member/operation-history.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { LeaderView } from './leader-view.ts';
+import type { StatusView } from './status-view.ts';
 
 /** Failures on each member with their number: from the records, and from counts that outlived their record. */
-export function failureReports({ replica }: NodeContext, { board, planner }: Leadership): FailureReport[] {
+export function failureReports({ replica }: StatusView, { board, planner }: LeaderView): FailureReport[] {
   const failures: FailureReport[] = [];
   for (const { name, incarnation, status } of replica.state.members.values()) {
     // A node may still report after it was declared lost. No cleanup reaches it once it is off.

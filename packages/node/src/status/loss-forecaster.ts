@@ -2,11 +2,12 @@ import { levelSteps } from '@holdfast/fencing';
 import type { LossForecast, LostService } from '@holdfast/protocol';
 import { reachesStore } from '../authority/store-watch.ts';
 import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
+import type { NodeOutput } from '../io.ts';
 import type { FenceCoordinator } from '../leader/fencing/fence-coordinator.ts';
 import type { FenceHosts } from '../leader/fencing/fence-hosts.ts';
 import type { MemberBoard } from '../leader/members/member-board.ts';
 import type { TransitionPlanner } from '../leader/transitions/transition-planner.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { StatusView } from './status-view.ts';
 import {
   afterFencing,
   afterLeave,
@@ -24,10 +25,12 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 /** Parts of the leader that the forecast needs. */
 export interface ForecastSources {
-  readonly board: MemberBoard;
-  readonly fencing: FenceCoordinator;
-  readonly hosts: FenceHosts;
-  readonly planner: TransitionPlanner;
+  readonly board: Pick<MemberBoard, 'planVersion'>;
+  readonly fencing: Pick<FenceCoordinator, 'levelsAgainst'>;
+  readonly hosts: Pick<FenceHosts, 'reaching' | 'answers'>;
+  readonly planner: Pick<TransitionPlanner, 'isAtRest' | 'view' | 'viewWithout'>;
+  /** Queries the policy engine. The response arrives through `foreseen` and is never executed. */
+  readonly foresee: (query: Omit<Extract<NodeOutput, { kind: 'foresee' }>, 'kind'>) => void;
 }
 
 /** One question after the other: first about the cluster as it is, then about the loss of each member. */
@@ -47,7 +50,7 @@ interface Round {
  * else is to be done. Kept until something changes.
  */
 export class LossForecaster {
-  readonly #context: NodeContext;
+  readonly #context: StatusView;
   readonly #sources: ForecastSources;
   #round: Round | undefined;
   #seen = '';
@@ -55,7 +58,7 @@ export class LossForecaster {
   #restsUntilMs = 0;
   #token = 0;
 
-  constructor(context: NodeContext, sources: ForecastSources) {
+  constructor(context: StatusView, sources: ForecastSources) {
     this.#context = context;
     this.#sources = sources;
   }
@@ -121,7 +124,7 @@ export class LossForecaster {
     const { quorum, proof } = this.#terms(round);
     const input = lost === null ? planner.view() : planner.viewWithout(lost, proof && quorum);
     round.asked = token;
-    this.#context.outbox.emit({ kind: 'foresee', token, input, lost });
+    this.#sources.foresee({ token, input, lost });
   }
 
   /** Votes and proof without the member that is next. */
@@ -189,7 +192,7 @@ export class LossForecaster {
   #reachingStore(): string[] {
     const { voters, object } = this.#context.replica.consensus.members.members;
     if (object === undefined) return [];
-    return voters.map(({ name }) => name).filter((name) => reachesStore(this.#context, name));
+    return voters.map(({ name }) => name).filter((name) => reachesStore(this.#context.replica.state, name));
   }
 }
 

@@ -1,21 +1,22 @@
 import { parseScore } from '@holdfast/model';
 import type { InstanceState } from '@holdfast/policy-engine';
-import type { NodeContext } from '../node-context.ts';
+import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 import { plainValue } from '../replicated/configuration-facts.ts';
 import type { InstancesByResource } from './resource-reading.ts';
+import type { StatusView } from './status-view.ts';
 
 /** Transient attributes of a member, by name. */
 type ToldBy = (node: string) => Readonly<Record<string, string>>;
 
 /**
  * Promotable resources that run and of which no copy may be promoted, since their agent has set no promotion score, or
- * only negative ones: a sentence for each.
+ * only negative ones: a warning for each.
  */
 export function missingPromotions(
-  { replica }: NodeContext,
+  { replica }: StatusView,
   instances: InstancesByResource,
   told: ToldBy,
-): string[] {
+): StatusWarning[] {
   const { nodes } = replica.state.configuration.configuration;
   const stored = (node: string, name: string) =>
     plainValue(nodes.find((each) => each.name === node)?.attributes ?? [], name);
@@ -28,11 +29,14 @@ export function missingPromotions(
       const value = values.find((each) => each !== undefined);
       return value === undefined ? [] : [{ node, value }];
     });
-    if (scores.length === 0)
-      return [`No copy of ${resource} is promoted: its agent has set no promotion score on any node.`];
     if (scores.some(({ value }) => (parseScore(value) ?? 0) >= 0)) return [];
     const list = scores.map(({ node, value }) => `${value} on ${node}`).join(', ');
-    return [`No copy of ${resource} is promoted: its agent allows it nowhere (promotion scores: ${list}).`];
+    const cause =
+      scores.length === 0
+        ? 'its agent has set no promotion score on any node'
+        : `its agent allows it nowhere (promotion scores: ${list})`;
+    const text = `No copy of ${resource} is promoted: ${cause}.`;
+    return [statusWarning('NO_PROMOTION_SCORE', text, { resources: [resource], cause })];
   });
 }
 

@@ -1,9 +1,10 @@
+import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 import { storeTroubleOf } from '../authority/store-watch.ts';
 import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { StatusView } from './status-view.ts';
 
 /** Words for a tie that a witness object decides; undefined: there is none, or this member has not asked yet. */
-export function claimText({ tie: { claim }, options }: NodeContext, other: string): string | undefined {
+export function claimText({ tie: { claim }, options }: StatusView, other: string): string | undefined {
   if (claim?.problem !== undefined)
     return `The witness object cannot be created: ${asSentence(claim.problem)}`;
   if (claim?.owner === undefined || claim.owner === options.name) return undefined;
@@ -11,25 +12,45 @@ export function claimText({ tie: { claim }, options }: NodeContext, other: strin
 }
 
 /** Warnings about a witness object that the configuration asks for and that would decide nothing. */
-export function objectWarnings(context: NodeContext): string[] {
+export function objectWarnings(context: StatusView): StatusWarning[] {
   const { replica, witnessObjects, wonObjects } = context;
   if (wonObjects.vanishedAgainst !== undefined)
     return [
-      `The witness object vanished from its store while ${wonObjects.vanishedAgainst} is away, and was written again. ` +
-        'Exempt its folder from lifecycle rules, and do not restore the store from a backup.',
+      statusWarning(
+        'WITNESS_OBJECT_VANISHED',
+        `The witness object vanished from its store while ${wonObjects.vanishedAgainst} is away, and was written again. ` +
+          'Exempt its folder from lifecycle rules, and do not restore the store from a backup.',
+      ),
     ];
   const { members } = replica.consensus.members;
   const store = replica.facts.option('witness-object');
   if (!store || members.voters.length !== 2 || replica.consensus.leader === undefined) return [];
   if (replica.state.featureLevel < WITNESS_OBJECT_LEVEL)
-    return ['The witness object counts once all members are upgraded.'];
+    return [
+      statusWarning('WITNESS_OBJECT_UNUSABLE', 'The witness object counts once all members are upgraded.'),
+    ];
   if (members.object?.store !== store) {
     const problem = witnessObjects.problemOf(store);
-    return problem === undefined ? [] : [`The witness object does not count: ${asSentence(problem)}`];
+    return problem === undefined
+      ? []
+      : [
+          statusWarning(
+            'WITNESS_OBJECT_UNUSABLE',
+            `The witness object does not count: ${asSentence(problem)}`,
+          ),
+        ];
   }
   return members.voters.flatMap(({ name }) => {
-    const problem = storeTroubleOf(context, name);
-    return problem === undefined ? [] : [`${name} does not reach the witness object: ${asSentence(problem)}`];
+    const problem = storeTroubleOf(replica.state, name);
+    return problem === undefined
+      ? []
+      : [
+          statusWarning(
+            'WITNESS_OBJECT_UNUSABLE',
+            `${name} does not reach the witness object: ${asSentence(problem)}`,
+            { nodes: [name] },
+          ),
+        ];
   });
 }
 

@@ -7,16 +7,19 @@ import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import { MemberBoard } from '../leader/members/member-board.ts';
 import { utcOffsetOf } from '../local-time.ts';
 import type { OperationDesk } from '../member/operation-desk.ts';
-import type { NodeContext } from '../node-context.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import { byResource, partOf } from './resource-reading.ts';
 import { reportResources } from './resource-reports.ts';
+import type { StatusView } from './status-view.ts';
+
+/** The operation histories and transient attributes of this node. */
+export type OwnRecords = Pick<OperationDesk, 'slots' | 'attributes'>;
 
 /**
  * Resources as a member knows them by itself: those that its own records say are here, read as a leader would read
  * them. Of all others it cannot say where they run.
  */
-export function ownResources(context: NodeContext, desk: OperationDesk): ResourceReport[] {
+export function ownResources(context: StatusView, desk: OwnRecords): ResourceReport[] {
   const { facts } = context.replica;
   const view = ownView(context, desk);
   const ids = new Set([...desk.slots.all()].map(({ id }) => holdingSubject(id).resource));
@@ -40,7 +43,7 @@ export function ownResources(context: NodeContext, desk: OperationDesk): Resourc
 }
 
 /** The nodes that location constraints keep each fence device from, as a leader's policy engine would find them. */
-export function ownFenceBans(context: NodeContext, desk: OperationDesk): FenceBans {
+export function ownFenceBans(context: StatusView, desk: OwnRecords): FenceBans {
   const view = ownView(context, desk);
   const part = partOf(view, new Set(context.fenceSetup.devices.map(({ id }) => id)));
   const constraints = view.configuration.constraints.filter(({ kind }) => kind === 'location');
@@ -49,7 +52,7 @@ export function ownFenceBans(context: NodeContext, desk: OperationDesk): FenceBa
 }
 
 /** Input that a leader would give the policy engine if only this member had told it about itself. */
-export function ownView(context: NodeContext, desk: OperationDesk): ClusterInformation {
+export function ownView(context: StatusView, desk: OwnRecords): ClusterInformation {
   const { replica, options, incarnation, wallMs } = context;
   const { state } = replica;
   const histories = [...desk.slots.all()].map((slot) => slot.toReport());

@@ -9,8 +9,8 @@ import {
 } from '@holdfast/policy-engine';
 import type { MemberBoard } from '../leader/members/member-board.ts';
 import type { KeptTransition, TransitionPlanner } from '../leader/transitions/transition-planner.ts';
-import type { NodeContext } from '../node-context.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
+import type { StatusView } from './status-view.ts';
 
 /** Up to so many primitives all are read for each report; of more, what changed since the last plan. */
 const READ_WHOLE = 200;
@@ -41,20 +41,22 @@ interface NewsSincePlan {
   boardVersion: number;
 }
 
+type Planner = Pick<TransitionPlanner, 'problem' | 'kept' | 'view'>;
+
 /**
  * Meaning of the members' histories now, by primitive. The policy engine reads them, as it does for its decisions, so
  * that what people are told is what the cluster acts upon.
  */
 export class ResourceReading {
-  readonly #context: NodeContext;
+  readonly #context: StatusView;
   readonly #board: MemberBoard;
-  readonly #planner: TransitionPlanner;
+  readonly #planner: Planner;
   #read: FoundNow = { instances: new Map(), nodes: new Map() };
   #readFor = '';
   #readAtMs = Number.NEGATIVE_INFINITY;
   #news: NewsSincePlan | undefined;
 
-  constructor(context: NodeContext, board: MemberBoard, planner: TransitionPlanner) {
+  constructor(context: StatusView, board: MemberBoard, planner: Planner) {
     this.#context = context;
     this.#board = board;
     this.#planner = planner;

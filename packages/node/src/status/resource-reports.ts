@@ -8,13 +8,12 @@ import { hasArrived, openMigrations } from '../leader/engine-input/interrupted-m
 import { whyUnusable } from '../leader/engine-input/never-ran.ts';
 import { blockedByFormerNames } from '../leader/engine-input/unattended.ts';
 import { inertPrimitives } from '../leader/engine-input/without-unsupported.ts';
-import type { Leadership } from '../leader/leadership.ts';
-import type { MemberBoard } from '../leader/members/member-board.ts';
 import type { PlannedRetry } from '../leader/transitions/start-retries.ts';
-import type { NodeContext } from '../node-context.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
+import type { LeaderView } from './leader-view.ts';
 import type { InstancesByResource } from './resource-reading.ts';
+import type { StatusView } from './status-view.ts';
 
 /** Everything that is known of the resources, each by the id of its primitive. */
 export interface ResourceFacts {
@@ -40,6 +39,8 @@ export interface ResourceFacts {
   readonly nextRetry: (resource: string) => PlannedRetry | undefined;
   /** Why something is stopped or blocked, by the last plan. */
   readonly reasons: Readonly<Record<string, string>>;
+  /** The parts of those reasons that list every node. @default none */
+  readonly unplaced?: PolicyAnswer['unplaced'];
   /** Instances of globally-unique clones. @default none */
   readonly uniqueInstances?: readonly string[];
   /** Moves and restarts of resources that run, with what they wait for. */
@@ -47,10 +48,12 @@ export interface ResourceFacts {
 }
 
 /** This leader's report on each resource. */
-export function resourceReports({ replica }: NodeContext, leadership: Leadership): ResourceReport[] {
+export function resourceReports({ replica }: StatusView, leadership: LeaderView): ResourceReport[] {
   const { kept, retries } = leadership.planner;
   const { resources } = replica.state.configuration.configuration;
   const renamed = blockedByFormerNames(replica.state, replica.facts, ['left', 'lost']);
+  const inert = new Map(inertPrimitives(replica.state.configuration.configuration));
+  const unplaced = Object.entries(kept[0]?.answer.unplaced ?? {}).filter(([id]) => !inert.has(id));
   return reportResources({
     primitives: replica.facts.primitives,
     bundles: resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
@@ -63,10 +66,8 @@ export function resourceReports({ replica }: NodeContext, leadership: Leadership
     unusable: unusableResources(replica.state, leadership.board),
     waits: startsThatWait(leadership.current.waits()),
     nextRetry: (resource) => retries.next(resource),
-    reasons: {
-      ...kept[0]?.answer.reasons,
-      ...Object.fromEntries(inertPrimitives(replica.state.configuration.configuration)),
-    },
+    reasons: { ...kept[0]?.answer.reasons, ...Object.fromEntries(inert) },
+    unplaced: Object.fromEntries(unplaced),
     uniqueInstances: kept[0]?.answer.uniqueInstances ?? [],
     postponed: postponedMoves(replica.state, kept[0]?.answer),
   });
@@ -100,7 +101,7 @@ function inWords(action: GraphAction): string {
   return resource === undefined ? `${what} on ${node}` : `the ${what} of ${resource.id} on ${node}`;
 }
 
-function migratingInstances(state: ReplicatedState, board: MemberBoard): Set<string> {
+function migratingInstances(state: ReplicatedState, board: LeaderView['board']): Set<string> {
   const found = new Set<string>();
   for (const [instance, { node, from }] of openMigrations(state)) {
     const [target, source] = [node, from.node].map((name) => board.get(name)?.histories.get(instance));
@@ -110,7 +111,7 @@ function migratingInstances(state: ReplicatedState, board: MemberBoard): Set<str
   return found;
 }
 
-function unusableResources(state: ReplicatedState, board: MemberBoard): Map<string, string> {
+function unusableResources(state: ReplicatedState, board: LeaderView['board']): Map<string, string> {
   const found = new Map<string, string>();
   for (const member of state.members.values()) {
     const entry = board.current(member.name, member.incarnation);
@@ -136,7 +137,7 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
         : each,
     );
     const report = explained(reportOf(id, parents, instances), facts);
-    const missing = report.nodes.length === 0 ? [] : missingOf(instances, unique, facts.reasons);
+    const missing = report.nodes.length === 0 ? [] : missingOf(instances, unique, facts);
     return missing.length === 0 ? report : { ...report, missing };
   });
   for (const [id, instances] of found) {
@@ -152,11 +153,11 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
 function missingOf(
   instances: readonly InstanceState[],
   unique: ReadonlySet<string>,
-  reasons: ResourceFacts['reasons'],
+  facts: ResourceFacts,
 ): LostService[] {
   return instances
     .filter(({ id, node, disabled, removed }) => unique.has(id) && node === null && !disabled && !removed)
-    .map(({ id }) => ({ resource: id, ...(reasons[id] === undefined ? {} : { reason: reasons[id] }) }));
+    .map(({ id }) => ({ resource: id, ...plannedReason(id, facts) }));
 }
 
 function whyStillThere({ managed }: ResourceReport): string {
@@ -167,7 +168,7 @@ function whyStillThere({ managed }: ResourceReport): string {
 /** The report with what keeps the resource from running, if anything does. */
 function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport {
   const { id, role } = report;
-  const { held, away, refused, reasons } = facts;
+  const { held, away, refused } = facts;
   const isHeld = held.has(id);
   const isRenamed = facts.renamed?.has(id) === true;
   const isAway = away.has(id) && !isRenamed;
@@ -178,27 +179,37 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
     : isAway
       ? 'it keeps running, unmanaged, on a node whose daemon was stopped in maintenance'
       : undefined;
-  const retry = () => withRetry(reasons[id], facts.nextRetry(id));
-  const why = absent ?? refused.get(id) ?? unusable ?? facts.waits.get(id) ?? retry();
+  const why = (): Reason => {
+    const reason = absent ?? refused.get(id) ?? unusable;
+    if (reason !== undefined) return { reason };
+    const waits = facts.waits.get(id);
+    if (waits !== undefined) return { reason: waits, reasonParts: { waiting: true } };
+    return plannedReason(id, facts, facts.nextRetry(id));
+  };
   return {
     ...report,
     // To leave alone what a lost member may have is the cluster's decision, nobody's wish.
     managed: report.managed || isHeld || isRenamed,
     failed: report.failed || unusable !== undefined,
     blocked,
-    reason: (role === 'Stopped' || blocked || isAway ? why : facts.postponed.get(id)) ?? null,
+    ...(role === 'Stopped' || blocked || isAway ? why() : { reason: facts.postponed.get(id) ?? null }),
   };
 }
 
-/** The retry goes before the advice, which readers cut off. */
-function withRetry(reason: string | undefined, retry: PlannedRetry | undefined): string | undefined {
-  if (reason === undefined || retry === undefined) return reason;
-  const { inMs, nodes, obstacle } = retry;
-  const text =
-    obstacle === undefined
-      ? `tried again by itself in ${Math.ceil(inMs / 1000)} s on ${nodes.join(', ')}`
-      : `not tried again by itself while ${obstacle}`;
-  return reason.replace(/(; when that is put right: .*)?$/, (advice) => ` (${text})${advice}`);
+type Reason = Pick<LostService, 'reason' | 'reasonParts'>;
+
+/** The policy engine's reason why a resource does not run. The next retry is named before the remedy. */
+function plannedReason(id: string, { reasons, unplaced }: ResourceFacts, next?: PlannedRetry): Reason {
+  const reason = reasons[id];
+  if (reason === undefined) return {};
+  const { remedy = '', ...parts } = unplaced?.[id] ?? {};
+  if (next === undefined) return unplaced?.[id] ? { reason, reasonParts: parts } : { reason };
+  const retry =
+    next.obstacle === undefined
+      ? `tried again by itself in ${Math.ceil(next.inMs / 1000)} s on ${next.nodes.join(', ')}`
+      : `not tried again by itself while ${next.obstacle}`;
+  const cause = reason.slice(0, reason.length - remedy.length);
+  return { reason: `${cause} (${retry})${remedy}`, reasonParts: { ...parts, retry } };
 }
 
 function reportOf(

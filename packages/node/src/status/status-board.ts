@@ -1,10 +1,10 @@
-import { isOutdated, type StatusReport } from '@holdfast/protocol';
-import type { LeaderSeat } from '../leader/leader-seat.ts';
-import type { LocalMember } from '../member/local-member.ts';
-import type { NodeContext } from '../node-context.ts';
+import { isOutdated, type StatusReport, warningFields, warningsOf } from '@holdfast/protocol';
+import type { Outbox } from '../outbox.ts';
+import type { LeaderView } from './leader-view.ts';
 import type { NewestReport } from './newest-report.ts';
-import { ownResources } from './own-resources.ts';
+import { type OwnRecords, ownResources } from './own-resources.ts';
 import { statusReport } from './status-report.ts';
+import type { StatusView } from './status-view.ts';
 
 /** Gossip topic on which the leader tells everybody the status. */
 export const STATUS_TOPIC = 'status';
@@ -23,17 +23,18 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 /** Parts of a member that its status is made of. */
 export interface StatusSources {
-  readonly seat: LeaderSeat;
-  readonly member: LocalMember;
+  readonly seat: { readonly leadership: LeaderView | undefined };
+  readonly own: OwnRecords;
   readonly newest: NewestReport;
+  readonly outbox: Pick<Outbox, 'step' | 'hasMessages'>;
+  /** Gossips a report to the other nodes. */
+  readonly publish: (report: StatusReport) => void;
 }
 
 /** The status as the leader spreads it and as the others know it. */
 export class StatusBoard {
-  readonly #context: NodeContext;
-  readonly #seat: LeaderSeat;
-  readonly #member: LocalMember;
-  readonly #newest: NewestReport;
+  readonly #context: StatusView;
+  readonly #sources: StatusSources;
   #dueMs = NEVER;
   #lastMs = Number.NEGATIVE_INFINITY;
   #apartMs = APART_MS;
@@ -46,19 +47,17 @@ export class StatusBoard {
   /** The leader had applied the log up to here when it last answered a request made through this member. */
   #answeredIndex = 0;
 
-  constructor(context: NodeContext, { seat, member, newest }: StatusSources) {
+  constructor(context: StatusView, sources: StatusSources) {
     this.#context = context;
-    this.#seat = seat;
-    this.#member = member;
-    this.#newest = newest;
+    this.#sources = sources;
   }
 
   heard(topic: string, payload: unknown): void {
     const report = payload as StatusReport | null;
     if (topic !== STATUS_TOPIC || typeof report?.term !== 'number' || !Array.isArray(report.nodes)) return;
-    const known = this.#newest.report;
+    const known = this.#sources.newest.report;
     if (known && isOutdated(report, known)) return;
-    this.#newest.keep(report, this.#context.nowMs);
+    this.#sources.newest.keep(report, this.#context.nowMs);
   }
 
   /** The leader has answered a request made through this member, with the log applied up to this index. */
@@ -76,7 +75,7 @@ export class StatusBoard {
 
   /** Status of the cluster: made now by the leader, elsewhere the newest that is known. */
   now(): StatusReport {
-    const { leadership } = this.#seat;
+    const { leadership } = this.#sources.seat;
     return leadership && !leadership.reading.isBlind
       ? statusReport(this.#context, leadership)
       : this.latest();
@@ -88,20 +87,20 @@ export class StatusBoard {
     // Until its first transition, a new leader may lack this member's report and then knows of no resource here.
     const isIncomplete = status.transition?.id === `${status.term}.0`;
     if (status.leader !== null && status.ageMs !== null && !isIncomplete) return status;
-    return { ...status, resources: ownResources(this.#context, this.#member.desk) };
+    return { ...status, resources: ownResources(this.#context, this.#sources.own) };
   }
 
   /** The newest status known here, with its age. Without a majority: what this member knows by itself. */
   latest(): StatusReport {
     const context = this.#context;
-    const newest = this.#newest;
+    const newest = this.#sources.newest;
     const heardReport = newest.report;
     const own = statusReport(context, undefined);
     const isCutOff = own.leader === null && own.votes.present < own.votes.needed;
     const ageMs = newest.ageMs(context.nowMs);
     if (isCutOff) {
       const { appliedIndex } = heardReport ?? own;
-      return { ...own, ageMs, appliedIndex, resources: ownResources(context, this.#member.desk) };
+      return { ...own, ageMs, appliedIndex, resources: ownResources(context, this.#sources.own) };
     }
     if (!heardReport || heardReport.term < own.term) return own;
     return {
@@ -112,7 +111,7 @@ export class StatusBoard {
       votes: own.votes,
       ...(own.leader === null ? { nodes: own.nodes, fencing: own.fencing } : {}),
       // A leader that lacked votes wrote its warnings from its own point of view.
-      ...(own.leader === null || !heardReport.quorate ? { warnings: own.warnings } : {}),
+      ...(own.leader === null || !heardReport.quorate ? warningFields(warningsOf(own)) : {}),
       transition: this.#transitionOf(heardReport),
       ageMs,
     };
@@ -125,7 +124,7 @@ export class StatusBoard {
   }
 
   advance(): void {
-    const { leadership } = this.#seat;
+    const { leadership } = this.#sources.seat;
     if (!leadership) {
       // What the last report took nobody can tell any more, and the next one is due once this member leads again.
       this.#madeIn = undefined;
@@ -133,7 +132,8 @@ export class StatusBoard {
       this.#index = -1;
       return;
     }
-    const { nowMs, outbox, replica } = this.#context;
+    const { nowMs, replica } = this.#context;
+    const { outbox, publish } = this.#sources;
     if (replica.appliedIndex !== this.#index) {
       this.#index = replica.appliedIndex;
       this.news();
@@ -156,12 +156,12 @@ export class StatusBoard {
     const payload = statusReport(this.#context, leadership);
     this.#resources = payload.resources.length;
     this.#madeIn = step;
-    this.#newest.keep(payload, nowMs);
-    outbox.emit({ kind: 'gossip', topic: STATUS_TOPIC, payload });
+    this.#sources.newest.keep(payload, nowMs);
+    publish(payload);
   }
 
   nextDeadlineMs(): number {
-    if (!this.#seat.leadership) return NEVER;
+    if (!this.#sources.seat.leadership) return NEVER;
     return this.#madeIn === undefined ? this.#dueMs : this.#lastMs;
   }
 

@@ -1,23 +1,29 @@
 import { isMajority, majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
 import { findSharedAddresses, findUnsupported, isTrue } from '@holdfast/model';
 import type { NodeStanding } from '@holdfast/policy-engine';
-import type { NodeReport, StatusReport } from '@holdfast/protocol';
+import {
+  type NodeReport,
+  type StatusReport,
+  type StatusWarning,
+  statusWarning,
+  warningFields,
+} from '@holdfast/protocol';
 import { neverJoined } from '../leader/engine-input/cluster-view.ts';
-import type { Leadership } from '../leader/leadership.ts';
 import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/found-copies.ts';
-import type { NodeContext } from '../node-context.ts';
 import { plainValue } from '../replicated/configuration-facts.ts';
 import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { databaseOutlook, withDatabaseLosses, withMissingPrimary } from './database-outlook.ts';
 import { failureReports } from './failure-reports.ts';
+import type { LeaderView } from './leader-view.ts';
 import { missingPromotions } from './missing-promotions.ts';
 import { objectWarnings } from './object-warnings.ts';
 import { resourceReports } from './resource-reports.ts';
+import type { StatusView } from './status-view.ts';
 import { fencingWarnings, isStoppingAll, isVotePresent, tieFencings, voteWarnings } from './vote-warnings.ts';
 
 /** Status of the cluster as this member can tell it: as leader everything, else what the log and its own ears tell. */
-export function statusReport(context: NodeContext, leadership: Leadership | undefined): StatusReport {
+export function statusReport(context: StatusView, leadership: LeaderView | undefined): StatusReport {
   const { options, replica } = context;
   const { consensus, state } = replica;
   const { voters, object } = consensus.members.members;
@@ -25,7 +31,6 @@ export function statusReport(context: NodeContext, leadership: Leadership | unde
   const isHere = (name: string) => isVotePresent(context, name);
   // Without plans nothing would be recovered, whatever was foreseen.
   const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
-  const advice = adviceOf(context, leadership);
   const unreached = leadership?.hosts.answers.unreached() ?? [];
   const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances) : [];
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
@@ -70,20 +75,19 @@ export function statusReport(context: NodeContext, leadership: Leadership | unde
           done: leadership.current.doneCount,
         }
       : null,
-    warnings: [
+    ...warningFields([
       ...voteWarnings(context),
       ...warnings(context, leadership),
       ...(databases?.warnings ?? []),
       ...ticketWarnings(tickets),
-      ...advice,
-    ],
-    advice,
+      ...adviceOf(context, leadership),
+    ]),
     ...(forecast && databases ? { forecast: withDatabaseLosses(forecast, databases) } : {}),
   };
   return leadership ? leadership.troubles.stamp(report, context.wallMs) : report;
 }
 
-function nodeReport(context: NodeContext, name: string, standing: NodeStanding | undefined): NodeReport {
+function nodeReport(context: StatusView, name: string, standing: NodeStanding | undefined): NodeReport {
   const { replica, membership, options, nowMs } = context;
   const record = replica.state.members.get(name);
   const { voters } = replica.consensus.members.members;
@@ -117,7 +121,7 @@ function nodeReport(context: NodeContext, name: string, standing: NodeStanding |
 }
 
 /** Without a leader the log may be old: only what is heard here counts, and of oneself only what was admitted. */
-function stateWithoutLeader(context: NodeContext, name: string): 'unknown' | 'pending' | undefined {
+function stateWithoutLeader(context: StatusView, name: string): 'unknown' | 'pending' | undefined {
   const { replica, membership, options, incarnation } = context;
   if (replica.consensus.leader !== undefined) return undefined;
   const record = replica.state.members.get(name);
@@ -131,63 +135,80 @@ const HUNG_DETECTIONS = 5;
 /** Somebody should see it the next morning. */
 const TWICE_SHOWN_MS = 24 * 3_600_000;
 
-function warnings(context: NodeContext, leadership: Leadership | undefined): string[] {
+function warnings(context: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
   const { replica, nowMs, wallMs, membership, timing, options } = context;
-  const found: string[] = [];
+  const found: StatusWarning[] = [];
+  const warn = (...args: Parameters<typeof statusWarning>) => found.push(statusWarning(...args));
   const { state, facts } = replica;
   if (facts.flag('maintenance-mode', false))
-    found.push(
+    warn(
+      'CLUSTER_MAINTENANCE',
       'The whole cluster is in maintenance: resources are neither managed nor watched. To end that: ' +
         'holdfast maintenance off',
     );
   if (facts.flag('stop-all-resources', false))
-    found.push(
+    warn(
+      'ALL_RESOURCES_STOPPED',
       'All resources are kept stopped (stop-all-resources). To let them start: ' +
         'holdfast configure property stop-all-resources=false',
     );
   const problem = leadership?.planner.problem;
   if (problem !== undefined)
-    found.push(
+    warn(
+      'POLICY_ENGINE_FAILED',
       `Nothing is started, moved or recovered, since the policy engine has no answer (${problem}). ` +
         'To see what was changed last: holdfast history',
     );
   found.push(...fencingWarnings(context, context.fenceSetup.enabled), ...objectWarnings(context));
   for (const { name, status, outdated, witness } of state.members.values()) {
     if (outdated)
-      found.push(
+      warn(
+        'STORE_OUTDATED',
         `The store of ${name} is older than what it has promised: it does not count. Wipe it and join it anew.`,
+        { nodes: [name] },
       );
     if (status === 'lost' && !witness)
-      found.push(`${name} is lost and not proven to be off; what it held stays blocked.`);
+      warn('NODE_LOST', `${name} is lost and not proven to be off; what it held stays blocked.`, {
+        nodes: [name],
+      });
   }
   for (const name of state.members.keys()) {
     const problem = context.deafPeers.problem(name, context.nowMs);
-    if (problem !== undefined) found.push(`${problem}.`);
+    if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });
   }
   const undecidedMs = nowMs - (replica.consensus.undecidedSinceMs ?? nowMs);
   if (undecidedMs >= HUNG_DETECTIONS * timing.detectionMs)
-    found.push(
+    warn(
+      'COMMITS_STALLED',
       `Nothing could be decided since ${new Date(wallMs - undecidedMs).toISOString()}: fewer disks than a majority take ` +
         'anything in. Nothing is taken over, and what is told of machines and services may be from before.',
     );
   for (const { name, status } of state.members.values()) {
     if (status !== 'admitted' && leadership?.admissions.resets.isOften(name))
-      found.push(
+      warn(
+        'REPEATED_RESETS',
         `${name} was reset again and again: it is let in once it was heard for 45 s without a break. ` +
           'Look at its network, and at the machine.',
+        { nodes: [name] },
       );
     const isHere = name === options.name || membership.stateOf(name) === 'alive';
     const hungMs = nowMs - (replica.consensus.storesNothingSinceMs(name) ?? nowMs);
     if (!isHere || hungMs < HUNG_DETECTIONS * timing.detectionMs) continue;
-    found.push(
+    warn(
+      'DISK_STALLED',
       `The disk of ${name} has taken nothing since ${new Date(wallMs - hungMs).toISOString()}: what runs there goes on, but the cluster can change ` +
         'nothing there. Look at that disk.',
+      { nodes: [name] },
     );
   }
   for (const name of neverJoined(state))
-    found.push(`${name} is configured as a node but has never joined: let it join, or delete it.`);
+    warn(
+      'NODE_NEVER_JOINED',
+      `${name} is configured as a node but has never joined: let it join, or delete it.`,
+      { nodes: [name] },
+    );
   for (const [instance, reason] of leadership?.current.refused ?? [])
-    found.push(`${instance} is not started: ${reason}.`);
+    warn('START_REFUSED', `${instance} is not started: ${reason}.`, { resources: [instance] });
   if (leadership) {
     const told = (node: string) => leadership.board.get(node)?.attributes ?? {};
     found.push(...missingPromotions(context, leadership.reading.latest().instances, told));
@@ -196,26 +217,33 @@ function warnings(context: NodeContext, leadership: Leadership | undefined): str
     if (!action.startsWith(RUNNING_TWICE) || wallMs - atMs > TWICE_SHOWN_MS) continue;
     const instance = action.slice(RUNNING_TWICE.length + 1);
     const what = `${instance} ran twice at ${new Date(atMs).toISOString()}: ${reason}`;
-    found.push(`${what}. Let nothing but the cluster start it.`);
+    warn('RAN_TWICE', `${what}. Let nothing but the cluster start it.`, { resources: [instance] });
   }
-  for (const { problem } of findSharedAddresses(state.configuration.configuration)) found.push(`${problem}.`);
+  for (const { problem } of findSharedAddresses(state.configuration.configuration))
+    warn('SHARED_ADDRESS', `${problem}.`);
   for (const { problem } of findUnsupported(state.configuration.configuration))
-    found.push(`The cluster ignores a part of its configuration. ${problem}.`);
-  if (isStoppingAll(context)) found.push('The whole cluster is being stopped.');
-  found.push(...(leadership?.planner.kept[0]?.answer.warnings ?? []));
+    warn('CONFIGURATION_IGNORED', `The cluster ignores a part of its configuration. ${problem}.`);
+  if (isStoppingAll(context)) warn('CLUSTER_STOPPING', 'The whole cluster is being stopped.');
+  for (const text of leadership?.planner.kept[0]?.answer.warnings ?? []) warn('CONFIGURATION_IGNORED', text);
   return found;
 }
 
 /** Advice about what would be better otherwise, though nothing is wrong now. */
-function adviceOf({ replica }: NodeContext, leadership: Leadership | undefined): string[] {
-  const found: string[] = [];
+function adviceOf({ replica }: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
+  const found: StatusWarning[] = [];
   const { voters, object } = replica.consensus.members.members;
   if (voters.length === 2 && object === undefined)
-    found.push('There are two voters: losing one needs proof of its end. Add a witness.');
-  const laggards = FeatureLevels.laggards({ replica });
+    found.push(
+      statusWarning('TWO_VOTERS', 'There are two voters: losing one needs proof of its end. Add a witness.'),
+    );
+  const laggards = FeatureLevels.laggards(replica);
   if (leadership && laggards.length > 0)
     found.push(
-      `The cluster stays at feature level ${replica.state.featureLevel} until these are upgraded: ${laggards.join(', ')}.`,
+      statusWarning(
+        'UPGRADE_INCOMPLETE',
+        `The cluster stays at feature level ${replica.state.featureLevel} until these are upgraded: ${laggards.join(', ')}.`,
+        { nodes: laggards },
+      ),
     );
   return found;
 }

@@ -1,7 +1,7 @@
 import { majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
-import type { FenceReport } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
+import { type FenceReport, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import { claimText } from './object-warnings.ts';
+import type { StatusView } from './status-view.ts';
 
 /** No election takes so long where all is well, in detection times. */
 const LEADERLESS_DETECTIONS = 10;
@@ -10,7 +10,7 @@ const LEADERLESS_DETECTIONS = 10;
  * The whole cluster is being stopped, and this life of the member with it. One that was started again since then waits
  * for the others.
  */
-export function isStoppingAll({ replica, options, incarnation }: NodeContext): boolean {
+export function isStoppingAll({ replica, options, incarnation }: StatusView): boolean {
   const { stopAll, members } = replica.state;
   return stopAll && members.get(options.name)?.incarnation === incarnation;
 }
@@ -20,7 +20,7 @@ export function isStoppingAll({ replica, options, incarnation }: NodeContext): b
  * some seconds, while its vote already counts for the leader.
  */
 export function isVotePresent(
-  { options, membership, replica, timing, nowMs }: NodeContext,
+  { options, membership, replica, timing, nowMs }: StatusView,
   name: string,
 ): boolean {
   const state = membership.stateOf(name);
@@ -33,7 +33,7 @@ export function isVotePresent(
 }
 
 /** Warnings about missing votes: what they mean now, and what a person can do about it. */
-export function voteWarnings(context: NodeContext): string[] {
+export function voteWarnings(context: StatusView): StatusWarning[] {
   const { options, replica } = context;
   const { consensus, state } = replica;
   const { voters } = consensus.members.members;
@@ -47,34 +47,47 @@ export function voteWarnings(context: NodeContext): string[] {
   if (present >= needed) {
     if (consensus.leader === undefined) return leaderlessWarnings(context, votes);
     if (present > needed) return [];
-    return [`${votes}, without ${names}: one more loss stops the cluster.`];
+    return [
+      statusWarning('QUORUM_AT_RISK', `${votes}, without ${names}: one more loss stops the cluster.`, {
+        nodes: missing,
+      }),
+    ];
   }
   const since = sinceText(context);
+  const noQuorum = (text: string) => statusWarning('NO_QUORUM', text, { nodes: missing });
   if (voters.length > 2)
     return [
-      `${votes}, ${needed} needed${since}: ${keepsText(context)} until one more of ${names} is back. ` +
-        `If they are gone for good${recoveryAdvice(context, '--help')}`,
+      noQuorum(
+        `${votes}, ${needed} needed${since}: ${keepsText(context)} until one more of ${names} is back. ` +
+          `If they are gone for good${recoveryAdvice(context, '--help')}`,
+      ),
     ];
   const claimed = claimText(context, names);
   if (claimed !== undefined)
     return [
-      `${votes}${since}: ${keepsText(context)}. ${claimed} Start ${names}, or repair the link to it. ` +
-        `Only if it is destroyed: holdfast cluster recover --survivor ${options.name} --reason TEXT --yes`,
+      noQuorum(
+        `${votes}${since}: ${keepsText(context)}. ${claimed} Start ${names}, or repair the link to it. ` +
+          `Only if it is destroyed: holdfast cluster recover --survivor ${options.name} --reason TEXT --yes`,
+      ),
     ];
   return context.tie.mayGoOn
     ? [
-        `${votes}${since}: ${keepsText(context)} until ${names} is back or proven off.${turnText(context, names)}`,
-        ...proofAdvice(context, names),
+        noQuorum(
+          `${votes}${since}: ${keepsText(context)} until ${names} is back or proven off.${turnText(context, names)}`,
+        ),
+        statusWarning('FENCING_UNCONFIRMED', proofAdvice(context, names), { nodes: missing }),
       ]
     : [
-        `${votes}${since}: ${options.name} waits for ${names}, ` +
-          `${state.stopAll ? 'as both were stopped together' : 'which may have gone on alone with newer data'}. Start ${names}, or repair the link to it. ` +
-          `Only if it is gone for good${recoveryAdvice(context, `--survivor ${options.name} --reason TEXT --yes`)}`,
+        noQuorum(
+          `${votes}${since}: ${options.name} waits for ${names}, ` +
+            `${state.stopAll ? 'as both were stopped together' : 'which may have gone on alone with newer data'}. Start ${names}, or repair the link to it. ` +
+            `Only if it is gone for good${recoveryAdvice(context, `--survivor ${options.name} --reason TEXT --yes`)}`,
+        ),
       ];
 }
 
 /** A forced recovery leaves one survivor, so it is refused while any other node is heard, voter or not. */
-function recoveryAdvice({ options, replica, membership }: NodeContext, flags: string): string {
+function recoveryAdvice({ options, replica, membership }: StatusView, flags: string): string {
   const running = [...replica.state.members.keys()].filter(
     (name) => name === options.name || membership.peer(name)?.links.some(({ up }) => up),
   );
@@ -84,19 +97,22 @@ function recoveryAdvice({ options, replica, membership }: NodeContext, flags: st
 }
 
 /** An election that comes to nothing for long has a cause that a person can do something about. */
-function leaderlessWarnings(context: NodeContext, votes: string): string[] {
+function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[] {
   const { replica, timing, nowMs, wallMs } = context;
   const lastsMs = nowMs - (replica.consensus.leaderlessSinceMs ?? nowMs);
   if (lastsMs < LEADERLESS_DETECTIONS * timing.detectionMs) return [];
   return [
-    `${votes} are here, and no leader could be elected since ${new Date(wallMs - lastsMs).toISOString()}: ` +
-      `${keepsText(context)}. A member that is heard may have a disk that hangs, or hear only some of the others: ` +
-      'look at holdfast status on each.',
+    statusWarning(
+      'NO_LEADER',
+      `${votes} are here, and no leader could be elected since ${new Date(wallMs - lastsMs).toISOString()}: ` +
+        `${keepsText(context)}. A member that is heard may have a disk that hangs, or hear only some of the others: ` +
+        'look at holdfast status on each.',
+    ),
   ];
 }
 
 /** Warnings about fencing: what would not work after a loss, as the cluster is configured. */
-export function fencingWarnings(context: NodeContext, isConfigured: boolean): string[] {
+export function fencingWarnings(context: StatusView, isConfigured: boolean): StatusWarning[] {
   const { replica } = context;
   const { consensus, state, facts } = replica;
   const { voters, object } = consensus.members.members;
@@ -104,22 +120,33 @@ export function fencingWarnings(context: NodeContext, isConfigured: boolean): st
     if (!facts.flag('unsafe-recovery', false)) return watchdogWarnings(context);
     return voters.length === 2 && object === undefined
       ? [
-          'No fencing is configured, and unsafe-recovery has no effect with two votes: nothing is recovered. Add a witness.',
+          statusWarning(
+            'NO_FENCING',
+            'No fencing is configured, and unsafe-recovery has no effect with two votes: nothing is recovered. Add a witness.',
+          ),
         ]
-      : ['No fencing is configured and unsafe-recovery is set: after a loss a resource may run twice.'];
+      : [
+          statusWarning(
+            'UNSAFE_RECOVERY',
+            'No fencing is configured and unsafe-recovery is set: after a loss a resource may run twice.',
+          ),
+        ];
   }
   if (voters.length !== 2 || object !== undefined || consensus.leader === undefined) return [];
   // Until power control has been used on it, one of two voters counts on the longest time that may take (rule 14).
   const untimed = voters.filter(({ name }) => state.proofs.get(name)?.tookMs === undefined);
-  return untimed.map(
-    ({ name }) =>
+  return untimed.map(({ name }) =>
+    statusWarning(
+      'FENCING_UNTESTED',
       `Power control has not been used on ${name} yet: a takeover by ${name} may wait up to a minute for it. ` +
-      `Test it while nothing runs there: holdfast node fence ${name}`,
+        `Test it while nothing runs there: holdfast node fence ${name}`,
+      { nodes: [name] },
+    ),
   );
 }
 
 /** Without fencing only armed watchdogs prove an end (rule 11), in a tie with a witness object (rule 19). */
-function watchdogWarnings({ replica, handsOff }: NodeContext): string[] {
+function watchdogWarnings({ replica, handsOff }: StatusView): StatusWarning[] {
   const { consensus, state, facts } = replica;
   const { voters, object } = consensus.members.members;
   const hosts = [...state.members.values()].filter(
@@ -133,16 +160,25 @@ function watchdogWarnings({ replica, handsOff }: NodeContext): string[] {
     .filter(({ name, watchdogMs }) => watchdogMs === null && !isPaused(name))
     .map(({ name }) => name);
   if (!isTimed || unarmed.length === hosts.length)
-    return ['No fencing is configured: exclusive resources are not recovered from a lost member.'];
+    return [
+      statusWarning(
+        'NO_FENCING',
+        'No fencing is configured: exclusive resources are not recovered from a lost member.',
+      ),
+    ];
   if (unarmed.length === 0) return [];
   const names = unarmed.join(' and ');
   return [
-    `No fencing is configured, and no watchdog armed on ${names}: nothing exclusive is recovered from there.`,
+    statusWarning(
+      'NO_FENCING',
+      `No fencing is configured, and no watchdog armed on ${names}: nothing exclusive is recovered from there.`,
+      { nodes: unarmed },
+    ),
   ];
 }
 
 /** Failed attempts of this member to fence the other one of two voters, as a leader would report them. */
-export function tieFencings({ tie, options, replica, fenceSetup }: NodeContext): FenceReport[] {
+export function tieFencings({ tie, options, replica, fenceSetup }: StatusView): FenceReport[] {
   const target = replica.consensus.members.members.voters.find(({ name }) => name !== options.name);
   if (!tie.problem || !target) return [];
   const { reason, atMs, failures } = tie.problem;
@@ -161,18 +197,18 @@ export function tieFencings({ tie, options, replica, fenceSetup }: NodeContext):
   ];
 }
 
-function sinceText({ tie }: NodeContext): string {
+function sinceText({ tie }: StatusView): string {
   return tie.sinceMs === undefined ? '' : ` since ${new Date(tie.sinceMs).toISOString()}`;
 }
 
 /** A turn may last for a minute, in which nothing seems to happen. */
-function turnText({ tie: { fencesAtMs }, options, wallMs }: NodeContext, name: string): string {
+function turnText({ tie: { fencesAtMs }, options, wallMs }: StatusView, name: string): string {
   if (fencesAtMs === undefined || fencesAtMs <= wallMs) return '';
   const at = new Date(fencesAtMs).toISOString();
   return ` If ${name} is not heard before, ${options.name} has it fenced at ${at}.`;
 }
 
-function keepsText({ replica, handsOff, options }: NodeContext): string {
+function keepsText({ replica, handsOff, options }: StatusView): string {
   const policy = replica.facts.option('no-quorum-policy');
   const keeps = policy === undefined || policy === 'ignore' || policy === 'freeze';
   return keeps || handsOff.coversNode(options.name)
@@ -180,11 +216,9 @@ function keepsText({ replica, handsOff, options }: NodeContext): string {
     : `services end here (no-quorum-policy=${policy}), and nothing is taken over`;
 }
 
-function proofAdvice({ tie, autonomy }: NodeContext, name: string): string[] {
+function proofAdvice({ tie, autonomy }: StatusView, name: string): string {
   const { problem } = tie;
   const tried = problem ? `Power control does not confirm that ${name} is off: ${problem.reason}. ` : '';
   const suspended = autonomy.isFencingSuspended ? `${name} is not fenced during maintenance. ` : '';
-  return [
-    `${suspended}${tried}If you have seen that ${name} has no power: holdfast node confirm ${name} --powered-off --reason TEXT`,
-  ];
+  return `${suspended}${tried}If you have seen that ${name} has no power: holdfast node confirm ${name} --powered-off --reason TEXT`;
 }

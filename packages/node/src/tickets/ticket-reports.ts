@@ -1,6 +1,11 @@
 import { isTrue, type TicketLapse, ticketExpiryMs, ticketLapse } from '@holdfast/model';
 import type { InstanceState } from '@holdfast/policy-engine';
-import type { ResourceReport, TicketReport } from '@holdfast/protocol';
+import {
+  type ResourceReport,
+  type StatusWarning,
+  statusWarning,
+  type TicketReport,
+} from '@holdfast/protocol';
 import type { PolicyAnswer } from '../io.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
@@ -75,11 +80,15 @@ const CAUSES: Readonly<Record<TicketLapse, string>> = {
 };
 
 /** One warning for each ticket that the cluster revoked by itself. */
-export function ticketWarnings(tickets: readonly TicketReport[]): string[] {
-  return tickets.flatMap(({ id, lapsed }) =>
+export function ticketWarnings(tickets: readonly TicketReport[]): StatusWarning[] {
+  return tickets.flatMap(({ id, lapsed, usedBy }) =>
     lapsed === undefined
       ? []
-      : `Ticket ${id} ${CAUSES[lapsed]}. If another site has it, confirm that with "holdfast ticket revoke ${id} ` +
-        `--force". If no other site has it: holdfast ticket grant ${id} --force`,
+      : statusWarning(
+          'TICKET_LAPSED',
+          `Ticket ${id} ${CAUSES[lapsed]}. If another site has it, confirm that with "holdfast ticket revoke ${id} ` +
+            `--force". If no other site has it: holdfast ticket grant ${id} --force`,
+          { resources: usedBy },
+        ),
   );
 }

@@ -2,6 +2,7 @@ import { parseBoolean } from '@holdfast/model';
 import { ConfigurationFacts } from '@holdfast/node';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
+import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { AlertFacts } from '../alerts/alert-event.ts';
 import { measuredStore } from '../metrics/measured-store.ts';
 import type { MetricFamily } from '../metrics/metric-family.ts';
@@ -97,8 +98,8 @@ export class WarningDesk {
     this.#heard.set(from, { texts: texts.map((each) => each.slice(0, MOST_CHARS)), atMs: Date.now() });
   }
 
-  /** Sentences of all members that are still heard. */
-  warnings(): string[] {
+  /** The early warnings of this node and of every node that has reported recently. */
+  warnings(): StatusWarning[] {
     const members = new Set(
       this.#options
         .seen()
@@ -108,7 +109,9 @@ export class WarningDesk {
     const others = [...this.#heard].filter(
       ([name, { atMs }]) => members.has(name) && Date.now() - atMs < HEARD_MS,
     );
-    return [...this.#texts, ...others.flatMap(([, { texts }]) => texts)];
+    return [[this.#options.seen().self, { texts: this.#texts }] as const, ...others].flatMap(
+      ([node, { texts }]) => texts.map((text) => statusWarning('EARLY_WARNING', text, { nodes: [node] })),
+    );
   }
 
   families(): MetricFamily[] {

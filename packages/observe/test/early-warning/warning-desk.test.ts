@@ -113,14 +113,14 @@ it('a monitor that takes longer and longer is told with the time left: in words,
     results[0]?.(result as never);
   });
   made.stop();
-  expect(made.warnings()).toEqual([
+  expect(textsOf(made)).toEqual([
     expect.stringMatching(
       /^n1: monitor of db takes 4\d % of its timeout, and reaches it in about \d+ (min|hours)\.$/,
     ),
     'n1: its health agent says #health-smart=yellow.',
   ]);
   expect(told.length).toBe(1);
-  expect(said.at(-1)).toEqual(made.warnings());
+  expect(said.at(-1)).toEqual(textsOf(made));
   const [ratio, left] = made.families().map(({ samples }) => [...samples]);
   expect(ratio).toEqual([
     { labels: { kind: 'agent', subject: 'monitor of db' }, value: expect.closeTo(0.43, 1) },
@@ -176,7 +176,7 @@ it('a link that repeats what it has lost is told, though each heartbeat comes in
     }
   });
   made.stop();
-  expect(made.warnings()).toContain('n1: link 1 to n2 has 34 % of the heartbeats late or not at all.');
+  expect(textsOf(made)).toContain('n1: link 1 to n2 has 34 % of the heartbeats late or not at all.');
 });
 
 it('a disk is measured also while the store writes nothing', async () => {
@@ -186,7 +186,7 @@ it('a disk is measured also while the store writes nothing', async () => {
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 300));
   try {
     for (let minute = 0; minute < 12; minute++) await look({ said });
-    expect(made.warnings()).toContainEqual(expect.stringContaining('synced writes'));
+    expect(textsOf(made)).toContainEqual(expect.stringContaining('synced writes'));
   } finally {
     clock.mockRestore();
     made.stop();
@@ -197,9 +197,10 @@ it('what others see coming is told too, as long as they are heard', () => {
   const { made } = desk();
   made.heard('n2', WARNINGS_TOPIC, ['n2: the disk is full.', 7]);
   made.heard('stranger', WARNINGS_TOPIC, ['buy this']);
-  expect(made.warnings()).toEqual(['n2: the disk is full.']);
+  expect(textsOf(made)).toEqual(['n2: the disk is full.']);
+  expect(made.warnings()).toMatchObject([{ code: 'EARLY_WARNING', nodes: ['n2'] }]);
   vi.advanceTimersByTime(4 * MINUTE_MS);
-  expect(made.warnings()).toEqual([]);
+  expect(textsOf(made)).toEqual([]);
   made.stop();
 });
 
@@ -208,16 +209,16 @@ it('tells of a disk that refuses to be written before the cluster needs it, and 
   const probe = join(folder, 'disk-probe');
   mkdirSync(probe);
   await look({ said });
-  expect(made.warnings()[0]).toMatch(/^n1: the disk of the daemon's state refuses to be written \(EISDIR/);
+  expect(textsOf(made)[0]).toMatch(/^n1: the disk of the daemon's state refuses to be written \(EISDIR/);
   expect(told).toHaveLength(1);
   rmSync(probe, { recursive: true });
   await look({ said });
-  expect(made.warnings().join()).not.toContain('refuses');
+  expect(textsOf(made).join()).not.toContain('refuses');
   // That the store has written in the same minute says nothing about now.
   await made.ofStore({ write: async () => undefined } as unknown as Store).write([]);
   rmSync(folder, { recursive: true });
   await look({ said });
-  expect(made.warnings()[0]).toContain('refuses to be written (ENOENT');
+  expect(textsOf(made)[0]).toContain('refuses to be written (ENOENT');
   made.stop();
 }, 30_000);
 
@@ -232,7 +233,7 @@ it('tells of a disk that hangs, and lets it keep nothing else from being read', 
   }
   const read = readFile(import.meta.filename).then(() => true);
   const isRead = await Promise.race([read, new Promise((resolve) => setTimeout(resolve, 5000))]);
-  const told = vi.waitFor(() => expect(made.warnings()[0]).toContain('(no answer within 10 s)'), 30_000);
+  const told = vi.waitFor(() => expect(textsOf(made)[0]).toContain('(no answer within 10 s)'), 30_000);
   await told.finally(() => {
     made.stop();
     // Ends the writers, of which each has a thread.
@@ -241,3 +242,7 @@ it('tells of a disk that hangs, and lets it keep nothing else from being read', 
   });
   expect(isRead).toBe(true);
 }, 60_000);
+
+function textsOf(desk: WarningDesk): string[] {
+  return desk.warnings().map(({ text }) => text);
+}

@@ -15,8 +15,8 @@ const NO_REMEDY = /^holdfast (resource why|history|node fence|cluster recover --
 export type RecoveryGuard = (host: string, status: StatusReport) => void;
 
 function commandsIn(status: StatusReport | undefined): string[] {
-  const named = (status ? problemsOf(status) : []).flatMap(
-    ({ help = '' }) => /(?<!once there is quorum: )holdfast .*/.exec(help) ?? [],
+  const named = (status ? problemsOf(status) : []).flatMap(({ help = '', needsQuorum }) =>
+    needsQuorum ? [] : (/holdfast .*/.exec(help) ?? []),
   );
   return [...new Set(named)].filter((command) => !NO_REMEDY.test(command));
 }

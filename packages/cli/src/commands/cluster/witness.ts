@@ -1,6 +1,6 @@
 import { fetchConfiguration, waitForStatus } from '@holdfast/admin';
 import type { ControlClient, StatusReport, StoreTrialRequest, StoreTrialsReport } from '@holdfast/client';
-import { listed } from '@holdfast/client';
+import { listed, warningsOf } from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
@@ -135,6 +135,6 @@ function standing(status: StatusReport, store: string, { trials }: StoreTrialsRe
   }
   if (voters.length !== 2)
     return `It decides nothing now: it counts with two votes, and there are ${voters.length}.`;
-  const told = status.warnings.find((each) => each.includes('witness object'));
+  const told = warningsOf(status).find(({ code }) => code.startsWith('WITNESS_OBJECT_'))?.text;
   return told ?? 'It does not count yet: see holdfast status.';
 }

@@ -50,8 +50,7 @@ export class FeatureLevels {
   }
 
   /** Members that keep the cluster from a level that its leader speaks, for the status. */
-  static laggards({ replica }: Pick<NodeContext, 'replica'>): string[] {
-    const { state, featureLevel } = replica;
+  static laggards({ state, featureLevel }: Pick<NodeContext['replica'], 'state' | 'featureLevel'>): string[] {
     if (state.featureLevel >= featureLevel) return [];
     return [...state.members.values()]
       .filter(({ status, featureLevel: level }) => status !== 'new' && level < featureLevel)

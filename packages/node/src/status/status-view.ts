@@ -1,0 +1,31 @@
+import type { NodeContext as Context } from '../node-context.ts';
+
+type Part<Name extends keyof Context, Member extends keyof Context[Name]> = Readonly<
+  Pick<Context[Name], Member>
+>;
+
+/** The read-only part of a node's context. Status code gets nothing else, so it can neither propose nor send. */
+export interface StatusView
+  extends Readonly<Pick<Context, 'options' | 'timing' | 'incarnation' | 'nowMs' | 'wallMs'>> {
+  readonly replica: Part<'replica', 'state' | 'facts' | 'appliedIndex' | 'featureLevel'> & {
+    readonly consensus: Pick<
+      Context['replica']['consensus'],
+      | 'members'
+      | 'leader'
+      | 'term'
+      | 'follows'
+      | 'lastLeaderContactMs'
+      | 'leaderlessSinceMs'
+      | 'undecidedSinceMs'
+      | 'storesNothingSinceMs'
+    >;
+  };
+  readonly membership: Part<'membership', 'peer' | 'stateOf'>;
+  readonly fenceSetup: Part<'fenceSetup', 'enabled' | 'action' | 'devices'>;
+  readonly handsOff: Part<'handsOff', 'coversNode'>;
+  readonly autonomy: Part<'autonomy', 'isFencingSuspended'>;
+  readonly deafPeers: Part<'deafPeers', 'problem'>;
+  readonly witnessObjects: Part<'witnessObjects', 'problemOf'>;
+  readonly wonObjects: Part<'wonObjects', 'vanishedAgainst'>;
+  readonly tie: Readonly<Context['tie']>;
+}

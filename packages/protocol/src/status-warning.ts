@@ -1,0 +1,101 @@
+/** `critical`: an outage. `warning`: an operator should investigate. `note`: advice, nothing is wrong now. */
+export type WarningLevel = 'critical' | 'warning' | 'note';
+
+/** The level of each warning code. docs/monitoring.md describes the codes. */
+export const WARNING_LEVELS = {
+  NO_QUORUM: 'critical',
+  NO_LEADER: 'critical',
+  NODE_LOST: 'critical',
+  ALL_RESOURCES_STOPPED: 'critical',
+  QUORUM_AT_RISK: 'warning',
+  FENCING_UNCONFIRMED: 'warning',
+  FENCING_UNTESTED: 'warning',
+  NO_FENCING: 'warning',
+  UNSAFE_RECOVERY: 'warning',
+  WITNESS_OBJECT_UNUSABLE: 'warning',
+  WITNESS_OBJECT_VANISHED: 'warning',
+  CLUSTER_MAINTENANCE: 'warning',
+  CLUSTER_STOPPING: 'warning',
+  COMMITS_STALLED: 'warning',
+  DISK_STALLED: 'warning',
+  STORE_OUTDATED: 'warning',
+  ONE_WAY_LINK: 'warning',
+  REPEATED_RESETS: 'warning',
+  NODE_NEVER_JOINED: 'warning',
+  POLICY_ENGINE_FAILED: 'warning',
+  CONFIGURATION_IGNORED: 'warning',
+  SHARED_ADDRESS: 'warning',
+  START_REFUSED: 'warning',
+  NO_PROMOTION_SCORE: 'warning',
+  RAN_TWICE: 'warning',
+  DATABASE_DEGRADED: 'warning',
+  TICKET_LAPSED: 'warning',
+  ALERT_UNDELIVERED: 'warning',
+  EARLY_WARNING: 'warning',
+  LOG_UNWRITABLE: 'warning',
+  TWO_VOTERS: 'note',
+  UPGRADE_INCOMPLETE: 'note',
+} as const satisfies Record<string, WarningLevel>;
+
+export type WarningCode = keyof typeof WARNING_LEVELS;
+
+/** A warning of the status, for programs. They use the code, the level and the subjects: the text may change. */
+export interface StatusWarning {
+  /** A newer leader may send other codes. `UNKNOWN`: the sender is too old to send any. */
+  readonly code: WarningCode | 'UNKNOWN';
+  readonly level: WarningLevel;
+  readonly nodes: readonly string[];
+  readonly resources: readonly string[];
+  /** The entry of `warnings` that this describes. */
+  readonly text: string;
+  /** The part of the text that gives the cause, where a client shows it with the resource. */
+  readonly cause?: string;
+}
+
+/** Builds a warning with the level of its code. */
+export function statusWarning(
+  code: WarningCode,
+  text: string,
+  about: Partial<Pick<StatusWarning, 'nodes' | 'resources' | 'cause'>> = {},
+): StatusWarning {
+  return { code, level: WARNING_LEVELS[code], nodes: [], resources: [], ...about, text };
+}
+
+interface WarningFields {
+  readonly warnings: readonly string[];
+  readonly warningDetails?: readonly StatusWarning[];
+  readonly advice?: readonly string[];
+}
+
+/** The fields of a status that carry these warnings. */
+export function warningFields(warningDetails: readonly StatusWarning[]): Required<WarningFields> {
+  return {
+    warnings: warningDetails.map(({ text }) => text),
+    warningDetails,
+    advice: warningDetails.filter(({ level }) => level === 'note').map(({ text }) => text),
+  };
+}
+
+/**
+ * The warnings of a status. `warnings` decides which there are, because a 0.9.0 daemon that relays the leader's status
+ * changes that field and leaves `warningDetails` as it is.
+ */
+export function warningsOf({ warnings, warningDetails = [], advice = [] }: WarningFields): StatusWarning[] {
+  const details = new Map(warningDetails.map((each) => [each.text, each]));
+  return warnings.map((text) => details.get(text) ?? legacyWarning(text, advice));
+}
+
+/**
+ * COMPATIBILITY with 0.9.0, which sends no codes. This is the only place that recognises the text of a warning. Every
+ * other outage is also evident from `quorate`, `nodes` or `resources`.
+ */
+function legacyWarning(text: string, advice: readonly string[]): StatusWarning {
+  if (text.startsWith('All resources are kept stopped')) return statusWarning('ALL_RESOURCES_STOPPED', text);
+  return {
+    code: 'UNKNOWN',
+    level: advice.includes(text) ? 'note' : 'warning',
+    nodes: [],
+    resources: [],
+    text,
+  };
+}
