@@ -1,6 +1,7 @@
 import type { FencingLevel } from '@holdfast/model';
 import { BackOff, type TriedOrder } from './back-off.ts';
 import { type FenceDevice, targetCheck, targetName } from './fence-device.ts';
+import { FenceLifecycle } from './fence-machine.ts';
 import type { FenceStep } from './fence-plan.ts';
 import type { ProofMethod } from './fence-proof.ts';
 import { type FenceOrder, FenceRequest } from './fence-request.ts';
@@ -109,12 +110,6 @@ export class FenceDesk {
     return this.#requests.has(target);
   }
 
-  /** True if a request has not begun with any device. */
-  isWaiting(target: string): boolean {
-    const isRunning = [...this.#running.values()].some(({ request }) => request.order.target === target);
-    return this.#requests.has(target) && !isRunning;
-  }
-
   /** Action under way against a target; undefined: none. */
   pendingAction(target: string): FenceOrder['action'] | undefined {
     return this.#requests.get(target)?.order.action;
@@ -126,12 +121,17 @@ export class FenceDesk {
   }
 
   /** Takes an order. One request per target at a time: returns false when one is under way or it must wait. */
-  request(order: FenceOrder, attributes: ReadonlyMap<string, string>, nowMs: number): boolean {
+  request(
+    order: FenceOrder,
+    attributes: ReadonlyMap<string, string>,
+    nowMs: number,
+    lifecycle = new FenceLifecycle(),
+  ): boolean {
     if (this.#requests.has(order.target) || this.retryAtMs(order.target) > nowMs) return false;
     const { target, action } = order;
     const tried = { target, action, attributes };
     const levels = this.levelsOf(tried);
-    const request = new FenceRequest(order, {
+    const request = new FenceRequest(order, lifecycle, {
       levels,
       hostsOf: (step) => this.#options.hostsOf(step, target),
       notBeforeMs: nowMs + order.delayMs + this.#deviceDelayMs(order, levels),
@@ -159,7 +159,7 @@ export class FenceDesk {
   takeAttempts(nowMs: number): FenceAttempt[] {
     const attempts: FenceAttempt[] = [];
     for (const request of [...this.#requests.values()]) {
-      for (let { step } = request; request.phase === 'waiting' && step; step = request.step) {
+      for (let { step } = request; request.lifecycle.can('run') && step; step = request.step) {
         if (request.notBeforeMs > nowMs || !this.#admits(step.device)) break;
         const host = request.nextHost();
         if (host === undefined) request.unrunnable();
@@ -235,7 +235,7 @@ export class FenceDesk {
     let soonestMs = NEVER;
     for (const { deadlineMs } of this.#running.values()) soonestMs = Math.min(soonestMs, deadlineMs);
     for (const request of this.#requests.values()) {
-      if (request.phase !== 'waiting' || !request.step) continue;
+      if (!request.lifecycle.can('run') || !request.step) continue;
       if (this.#admits(request.step.device)) soonestMs = Math.min(soonestMs, request.notBeforeMs);
     }
     return soonestMs;
@@ -258,7 +258,7 @@ export class FenceDesk {
   #settle(request: FenceRequest, nowMs: number): void {
     const { order } = request;
     if (!request.ended || this.#requests.get(order.target) !== request) return;
-    const ok = request.phase === 'proven';
+    const ok = request.lifecycle.state === 'proven';
     this.#requests.delete(order.target);
     if (ok) this.backOff.forget(order.target);
     else this.backOff.failed(order.target, nowMs);

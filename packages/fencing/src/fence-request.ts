@@ -1,4 +1,5 @@
 import type { FenceAction } from './fence-device.ts';
+import type { FenceLifecycle } from './fence-machine.ts';
 import { type FenceStep, levelSteps } from './fence-plan.ts';
 import type { ProofMethod } from './fence-proof.ts';
 import type { DeviceLevel } from './fence-topology.ts';
@@ -16,9 +17,6 @@ export interface FenceOrder {
   readonly reason: string;
 }
 
-/** `proven` and `failed` are ends. Only `proven` is proof; everything else leaves the target unfenced (rule 8). */
-export type FencePhase = 'waiting' | 'running' | 'proven' | 'failed';
-
 /** Members that may run the agent of a step now, the best first. */
 export type HostsOf = (step: FenceStep) => readonly string[];
 
@@ -27,7 +25,7 @@ export class FenceRequest {
   readonly order: FenceOrder;
   readonly #levels: readonly DeviceLevel[];
   readonly #hostsOf: HostsOf;
-  #current: FencePhase = 'waiting';
+  readonly lifecycle: FenceLifecycle;
   #level = 0;
   #steps: FenceStep[] = [];
   #at = 0;
@@ -42,6 +40,7 @@ export class FenceRequest {
 
   constructor(
     order: FenceOrder,
+    lifecycle: FenceLifecycle,
     {
       levels,
       hostsOf,
@@ -49,23 +48,20 @@ export class FenceRequest {
     }: { levels: readonly DeviceLevel[]; hostsOf: HostsOf; notBeforeMs: number },
   ) {
     this.order = order;
+    this.lifecycle = lifecycle.send('begin');
     this.#levels = order.action === 'on' ? levels : levels.filter(endsSomething);
     this.#hostsOf = hostsOf;
     this.notBeforeMs = notBeforeMs;
     if (this.#levels.length === 0) {
       this.problem = 'no fence device can act on this target';
-      this.#enter('failed');
+      this.lifecycle.send('exhausted');
     } else {
       this.#enterLevel();
     }
   }
 
-  get phase(): FencePhase {
-    return this.#current;
-  }
-
   get ended(): boolean {
-    return this.#current === 'proven' || this.#current === 'failed';
+    return !this.lifecycle.can('next');
   }
 
   /** The run that is due, or under way. */
@@ -100,7 +96,7 @@ export class FenceRequest {
     if (this.#at === 0) this.begunAtMs = nowMs;
     this.#host = host;
     this.#rounds.begun(host);
-    this.#enter('running');
+    this.lifecycle.send('run');
   }
 
   /**
@@ -108,14 +104,14 @@ export class FenceRequest {
    * came in time.
    */
   answered(ok: boolean, problem: string, silent = false): void {
-    if (this.phase !== 'running') return;
+    if (!this.lifecycle.can('confirmed')) return;
     if (silent) this.#rounds.gaveNoAnswer(this.#host);
     if (ok) {
       this.#stepDone();
       return;
     }
     this.problem = problem;
-    if (this.#steps[this.#at]?.proves && this.nextHost() !== undefined) this.#enter('waiting');
+    if (this.#steps[this.#at]?.proves && this.nextHost() !== undefined) this.lifecycle.send('next');
     else this.#giveUpStep();
   }
 
@@ -128,22 +124,22 @@ export class FenceRequest {
   /** With everything off the target is dead; whether it is switched on again does not matter for the proof. */
   #giveUpStep(): void {
     if (this.#steps[this.#at]?.proves) this.#nextLevel();
-    else this.#enter('proven');
+    else this.lifecycle.send('skipPowerOn');
   }
 
   #stepDone(): void {
     this.#at++;
     this.#rounds = new HostRounds();
-    this.#enter(this.#steps[this.#at] === undefined ? 'proven' : 'waiting');
+    this.lifecycle.send(this.#steps[this.#at] === undefined ? 'confirmed' : 'next');
   }
 
   #nextLevel(): void {
     this.#level++;
     if (this.#level >= this.#levels.length) {
-      this.#enter('failed');
+      this.lifecycle.send('exhausted');
     } else {
       this.#enterLevel();
-      this.#enter('waiting');
+      this.lifecycle.send('next');
     }
   }
 
@@ -151,10 +147,6 @@ export class FenceRequest {
     this.#steps = levelSteps(this.#levels[this.#level] ?? [], this.order.action);
     this.#at = 0;
     this.#rounds = new HostRounds();
-  }
-
-  #enter(phase: FencePhase): void {
-    if (!this.ended) this.#current = phase;
   }
 }
 

@@ -4,6 +4,7 @@ export * from './fence-agent-traits.ts';
 export * from './fence-desk.ts';
 export * from './fence-device.ts';
 export * from './fence-host.ts';
+export { FenceLifecycle } from './fence-machine.ts';
 export * from './fence-plan.ts';
 export * from './fence-proof.ts';
 export * from './fence-request.ts';

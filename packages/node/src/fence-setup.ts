@@ -1,3 +1,4 @@
+import type { FenceLifecycle } from '@holdfast/fencing';
 import {
   type FenceAttempt,
   type FenceDesk,
@@ -56,9 +57,9 @@ export class FenceSetup {
   }
 
   /** Hands an order to a queue. Returns false if one about that node is under way, or must wait after a failure. */
-  request(queue: FenceDesk, order: FenceOrder, nowMs: number): boolean {
+  request(queue: FenceDesk, order: FenceOrder, nowMs: number, lifecycle?: FenceLifecycle): boolean {
     this.configure(queue);
-    return queue.request(order, this.#attributesOf(order.target), nowMs);
+    return queue.request(order, this.#attributesOf(order.target), nowMs, lifecycle);
   }
 
   /** The devices that an order would use, level by level. */

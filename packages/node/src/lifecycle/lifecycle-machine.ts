@@ -13,37 +13,26 @@ import { createMachine, initialTransition, transition } from 'xstate';
  * - `fenced`: the log has a proof against it, and it still runs (rule 18).
  * - `stopped`: it has exited.
  */
-export type LifecycleState =
-  | 'booting'
-  | 'joining'
-  | 'pending'
-  | 'member'
-  | 'leader'
-  | 'lostQuorum'
-  | 'leaving'
-  | 'stoppingAll'
-  | 'fenced'
-  | 'stopped';
+export type LifecycleState = keyof typeof LIFECYCLE_CHART.states;
 
-export type LifecycleEvent =
-  | { readonly type: 'booted' }
-  | { readonly type: 'admitted' }
-  | { readonly type: 'expelled' }
-  | { readonly type: 'authorized' }
-  | { readonly type: 'lapsed' }
-  | { readonly type: 'elected' }
-  | { readonly type: 'deposed' }
-  | { readonly type: 'leave' }
-  | { readonly type: 'stopAll' }
-  | { readonly type: 'fenced' }
-  | { readonly type: 'ended' };
+type LifecycleEvent =
+  | 'booted'
+  | 'admitted'
+  | 'expelled'
+  | 'authorized'
+  | 'lapsed'
+  | 'elected'
+  | 'deposed'
+  | 'leave'
+  | 'stopAll'
+  | 'fenced'
+  | 'ended';
 
 const endings = { fenced: 'fenced', ended: 'stopped' } as const;
 const admitted = { expelled: 'joining', leave: 'leaving', stopAll: 'stoppingAll', ...endings } as const;
 
-const machine = createMachine({
-  id: 'member',
-  types: {} as { events: LifecycleEvent },
+/** The statechart of one incarnation of a node. */
+export const LIFECYCLE_CHART = {
   initial: 'booting',
   states: {
     booting: { on: { booted: 'joining', ended: 'stopped' } },
@@ -57,7 +46,9 @@ const machine = createMachine({
     fenced: { on: { ended: 'stopped' } },
     stopped: { type: 'final' },
   },
-});
+} as const;
+
+const machine = createMachine(LIFECYCLE_CHART);
 
 /** The statechart that says what this node is doing. No other part keeps a flag for shutdown or for being fenced. */
 export class Lifecycle {
@@ -72,7 +63,7 @@ export class Lifecycle {
   }
 
   /** Returns whether the state changed. An event that means nothing in the present state is ignored. */
-  send(type: LifecycleEvent['type']): boolean {
+  send(type: LifecycleEvent): boolean {
     const before = this.state;
     this.#snapshot = transition(machine, this.#snapshot, { type })[0];
     return this.state !== before;

@@ -4,6 +4,7 @@ import { type Configuration, HoldfastError, primitivesOf } from '@holdfast/model
 import type { DrillHome, DrillRecord, DrillReport, StatusReport } from '@holdfast/protocol';
 import { isStoppedOnPurpose } from '@holdfast/protocol';
 import { type DrillHands, edited } from './drill-hands.ts';
+import { DrillLifecycle } from './drill-machine.ts';
 import { drillRecords, withRunning } from './drill-records.ts';
 import { illness, insideOf } from './prepare-drill.ts';
 import { ServiceWatch, type ServiceWatchOptions } from './service-watch.ts';
@@ -32,16 +33,27 @@ type Ending = Pick<DrillReport, 'outcome' | 'reason'>;
  */
 export class DrillRun {
   readonly record: DrillRecord;
-  phase = 'asks the service for the first time';
   readonly #options: DrillRunOptions;
   readonly #watch: ServiceWatch;
-  readonly #stopped = new AbortController();
+  readonly #lifecycle = new DrillLifecycle();
+  /** Interrupts the pause between two polls. */
+  readonly #wake = new AbortController();
   readonly #differences: string[] = [];
 
   constructor(options: DrillRunOptions) {
     this.#options = options;
     this.record = options.record;
     this.#watch = new ServiceWatch(options.probe);
+  }
+
+  /** The present step, as shown to the operator. */
+  get phase(): string {
+    const { state } = this.#lifecycle;
+    if (state === 'checking' || state === 'ready') return 'asks the service for the first time';
+    if (state === 'stopped' || state === 'restoring') return 'puts everything back';
+    return state === 'awaitingNode'
+      ? `waits for ${this.record.source} to come back`
+      : PHASES[this.record.kind];
   }
 
   /** @throws HoldfastError DRILL_REFUSED; nothing was touched */
@@ -62,6 +74,7 @@ export class DrillRun {
           refuse(`${running.id} is under way, on ${running.runner}`);
         return withRunning(before, record);
       });
+      this.#lifecycle.send('recorded');
     } catch (error) {
       this.#watch.stop();
       throw error;
@@ -70,7 +83,7 @@ export class DrillRun {
 
   /** Ends it early: everything is put back at once. */
   stop(): void {
-    this.#stopped.abort();
+    if (this.#lifecycle.send('stop')) this.#wake.abort();
   }
 
   /** Asks the service nothing more: this member has ended, and another one sees to the rest. */
@@ -84,7 +97,7 @@ export class DrillRun {
     const beganMs = performance.now();
     const ending = await this.#disturb().catch(failed);
     const returnMs = performance.now();
-    this.phase = 'puts everything back';
+    this.#lifecycle.send('restore');
     const returned = await putBack(this.#options.hands, record).catch(failed);
     this.#watch.stop();
     const endMs = performance.now();
@@ -97,13 +110,18 @@ export class DrillRun {
     return reportOf(record, { ...worst, silences, differences });
   }
 
+  get #isStopped(): boolean {
+    return this.#lifecycle.state === 'stopped';
+  }
+
   async #disturb(): Promise<Ending> {
-    if (this.#stopped.signal.aborted) return STOPPED;
+    const lifecycle = this.#lifecycle;
+    if (this.#isStopped) return STOPPED;
     const { record, hands, kill } = this.#options;
     const { kind, source, homes } = record;
     const home = homes[0]!;
     const before = await hands.status();
-    this.phase = PHASES[kind];
+    if (!lifecycle.send('disturb')) return STOPPED;
     if (kind === 'move')
       await hands.edit((now) => edited(now, (draft) => banNode(draft, home.resource, placing(home))));
     else if (kind === 'node')
@@ -111,20 +129,24 @@ export class DrillRun {
     else if ((await kill()) === 0)
       return { outcome: 'failed', reason: `no process of ${record.resource} was found on ${source}` };
     const beganMs = performance.now();
-    let seen = false;
     const isOver = async (): Promise<boolean> => {
       const status = await hands.status();
-      seen ||=
-        hasHappened(record, { before, now: status }) || this.#watch.silences(beganMs, Infinity).length > 0;
-      if (!seen || !this.#watch.answersFor(STEADY_MS) || status.transition?.state !== 'idle') return false;
+      if (hasHappened(record, { before, now: status }) || this.#watch.silences(beganMs, Infinity).length > 0)
+        lifecycle.send('noticed');
+      if (
+        lifecycle.state === 'disturbing' ||
+        !this.#watch.answersFor(STEADY_MS) ||
+        status.transition?.state !== 'idle'
+      )
+        return false;
       if (kind === 'node' && status.nodes.find(({ name }) => name === source)?.state !== 'online') {
-        this.phase = `waits for ${source} to come back`;
+        lifecycle.send('nodeDown');
         return false;
       }
       return illness(status) === undefined;
     };
     const ended = await this.#until(isOver, LIMITS_MS[kind]);
-    if (this.#stopped.signal.aborted) return STOPPED;
+    if (this.#isStopped) return STOPPED;
     const after = await hands.status();
     this.#compare(after);
     if (ended) return { outcome: 'done' };
@@ -147,8 +169,8 @@ export class DrillRun {
 
   async #until(holds: () => Promise<boolean>, limitMs: number): Promise<boolean> {
     const deadlineMs = performance.now() + limitMs;
-    const { signal } = this.#stopped;
-    while (performance.now() < deadlineMs && !signal.aborted) {
+    const { signal } = this.#wake;
+    while (performance.now() < deadlineMs && !this.#isStopped) {
       // A leader that is being replaced says nothing for a moment.
       if (await holds().catch(() => false)) return true;
       await setTimeout(LOOK_MS, undefined, { signal }).catch(() => undefined);

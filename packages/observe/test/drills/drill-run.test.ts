@@ -36,3 +36,18 @@ test('of two drills that are asked for in the same second on two members one beg
   expect(JSON.stringify(cluster.changes)).not.toContain('cli-ban');
   expect(cluster.configuration().configuration).toMatchObject({ options: [], constraints: [] });
 });
+
+test('a drill that is stopped while it reads the status does not disturb the service', async () => {
+  const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy');
+  const run = new DrillRun({
+    record: { ...record, runner: 'n2' },
+    hands: new DrillHands(cluster, by),
+    probe: { question: async () => true },
+    kill: async () => 1,
+  });
+  await run.begin();
+  const report = run.finish();
+  run.stop();
+  expect(await report).toMatchObject({ outcome: 'stopped' });
+  expect(JSON.stringify(cluster.changes)).not.toContain('cli-ban');
+});

@@ -1,6 +1,7 @@
 import {
   type DeviceLevel,
   FenceDesk,
+  FenceLifecycle,
   type FenceOrder,
   type FenceOutcome,
   fenceDevices,
@@ -25,11 +26,7 @@ export type FenceDone = (proven: boolean, reason: string) => void;
 interface Work {
   readonly order: FenceOrder;
   readonly done: FenceDone[];
-  /**
-   * `elsewhere`: an agent that an earlier leader had started is at work. `asking`: the devices have failed, and are to
-   * answer first. `proving`: the log is about to know.
-   */
-  phase: 'elsewhere' | 'asking' | 'device' | 'proving';
+  readonly lifecycle: FenceLifecycle;
 }
 
 type Proof = Extract<ReplicatedCommand, { kind: 'proof' }>;
@@ -124,21 +121,37 @@ export class FenceCoordinator {
       return;
     }
     const targetIncarnation = replica.state.members.get(target)?.incarnation ?? 0;
-    const order: FenceOrder = {
-      id: `${replica.consensus.term}-${target}-${targetIncarnation}`,
+    const order = {
+      id: this.#idOf(target, targetIncarnation),
       target,
       targetIncarnation,
       action,
-      // Links that come back together with the device are seen before it is used.
-      delayMs: isRetry ? timing.detectionMs : 0,
+      delayMs: 0,
       requestedBy: who,
       reason,
     };
-    const isElsewhere = action !== 'on' && this.#elsewhere.busyUntilMs(target) > nowMs;
-    if (isElsewhere) this.#work.set(target, { order, done: [done], phase: 'elsewhere' });
-    else if (isRetry && mayAskDevices(this.#context) && this.desk.retryAtMs(target) <= nowMs)
-      this.#askFirst({ ...order, delayMs: 0 }, done);
-    else this.#begin(order, [done]);
+    const work = { order, done: [done], lifecycle: new FenceLifecycle() };
+    // Links that come back together with the device are seen before it is used.
+    const delayed = isRetry ? { ...work, order: { ...order, delayMs: timing.detectionMs } } : work;
+    if (action !== 'on' && this.#elsewhere.busyUntilMs(target) > nowMs) {
+      delayed.lifecycle.send('awaitAgent');
+      this.#work.set(target, delayed);
+    } else if (isRetry && mayAskDevices(this.#context) && this.desk.retryAtMs(target) <= nowMs)
+      this.#askFirst(work);
+    else this.#begin(delayed);
+  }
+
+  #idOf(target: string, incarnation: number): string {
+    return `${this.#context.replica.consensus.term}-${target}-${incarnation}`;
+  }
+
+  /** The order under which a proof is reported that this leader did not ask for. */
+  #orderFor(proof: Pick<Proof, 'target' | 'targetIncarnation' | 'method'>, reason: string): FenceOrder {
+    const { target, targetIncarnation, method } = proof;
+    const requestedBy = this.#context.replica.consensus.self;
+    const action = method === 'reset' ? 'reboot' : 'off';
+    const id = this.#idOf(target, targetIncarnation);
+    return { id, target, targetIncarnation, action, delayMs: 0, requestedBy, reason };
   }
 
   /** The cluster's own order to put out of action what it could not lately. */
@@ -153,14 +166,15 @@ export class FenceCoordinator {
     return this.#work.has(target);
   }
 
-  #begin(order: FenceOrder, done: FenceDone[]): void {
+  #begin(work: Work): void {
+    const { order, done, lifecycle } = work;
     const { target, targetIncarnation, action, requestedBy, reason } = order;
-    if (!this.#context.fenceSetup.request(this.desk, order, this.#context.nowMs)) {
+    if (!this.#context.fenceSetup.request(this.desk, order, this.#context.nowMs, lifecycle)) {
       this.#work.delete(target);
       for (const each of done) each(false, 'it failed lately and is tried again after a wait');
       return;
     }
-    this.#work.set(target, { order, done, phase: 'device' });
+    this.#work.set(target, work);
     this.#context.outbox.log('warn', 'fencing', `fencing ${target} (${action}): ${reason}`, {
       target,
       targetIncarnation,
@@ -208,8 +222,9 @@ export class FenceCoordinator {
       this.#commands.nextDeadlineMs(),
       this.#devicesBack.nextDeadlineMs(),
     );
-    for (const [target, { phase }] of this.#work) {
-      if (phase === 'elsewhere') soonestMs = Math.min(soonestMs, this.#elsewhere.busyUntilMs(target));
+    for (const [target, { lifecycle }] of this.#work) {
+      if (lifecycle.state === 'awaitingAgent')
+        soonestMs = Math.min(soonestMs, this.#elsewhere.busyUntilMs(target));
     }
     return soonestMs;
   }
@@ -217,57 +232,48 @@ export class FenceCoordinator {
   /** Takes over what an earlier leader had begun, and lets go of lives that have ended by themselves. */
   #followTargets(): void {
     const { replica, nowMs } = this.#context;
-    for (const [target, { order, done, phase }] of [...this.#work]) {
+    for (const [target, work] of [...this.#work]) {
+      const { order, lifecycle } = work;
       const incarnation = replica.state.members.get(target)?.incarnation ?? 0;
-      if (phase !== 'proving' && incarnation > order.targetIncarnation) {
-        this.desk.cancel(target);
-        this.#finish(target, false, 'it has come back with a new life');
-      } else if (this.#isHeldBack(target) && this.#returning.isReturning(target)) {
-        this.desk.cancel(target);
-        this.#finish(target, false, 'it is heard again');
-      } else if (phase === 'asking') {
-        if (!this.#devicesBack.isOver(target)) continue;
+      const isRetry = lifecycle.state === 'probingDevices' || this.#isRetry(order);
+      if (incarnation > order.targetIncarnation && lifecycle.can('targetRestarted')) {
+        this.#withdraw(work, 'targetRestarted', 'it has come back with a new life');
+      } else if (isRetry && lifecycle.can('targetReachable') && this.#returning.isReturning(target)) {
+        this.#withdraw(work, 'targetReachable', 'it is heard again');
+      } else if (lifecycle.state === 'probingDevices' && this.#devicesBack.isOver(target)) {
         this.#devicesBack.end(target);
-        this.#begin(order, done);
-      } else if (phase === 'elsewhere' && this.#elsewhere.busyUntilMs(target) <= nowMs) {
-        if (!this.#elsewhere.proofOf(target, order.targetIncarnation)) this.#begin(order, done);
+        this.#begin(work);
+      } else if (lifecycle.state === 'awaitingAgent' && this.#elsewhere.busyUntilMs(target) <= nowMs) {
+        if (!this.#elsewhere.proofOf(target, order.targetIncarnation)) this.#begin(work);
       }
     }
-    for (const note of this.#elsewhere.proofs()) {
-      const { target, targetIncarnation, method, device } = note;
-      const phase = this.#work.get(target)?.phase;
-      if (phase === 'proving' || phase === 'device' || method === null) continue;
+    for (const { target, targetIncarnation, method, device } of this.#elsewhere.proofs()) {
+      const work = this.#work.get(target);
+      // Only a request that has not reached the devices adopts the proof of an earlier leader.
+      if (method === null || (work && !work.lifecycle.can('begin'))) continue;
       const reason = 'an agent confirmed it to the leader before';
-      const order: FenceOrder = this.#work.get(target)?.order ?? {
-        id: `${replica.consensus.term}-${target}-${targetIncarnation}`,
-        target,
-        targetIncarnation,
-        action: method === 'reset' ? 'reboot' : 'off',
-        delayMs: 0,
-        requestedBy: replica.consensus.self,
-        reason,
-      };
+      const order = work?.order ?? this.#orderFor({ target, targetIncarnation, method }, reason);
       this.#settle({ order, ok: true, method, device, reason });
     }
   }
 
-  /** True if an order that failed before waits to be given again. */
-  #isHeldBack(target: string): boolean {
-    const work = this.#work.get(target);
-    if (work?.phase !== 'device') return work?.phase === 'asking';
-    return this.#isRetry(work.order) && this.desk.isWaiting(target);
+  #withdraw({ order, lifecycle }: Work, event: 'targetRestarted' | 'targetReachable', reason: string): void {
+    lifecycle.send(event);
+    this.desk.cancel(order.target);
+    this.#finish(order.target, false, reason);
   }
 
   /** A device that fails once has its whims; one that goes on failing was out of reach, and others with it. */
-  #askFirst(order: FenceOrder, done: FenceDone): void {
-    const { target } = order;
+  #askFirst(work: Work): void {
+    const { target } = work.order;
     const { detectionMs, linksReturnMs } = this.#context.timing;
     const devices = [...new Set(this.levelsAgainst(target).flat())].flatMap((device) => {
       const hosts = this.hosts.of({ device, action: 'reboot', proves: true }, target);
       const member = hosts.find((name) => name !== target);
       return member === undefined ? [] : [{ device, member }];
     });
-    this.#work.set(target, { order, done: [done], phase: 'asking' });
+    work.lifecycle.send('probeDevices');
+    this.#work.set(target, work);
     this.#devicesBack.ask(
       target,
       devices,
@@ -315,25 +321,18 @@ export class FenceCoordinator {
 
   /** Takes over what this member had proven before it led: of two voters it could lead only with that. */
   record(proof: Proof): void {
-    const { target, targetIncarnation, method, device } = proof;
-    const { self, term } = this.#context.replica.consensus;
-    const order: FenceOrder = {
-      id: `${term}-${target}-${targetIncarnation}`,
-      target,
-      targetIncarnation,
-      action: method === 'reset' ? 'reboot' : 'off',
-      delayMs: 0,
-      requestedBy: self,
-      reason: `proven by ${device}`,
-    };
-    this.#keep(this.#report(order, 'done', device));
+    const order = this.#orderFor(proof, `proven by ${proof.device}`);
+    this.#keep(this.#report(order, 'done', proof.device));
     this.#prove(order, proof);
   }
 
   /** Has the log record a proof. Until it has, orders about the same life wait, or it would be fenced once more. */
   #prove(order: FenceOrder, proof: Proof): void {
     const { target } = order;
-    this.#work.set(target, { order, done: this.#work.get(target)?.done ?? [], phase: 'proving' });
+    const known = this.#work.get(target);
+    // A proof that was not obtained by the present request, such as one of a withdrawn request, is a request of its own.
+    const lifecycle = known?.lifecycle.can('propose') ? known.lifecycle : new FenceLifecycle();
+    this.#work.set(target, { order, done: known?.done ?? [], lifecycle: lifecycle.send('propose') });
     this.#context.replica.propose([proof], (outcomes) => {
       if (outcomes !== null) this.#finish(target, true, 'proof is committed');
       // Nobody can tell yet whether it is recorded. Who asked for it looks into the log (`RequestDesk`).
