@@ -1,6 +1,7 @@
+import { codec } from '@holdfast/model';
 import type { Message } from './message.ts';
 
-type Fields = Readonly<Record<string, unknown>>;
+const { accepts, byField, count, flag, lenient, list, number, oneOf, optional, string, where } = codec;
 
 /** Most members that one list may name. */
 const maxMembers = 10_000;
@@ -8,109 +9,82 @@ const maxMembers = 10_000;
 const maxSnapshotParts = 1024;
 const maxSnapshotPartChars = 256 * 1024;
 
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+const term = count;
+const positive = where(count, (value) => value > 0);
+const name = string(1, 255);
 
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
-}
+const members = where(
+  lenient({
+    voters: list(lenient({ name, weight: positive, witness: flag }), maxMembers),
+    learners: list(name, maxMembers),
+    object: optional(lenient({ name, store: string(0, 2048), voters: optional(list(name, 2)) })),
+  }),
+  ({ voters, learners }) => {
+    const names = [...voters.map((each) => each.name), ...learners];
+    return names.length <= maxMembers && new Set(names).size === names.length;
+  },
+);
 
-function isPositive(value: unknown): value is number {
-  return isCount(value) && value > 0;
-}
+const entryWith = (payload: codec.Codec<unknown>) =>
+  lenient({ index: number, term: positive, bytes: count, payload });
 
-function isNumber(value: unknown): boolean {
-  return Number.isFinite(value);
-}
+const entry = byField('kind', {
+  noop: entryWith(oneOf(null)),
+  command: entryWith(codec.anything),
+  voters: entryWith(lenient({ members, note: lenient({ reason: string(0, Infinity) }) })),
+}) as ReturnType<typeof entryWith>;
 
-function isFlag(value: unknown): boolean {
-  return typeof value === 'boolean';
-}
+/** The entries follow the previous index without a gap, and their terms never decrease or exceed the leader's. */
+const append = where(
+  lenient({
+    term: positive,
+    previousIndex: count,
+    previousTerm: count,
+    commitIndex: count,
+    entries: list(entry, Infinity),
+  }),
+  ({ term, previousIndex, previousTerm, entries }) =>
+    entries.every(
+      (each, at) =>
+        each.index === previousIndex + at + 1 && each.term >= (entries[at - 1]?.term ?? previousTerm),
+    ) && (entries.at(-1)?.term ?? previousTerm) <= term,
+);
 
-function isName(value: unknown): value is string {
-  return typeof value === 'string' && value !== '' && value.length <= 255;
-}
+const snapshotPart = where(
+  lenient({
+    term,
+    index: positive,
+    snapshotTerm: positive,
+    members,
+    part: count,
+    parts: count,
+    text: string(0, maxSnapshotPartChars),
+    checksum: count,
+  }),
+  ({ term, snapshotTerm, part, parts }) => snapshotTerm <= term && part < parts && parts <= maxSnapshotParts,
+);
 
-function isMembers(value: unknown): boolean {
-  if (!isFields(value)) return false;
-  const { voters, learners } = value;
-  if (!Array.isArray(voters) || !Array.isArray(learners)) return false;
-  if (voters.length + learners.length > maxMembers) return false;
-  const names = new Set<unknown>(learners);
-  for (const each of voters) {
-    if (!isFields(each) || !isName(each.name) || !isPositive(each.weight) || !isFlag(each.witness))
-      return false;
-    names.add(each.name);
-  }
-  if (!learners.every(isName) || names.size !== voters.length + learners.length) return false;
-  return value.object === undefined || isWitnessObject(value.object);
-}
-
-function isWitnessObject(value: unknown): boolean {
-  if (!isFields(value) || !isName(value.name)) return false;
-  const { store, voters = [] } = value;
-  const hasVoters = Array.isArray(voters) && voters.length <= 2 && voters.every(isName);
-  return typeof store === 'string' && store.length <= 2048 && hasVoters;
-}
-
-function isEntry(value: unknown, index: number, termAtLeast: number, termAtMost: number): value is Fields {
-  if (!isFields(value) || value.index !== index || !isPositive(value.term) || !isCount(value.bytes))
-    return false;
-  if (value.term < termAtLeast || value.term > termAtMost) return false;
-  const { kind, payload } = value;
-  if (kind === 'noop') return payload === null;
-  if (kind === 'command') return payload !== undefined;
-  if (kind !== 'voters' || !isFields(payload) || !isFields(payload.note)) return false;
-  return isMembers(payload.members) && typeof payload.note.reason === 'string';
-}
-
-function isAppend(message: Fields): boolean {
-  const { previousIndex, previousTerm, entries, commitIndex, term } = message;
-  if (!isCount(previousIndex) || !isCount(previousTerm) || !isCount(commitIndex)) return false;
-  if (!Array.isArray(entries) || !isPositive(term)) return false;
-  let index = previousIndex;
-  let lastTerm = previousTerm;
-  for (const entry of entries) {
-    index++;
-    if (!isEntry(entry, index, lastTerm, term)) return false;
-    lastTerm = entry.term as number;
-  }
-  return lastTerm <= term;
-}
-
-function isSnapshotPart(message: Fields): boolean {
-  const { index, snapshotTerm, term, members, part, parts, text, checksum } = message;
-  if (!isPositive(index) || !isPositive(snapshotTerm) || snapshotTerm > (term as number)) return false;
-  if (!isCount(part) || !isPositive(parts) || part >= parts || parts > maxSnapshotParts) return false;
-  if (typeof text !== 'string' || text.length > maxSnapshotPartChars || !isCount(checksum)) return false;
-  return isMembers(members);
-}
-
-const checks: Readonly<Record<Message['type'], (message: Fields) => boolean>> = {
-  'pre-vote': (m) => isCount(m.lastIndex) && isCount(m.lastTerm) && isFlag(m.witness),
-  'pre-vote-reply': (m) => isFlag(m.granted) && isNumber(m.waitMs),
-  vote: (m) => isCount(m.lastIndex) && isCount(m.lastTerm) && isFlag(m.transfer),
-  'vote-reply': (m) => isFlag(m.granted) && (m.early === undefined || m.early === true),
-  append: isAppend,
-  'append-reply': (m) => isCount(m.matchIndex),
-  'append-refusal': (m) => isCount(m.previousIndex) && isCount(m.hintIndex) && isCount(m.hintTerm),
-  heartbeat: (m) =>
-    isCount(m.round) && isNumber(m.sentAtMs) && isCount(m.commitIndex) && isCount(m.commitTerm),
-  'heartbeat-reply': (m) => isCount(m.round) && isNumber(m.sentAtMs) && isCount(m.lastIndex),
-  commit: (m) => isCount(m.commitIndex) && isCount(m.commitTerm),
-  'snapshot-part': isSnapshotPart,
-  'snapshot-part-reply': (m) => isCount(m.index) && isCount(m.next),
-  'timeout-now': () => true,
-  'stale-term': () => true,
-};
+const message = byField('type', {
+  'pre-vote': lenient({ term, lastIndex: count, lastTerm: count, witness: flag }),
+  'pre-vote-reply': lenient({ term, granted: flag, waitMs: number }),
+  vote: lenient({ term, lastIndex: count, lastTerm: count, transfer: flag }),
+  'vote-reply': lenient({ term, granted: flag, early: optional(oneOf(true)) }),
+  append,
+  'append-reply': lenient({ term, matchIndex: count }),
+  'append-refusal': lenient({ term, previousIndex: count, hintIndex: count, hintTerm: count }),
+  heartbeat: lenient({ term, round: count, sentAtMs: number, commitIndex: count, commitTerm: count }),
+  'heartbeat-reply': lenient({ term, round: count, sentAtMs: number, lastIndex: count }),
+  commit: lenient({ term, commitIndex: count, commitTerm: count }),
+  'snapshot-part': snapshotPart,
+  'snapshot-part-reply': lenient({ term, index: count, next: count }),
+  'timeout-now': lenient({ term }),
+  'stale-term': lenient({ term }),
+} satisfies Record<Message['type'], unknown>);
 
 /**
  * True if something that came over the network has the form of a consensus message. Costs no more than
  * reading it once; payloads of commands and the data of snapshots are the caller's to check.
  */
 export function isConsensusMessage(value: unknown): value is Message {
-  if (!isFields(value) || typeof value.type !== 'string' || !isCount(value.term)) return false;
-  if (!Object.hasOwn(checks, value.type)) return false;
-  return checks[value.type as Message['type']](value);
+  return accepts(message, value);
 }

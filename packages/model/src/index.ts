@@ -37,6 +37,7 @@ export * from './errors/holdfast-error.ts';
 export * from './graph/action-graph.ts';
 export * from './hosted-agent.ts';
 export { changeFromJson, changeToJson } from './json/change-codec.ts';
+export * as codec from './json/codec.ts';
 export { configurationToJson } from './json/configuration-json.ts';
 export * from './limits.ts';
 export { Pattern } from './pattern/pattern.ts';

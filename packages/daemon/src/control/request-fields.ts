@@ -1,13 +1,14 @@
-import { HoldfastError } from '@holdfast/model';
+import { codec, HoldfastError } from '@holdfast/model';
+
+const { accepts, flag, lenient, list, number, oneOf, string, where } = codec;
 
 /** Reads fields of a request body and refuses what has not the documented shape (REQUEST_INVALID). */
 export class RequestFields {
   readonly #record: Readonly<Record<string, unknown>>;
 
   constructor(body: unknown) {
-    if (typeof body !== 'object' || body === null || Array.isArray(body))
-      refuse('the body must be an object');
-    this.#record = body as Readonly<Record<string, unknown>>;
+    if (!accepts(lenient({}), body)) refuse('the body must be an object');
+    this.#record = body;
   }
 
   value(name: string): unknown {
@@ -15,9 +16,7 @@ export class RequestFields {
   }
 
   text(name: string): string {
-    const value = this.#record[name];
-    if (typeof value !== 'string' || value === '' || value.length > 4096) refuse(`"${name}" must be text`);
-    return value;
+    return this.#read(name, string(1, 4096), 'text');
   }
 
   /** An object to spread: empty when the field is absent. */
@@ -27,37 +26,29 @@ export class RequestFields {
   }
 
   flag(name: string, standard: boolean): boolean {
-    const value = this.#record[name] ?? standard;
-    if (typeof value !== 'boolean') refuse(`"${name}" must be true or false`);
-    return value;
+    return this.#read(name, flag, 'true or false', standard);
   }
 
   count(name: string, standard: number, most: number): number {
-    const value = this.#record[name] ?? standard;
-    if (typeof value !== 'number' || !Number.isFinite(value) || value < 0 || value > most) {
-      refuse(`"${name}" must be a number from 0 to ${most}`);
-    }
-    return value;
+    const inRange = where(number, (value) => value >= 0 && value <= most);
+    return this.#read(name, inRange, `a number from 0 to ${most}`, standard);
   }
 
   oneOf<T extends string>(name: string, choices: readonly T[]): T {
-    const value = this.#record[name];
-    if (!choices.includes(value as T)) refuse(`"${name}" must be one of ${choices.join(', ')}`);
-    return value as T;
+    return this.#read(name, oneOf(...choices), `one of ${choices.join(', ')}`);
   }
 
   list(name: string, most: number): readonly unknown[] {
-    const value = this.#record[name];
-    if (!Array.isArray(value) || value.length > most) refuse(`"${name}" must be a list of at most ${most}`);
-    return value as readonly unknown[];
+    return this.#read(name, list(codec.anything, most), `a list of at most ${most}`);
   }
 
   texts(name: string): readonly string[] {
-    const value = this.#record[name];
-    if (!Array.isArray(value) || value.length > 1000 || !value.every((item) => typeof item === 'string')) {
-      refuse(`"${name}" must be a list of texts`);
-    }
-    return value as readonly string[];
+    return this.#read(name, list(string(0, Infinity), 1000), 'a list of texts');
+  }
+
+  #read<T>(name: string, shape: codec.Codec<T>, expected: string, standard?: T): T {
+    const value = this.#record[name] ?? standard;
+    return accepts(shape, value) ? value : refuse(`"${name}" must be ${expected}`);
   }
 }
 

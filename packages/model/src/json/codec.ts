@@ -39,45 +39,69 @@ export type Fields<T> = { readonly [K in keyof T]-?: FieldCodec<T, K> };
 
 const identity = (value: unknown): unknown => value;
 
-/** Text of at most `LIMITS.valueLength` characters. */
-export const text: Codec<string> = {
-  encode: identity,
-  decode(json) {
-    if (typeof json !== 'string') throw new DecodeProblem('must be text');
-    if (json.length > LIMITS.valueLength)
-      throw new DecodeProblem(`is longer than ${LIMITS.valueLength} characters`);
-    return json;
-  },
-};
-
-/** `true` or `false`. */
-export const flag: Codec<boolean> = {
-  encode: identity,
-  decode(json) {
-    if (typeof json !== 'boolean') throw new DecodeProblem('must be true or false');
-    return json;
-  },
-};
-
-/** A whole number from 0 to 2^53-1. */
-export const count: Codec<number> = {
-  encode: identity,
-  decode(json) {
-    if (typeof json !== 'number' || !Number.isSafeInteger(json) || json < 0)
-      throw new DecodeProblem('must be a whole number, 0 or more');
-    return json;
-  },
-};
-
-/** Exactly one of the given texts. */
-export function oneOf<T extends string>(...allowed: readonly T[]): Codec<T> {
+/** A value that is its own JSON. `problem` says what is wrong if it fails the test. */
+export function scalar<T>(problem: string, test: (json: unknown) => boolean): Codec<T> {
   return {
     encode: identity,
     decode(json) {
-      const found = allowed.find((each) => each === json);
-      if (found === undefined) throw new DecodeProblem(`must be one of ${allowed.join(', ')}`);
-      return found;
+      if (!test(json)) throw new DecodeProblem(problem);
+      return json as T;
     },
+  };
+}
+
+/** Adds a condition to a codec. */
+export function where<T>(codec: Codec<T>, test: (value: T) => boolean, problem = 'is not valid'): Codec<T> {
+  return {
+    encode: codec.encode,
+    decode(json, depth) {
+      const value = codec.decode(json, depth);
+      if (!test(value)) throw new DecodeProblem(problem);
+      return value;
+    },
+  };
+}
+
+/** A string of `min` to `max` characters. */
+export function string(min: number, max: number): Codec<string> {
+  return {
+    encode: identity,
+    decode(json) {
+      if (typeof json !== 'string' || json.length < min) throw new DecodeProblem('must be text');
+      if (json.length > max) throw new DecodeProblem(`is longer than ${max} characters`);
+      return json;
+    },
+  };
+}
+
+/** Text of at most `LIMITS.valueLength` characters. */
+export const text = string(0, LIMITS.valueLength);
+
+/** `true` or `false`. */
+export const flag = scalar<boolean>('must be true or false', (json) => typeof json === 'boolean');
+
+/** Any JSON value. */
+export const anything: Codec<unknown> = { encode: identity, decode: identity };
+
+/** A finite number. */
+export const number = scalar<number>('must be a number', Number.isFinite);
+
+/** A whole number from 0 to 2^53-1. */
+export const count = scalar<number>(
+  'must be a whole number, 0 or more',
+  (json) => Number.isSafeInteger(json) && (json as number) >= 0,
+);
+
+/** Exactly one of the given values. */
+export function oneOf<T extends string | boolean | null>(...allowed: readonly T[]): Codec<T> {
+  return scalar(`must be one of ${allowed.join(', ')}`, (json) => allowed.includes(json as T));
+}
+
+/** A value or null. */
+export function nullable<T>(codec: Codec<T>): Codec<T | null> {
+  return {
+    encode: (value) => (value === null ? null : codec.encode(value)),
+    decode: (json, depth) => (json === null ? null : codec.decode(json, depth)),
   };
 }
 
@@ -98,16 +122,56 @@ export function list<T>(codec: Codec<T>, limit: number = LIMITS.listLength): Cod
   };
 }
 
+/** At most `limit` names, each with a value that is its own JSON. Decoding checks the object and does not copy it. */
+export function record<T>(
+  codec: Codec<T>,
+  limit: number = LIMITS.listLength,
+): Codec<Readonly<Record<string, T>>> {
+  return {
+    encode: identity,
+    decode(json, depth) {
+      const source = plainObject(json);
+      const names = Object.keys(source);
+      if (names.length > limit) throw new DecodeProblem(`has more than ${limit} entries`);
+      for (const name of names) stepInto(codec, source[name], depth, name);
+      return source as Readonly<Record<string, T>>;
+    },
+  };
+}
+
 /** Names and texts in the order given (that order is how they are shown). */
 export const textRecord: Codec<Readonly<Record<string, string>>> = {
   encode: identity,
-  decode(json, depth) {
-    const entries = Object.entries(plainObject(json));
-    if (entries.length > LIMITS.listLength)
-      throw new DecodeProblem(`has more than ${LIMITS.listLength} entries`);
-    return Object.fromEntries(entries.map(([name, value]) => [name, stepInto(text, value, depth, name)]));
-  },
+  decode: (json, depth) => ({ ...record(text).decode(json, depth) }),
 };
+
+type Decoded<C> = C extends OptionalCodec<infer T> ? T | undefined : C extends Codec<infer T> ? T : never;
+
+/**
+ * An object in a message from a peer. Unknown fields are accepted and kept, because the peer may be newer. Decoding
+ * checks the object and does not copy it, so each field must be its own JSON.
+ */
+export function lenient<F extends Record<string, Codec<unknown>>>(
+  fields: F,
+): Codec<{ readonly [K in keyof F]: Decoded<F[K]> }> {
+  const entries = Object.entries(fields).map(([name, codec]) => ({
+    name,
+    codec,
+    isOptional: 'optional' in codec,
+  }));
+  return {
+    encode: identity,
+    decode(json, depth) {
+      const source = plainObject(json);
+      for (const { name, codec, isOptional } of entries) {
+        const each = source[name];
+        if (each !== undefined) stepInto(codec, each, depth + 1, name);
+        else if (!isOptional) throw new DecodeProblem('is missing').within(name);
+      }
+      return source as never;
+    },
+  };
+}
 
 /** An object with exactly the given fields. Unknown fields are refused: a newer writer must not be half understood. */
 export function object<T extends object>(fields: Fields<T>): Codec<T> {
@@ -143,16 +207,32 @@ export function object<T extends object>(fields: Fields<T>): Codec<T> {
 export function byKind<T extends { readonly kind: string }>(
   variants: { readonly [K in T['kind']]: Codec<Extract<T, { readonly kind: K }>> },
 ): Codec<T> {
-  const table = new Map<string, Codec<T>>(Object.entries(variants) as unknown as [string, Codec<T>][]);
-  const find = (kind: unknown): Codec<T> => {
-    const codec = typeof kind === 'string' ? table.get(kind) : undefined;
-    if (!codec) throw new DecodeProblem(`must be one of ${[...table.keys()].join(', ')}`).within('kind');
+  return byField('kind', variants) as Codec<T>;
+}
+
+/** Objects whose field `name` selects the codec. */
+export function byField(name: string, variants: Readonly<Record<string, Codec<unknown>>>): Codec<unknown> {
+  const table = new Map(Object.entries(variants));
+  const find = (value: unknown): Codec<unknown> => {
+    const codec = table.get(plainObject(value)[name] as string);
+    if (!codec) throw new DecodeProblem(`must be one of ${[...table.keys()].join(', ')}`).within(name);
     return codec;
   };
   return {
-    encode: (value) => find(value.kind).encode(value),
-    decode: (json, depth) => find(plainObject(json).kind).decode(json, depth),
+    encode: (value) => find(value).encode(value),
+    decode: (json, depth) => find(json).decode(json, depth),
   };
+}
+
+/** True if the JSON has the shape that the codec describes. */
+export function accepts<T>(codec: Codec<T>, json: unknown): json is T {
+  try {
+    codec.decode(json, 0);
+    return true;
+  } catch (error) {
+    if (error instanceof DecodeProblem) return false;
+    throw error;
+  }
 }
 
 /** A codec that refers to one declared later; needed where values nest in themselves. */

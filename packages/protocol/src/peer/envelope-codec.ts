@@ -1,7 +1,9 @@
-import { HoldfastError } from '@holdfast/model';
+import { codec, HoldfastError } from '@holdfast/model';
 import type { Envelope } from './peer-message.ts';
-import { isPeerMessage } from './peer-shapes.ts';
-import { isCount, isName, isRecord } from './shape.ts';
+import { isPeerMessage, name } from './peer-shapes.ts';
+
+const { accepts, count, lenient } = codec;
+const anyObject = lenient({});
 
 /**
  * Largest frame in bytes: above the largest explanation of a large cluster, which a member that is not the leader
@@ -58,16 +60,17 @@ export function decodeEnvelope(bytes: Uint8Array, cluster: string): Envelope {
 
 /** The same checks on a value that is decoded already. @throws HoldfastError FRAME_MALFORMED or WRONG_CLUSTER */
 export function checkEnvelope(value: unknown, cluster: string): Envelope {
-  if (!isRecord(value)) throw malformed('it is no object');
-  const { cluster: theirs, incarnation, life, parts } = value;
-  if (!isName(theirs)) throw malformed('it names no cluster');
+  if (!accepts(anyObject, value)) throw malformed('it is no object');
+  const { cluster: theirs, incarnation, life, parts } = value as Record<string, unknown>;
+  if (!accepts(name, theirs)) throw malformed('it names no cluster');
   if (theirs !== cluster) throw new HoldfastError('WRONG_CLUSTER', { theirs: String(theirs), ours: cluster });
-  if (!isCount(incarnation)) throw malformed('it names no incarnation');
-  if (!isName(life)) throw malformed('it names no life');
+  if (!accepts(count, incarnation)) throw malformed('it names no incarnation');
+  if (!accepts(name, life)) throw malformed('it names no life');
   if (!Array.isArray(parts) || parts.length > MAX_PARTS) throw malformed('it holds no list of messages');
   for (const part of parts) {
-    if (!isRecord(part)) throw malformed('a message is no object');
-    if (!isPeerMessage(part)) throw malformed(`a message is not valid: ${String(part.kind).slice(0, 40)}`);
+    if (isPeerMessage(part)) continue;
+    const problem = `a message is not valid: ${String(part?.kind).slice(0, 40)}`;
+    throw malformed(accepts(anyObject, part) ? problem : 'a message is no object');
   }
   return value as unknown as Envelope;
 }

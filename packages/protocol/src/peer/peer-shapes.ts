@@ -1,172 +1,164 @@
+import { codec } from '@holdfast/model';
 import type { PeerMessage } from './peer-message.ts';
-import {
-  anyRecord,
-  isCount,
-  isFlag,
-  isInteger,
-  isName,
-  isNumber,
-  isText,
-  isTextRecord,
-  listOf,
-  nullable,
-  oneOf,
-  optional,
-  type Shape,
-  withFields,
-} from './shape.ts';
 
+const { accepts, byField, count, flag, lenient, nullable, number, oneOf, optional, record, scalar, string } =
+  codec;
+
+/** Entries of one list in a frame; far above what any cluster sends. */
+const MAX_LIST = 100_000;
+
+/** The name of a cluster, node, resource or operation in a frame. */
+export const name = string(1, 512);
+const text = string(0, 1024 * 1024);
+const integer = scalar<number>('must be a whole number', Number.isSafeInteger);
+const list = <T>(entry: codec.Codec<T>, limit = MAX_LIST) => codec.list(entry, limit);
+const textRecord = record(text, MAX_LIST);
 /** Operation names, each with its options. */
-const isCopyOptions: Shape = (value) =>
-  anyRecord(value) && Object.values(value as object).every(isTextRecord);
+const copyOptions = record(textRecord, MAX_LIST);
 
-const isCountRecord: Shape = (value) => anyRecord(value) && Object.values(value as object).every(isCount);
-
-const action = withFields({
-  id: isInteger,
+const action = lenient({
+  id: integer,
   kind: oneOf('resource', 'cluster', 'pseudo'),
-  operation: isName,
-  operationKey: isText,
-  onNode: optional(isText),
-  resource: optional(withFields({ id: isName, class: isName, provider: optional(isText), type: isName })),
-  attributes: isTextRecord,
-  ownParameters: optional(listOf(isText)),
-  copyOptions: optional(isCopyOptions),
-  downed: listOf(isText),
+  operation: name,
+  operationKey: text,
+  onNode: optional(text),
+  resource: optional(lenient({ id: name, class: name, provider: optional(text), type: name })),
+  attributes: textRecord,
+  ownParameters: optional(list(text)),
+  copyOptions: optional(copyOptions),
+  downed: list(text),
 });
 
-const token = withFields({ term: isCount, transition: isCount, configIndex: isCount, incarnation: isCount });
+const token = lenient({ term: count, transition: count, configIndex: count, incarnation: count });
 
-const operation = withFields({
-  id: isText,
-  operation: isName,
-  operationKey: isText,
-  intervalMs: isNumber,
-  callId: isInteger,
-  rcCode: isInteger,
-  opStatus: isInteger,
-  transitionKey: optional(isText),
-  transitionMagic: optional(isText),
-  exitReason: optional(isText),
+const operation = lenient({
+  id: text,
+  operation: name,
+  operationKey: text,
+  intervalMs: number,
+  callId: integer,
+  rcCode: integer,
+  opStatus: integer,
+  transitionKey: optional(text),
+  transitionMagic: optional(text),
+  exitReason: optional(text),
 });
 
-const history = withFields({
-  id: isName,
-  class: isText,
-  provider: optional(isText),
-  type: isText,
-  operations: listOf(operation, 1000),
-  copy: optional(withFields({ options: optional(isCopyOptions) })),
-  triedWith: optional(isText),
+const history = lenient({
+  id: name,
+  class: text,
+  provider: optional(text),
+  type: text,
+  operations: list(operation, 1000),
+  copy: optional(lenient({ options: optional(copyOptions) })),
+  triedWith: optional(text),
 });
 
-const result = withFields({
-  term: isCount,
-  transition: isCount,
-  action: isInteger,
+const result = lenient({
+  term: count,
+  transition: count,
+  action: integer,
   outcome: oneOf('done', 'failed', 'refused'),
-  rcCode: isInteger,
-  reason: nullable(isText),
+  rcCode: integer,
+  reason: nullable(text),
 });
 
 const proofMethod = nullable(oneOf('off', 'reset', 'fabric', 'watchdog', 'operator'));
 
-const fencingNote = withFields({
-  target: isName,
-  targetIncarnation: isCount,
+const fencingNote = lenient({
+  target: name,
+  targetIncarnation: count,
   method: proofMethod,
-  device: isText,
-  done: isFlag,
-  remainingMs: isCount,
+  device: text,
+  done: flag,
+  remainingMs: count,
 });
 
-const pledge = withFields({ term: isCount, votedFor: nullable(isName), index: isCount, entryTerm: isCount });
+const pledge = lenient({ term: count, votedFor: nullable(name), index: count, entryTerm: count });
 
-const SHAPES: Readonly<Record<PeerMessage['kind'], Shape>> = {
-  consensus: withFields({ body: anyRecord }),
-  membership: withFields({ body: anyRecord }),
-  leaseAsk: withFields({ incarnation: isCount, sentAtMs: isNumber }),
-  lease: withFields({ term: isCount, incarnation: isCount, sentAtMs: isNumber, quorumOffsetMs: isNumber }),
-  hello: withFields({
-    incarnation: isCount,
-    life: isName,
-    featureLevel: isCount,
-    watchdogMs: nullable(isCount),
-    watchdogRound: isCount,
+const message = byField('kind', {
+  consensus: lenient({ body: lenient({}) }),
+  membership: lenient({ body: lenient({}) }),
+  leaseAsk: lenient({ incarnation: count, sentAtMs: number }),
+  lease: lenient({ term: count, incarnation: count, sentAtMs: number, quorumOffsetMs: number }),
+  hello: lenient({
+    incarnation: count,
+    life: name,
+    featureLevel: count,
+    watchdogMs: nullable(count),
+    watchdogRound: count,
   }),
-  command: withFields({ token, afterIndex: isCount, action }),
-  barrier: withFields({ term: isCount, transition: isCount }),
-  records: withFields({
-    term: isCount,
+  command: lenient({ token, afterIndex: count, action }),
+  barrier: lenient({ term: count, transition: count }),
+  records: lenient({
+    term: count,
     order: oneOf('cleanup', 'reprobe', 'attribute', 'fail'),
-    resource: nullable(isText),
-    operation: nullable(isText),
-    name: nullable(isText),
-    value: nullable(isText),
-    dampenMs: optional(isCount),
+    resource: nullable(text),
+    operation: nullable(text),
+    name: nullable(text),
+    value: nullable(text),
+    dampenMs: optional(count),
   }),
-  received: withFields({ term: isCount, transition: isCount, actions: listOf(isInteger) }),
-  report: withFields({
-    term: isCount,
-    incarnation: isCount,
-    bootSince: optional(isCount),
-    afterOutage: optional(isFlag),
-    sequence: isCount,
-    full: isFlag,
-    unsolicited: isFlag,
-    obeyed: withFields({ term: isCount, transition: isCount }),
-    histories: listOf(history),
-    removed: listOf(isName),
-    attributes: nullable(isTextRecord),
-    dampening: optional(isCountRecord),
-    results: listOf(result),
-    inFlight: listOf(isText),
-    appliedIndex: isCount,
-    stateHash: isText,
-    fencings: optional(listOf(fencingNote, 1000)),
+  received: lenient({ term: count, transition: count, actions: list(integer) }),
+  report: lenient({
+    term: count,
+    incarnation: count,
+    bootSince: optional(count),
+    afterOutage: optional(flag),
+    sequence: count,
+    full: flag,
+    unsolicited: flag,
+    obeyed: lenient({ term: count, transition: count }),
+    histories: list(history),
+    removed: list(name),
+    attributes: nullable(textRecord),
+    dampening: optional(record(count, MAX_LIST)),
+    results: list(result),
+    inFlight: list(text),
+    appliedIndex: count,
+    stateHash: text,
+    fencings: optional(list(fencingNote, 1000)),
   }),
-  reportReceived: withFields({ term: isCount, incarnation: isCount, sequence: isCount }),
-  fence: withFields({
-    term: isCount,
-    attempt: isCount,
-    target: isName,
-    agent: isName,
-    action: isName,
-    targetName: isText,
-    targetArgument: nullable(isText),
+  reportReceived: lenient({ term: count, incarnation: count, sequence: count }),
+  fence: lenient({
+    term: count,
+    attempt: count,
+    target: name,
+    agent: name,
+    action: name,
+    targetName: text,
+    targetArgument: nullable(text),
     targetCheck: nullable(oneOf('list', 'status')),
-    parameters: isTextRecord,
-    timeoutMs: isCount,
-    device: optional(isName),
-    targetIncarnation: optional(isCount),
+    parameters: textRecord,
+    timeoutMs: count,
+    device: optional(name),
+    targetIncarnation: optional(count),
     proves: optional(proofMethod),
-    checkAction: optional(isText),
-    asksOnly: optional(isFlag),
+    checkAction: optional(text),
+    asksOnly: optional(flag),
   }),
-  fenceAnswer: withFields({ term: isCount, attempt: isCount, ok: isFlag, problem: isText }),
-  request: withFields({ id: isCount, request: withFields({ kind: isName }) }),
-  response: withFields({
-    id: isCount,
-    response: withFields({ ok: isFlag }),
-    appliedIndex: optional(isCount),
+  fenceAnswer: lenient({ term: count, attempt: count, ok: flag, problem: text }),
+  request: lenient({ id: count, request: lenient({ kind: name }) }),
+  response: lenient({
+    id: count,
+    response: lenient({ ok: flag }),
+    appliedIndex: optional(count),
   }),
-  leave: withFields({ incarnation: isCount, demote: isFlag }),
-  released: withFields({ incarnation: isCount }),
-  barred: withFields({ cluster: isName }),
-  pledge: withFields({ pledge }),
-  remembered: withFields({ peerId: isName, incarnation: isCount, life: isName, pledge: nullable(pledge) }),
-  continues: withFields({ after: isName }),
-  rosterAsk: withFields({ index: isCount }),
-  roster: withFields({
-    index: isCount,
-    members: listOf(withFields({ name: isName, peerId: isName, addresses: listOf(isName, 16) })),
+  leave: lenient({ incarnation: count, demote: flag }),
+  released: lenient({ incarnation: count }),
+  barred: lenient({ cluster: name }),
+  pledge: lenient({ pledge }),
+  remembered: lenient({ peerId: name, incarnation: count, life: name, pledge: nullable(pledge) }),
+  continues: lenient({ after: name }),
+  rosterAsk: lenient({ index: count }),
+  roster: lenient({
+    index: count,
+    members: list(lenient({ name, peerId: name, addresses: list(name, 16) })),
   }),
-  outdated: withFields({ peerId: isName, problem: isText }),
-};
+  outdated: lenient({ peerId: name, problem: text }),
+} satisfies Record<PeerMessage['kind'], unknown>);
 
 /** True if a decoded value is a message that a member may send. Unknown kinds are not. */
 export function isPeerMessage(value: unknown): value is PeerMessage {
-  const { kind } = value as { kind?: unknown };
-  if (typeof kind !== 'string' || !Object.hasOwn(SHAPES, kind)) return false;
-  return SHAPES[kind as PeerMessage['kind']](value);
+  return accepts(message, value);
 }
