@@ -1,5 +1,4 @@
 import { assert } from '@holdfast/ports';
-import { turnMs } from './election-turn.ts';
 import type { Entry, Snapshot } from './entry.ts';
 import type { Message, OutboundMessage } from './message.ts';
 import type { ResolvedConsensusOptions } from './options.ts';
@@ -8,7 +7,16 @@ import type { PersistQueue } from './persist-queue.ts';
 import type { Progress } from './progress.ts';
 import { findVoter } from './quorum/voters.ts';
 import type { ReplicatedLog } from './replicated-log.ts';
-import type { IncomingSnapshot } from './snapshot-receiving.ts';
+
+/** A leader's snapshot as far as it has come. */
+export interface IncomingSnapshot {
+  readonly leader: string;
+  readonly term: number;
+  readonly index: number;
+  readonly parts: number;
+  readonly texts: string[];
+  checksum: number;
+}
 
 /** A read that waits until a majority confirms the leader. */
 export interface PendingRead {
@@ -194,4 +202,18 @@ export function advanceCommit(core: Core, index: number): void {
   }
   core.commitIndex = index;
   core.undecidedSinceMs = index < core.log.lastIndex ? core.nowMs : undefined;
+}
+
+/**
+ * Part of the election timeout for which a member keeps to the candidate that it has encouraged: enough for a vote to
+ * reach two disks and for the first heartbeat to come back. Longer: a candidate that dies costs more. Shorter: slow
+ * disks and links split votes.
+ */
+const TURN_PART = 0.2;
+
+/** Time that one candidate has its turn: twice as long after each election that came to nothing. Milliseconds. */
+export function turnMs(core: Core): number {
+  const { electionTimeoutMinMs } = core.options;
+  const failed = Math.min(3, Math.max(0, core.term - core.ledTerm - 1));
+  return Math.min(electionTimeoutMinMs, electionTimeoutMinMs * TURN_PART * 2 ** failed);
 }

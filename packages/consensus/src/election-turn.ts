@@ -1,19 +1,5 @@
-import type { Core } from './core.ts';
+import { type Core, turnMs } from './core.ts';
 import type { PreVoteRequest } from './message.ts';
-
-/**
- * Part of the election timeout for which a member keeps to the candidate that it has encouraged: enough for a vote to
- * reach two disks and for the first heartbeat to come back. Longer: a candidate that dies costs more. Shorter: slow
- * disks and links split votes.
- */
-const TURN_PART = 0.2;
-
-/** Time that one candidate has its turn: twice as long after each election that came to nothing. Milliseconds. */
-export function turnMs(core: Core): number {
-  const { electionTimeoutMinMs } = core.options;
-  const failed = Math.min(3, Math.max(0, core.term - core.ledTerm - 1));
-  return Math.min(electionTimeoutMinMs, electionTimeoutMinMs * TURN_PART * 2 ** failed);
-}
 
 /** This member stands itself: it does not encourage others meanwhile. */
 export function takeTurn(core: Core): void {

@@ -7,10 +7,11 @@ import {
   resetElectionDeadline,
   setLeader,
   setRole,
+  turnMs,
   waitForOutcome,
 } from './core.ts';
 import { decidedTally, mayStand, otherVoters } from './deciding.ts';
-import { encourage, takeTurn, turnMs, waitForTurnMs } from './election-turn.ts';
+import { encourage, takeTurn, waitForTurnMs } from './election-turn.ts';
 import { becomeLeader } from './leadership.ts';
 import type { PreVoteReply, PreVoteRequest, TimeoutNow, VoteReply, VoteRequest } from './message.ts';
 

@@ -1,19 +1,9 @@
-import { advanceCommit, announceMembers, type Core, emit } from './core.ts';
+import { advanceCommit, announceMembers, type Core, emit, type IncomingSnapshot } from './core.ts';
 import { noteLeaderContact } from './election.ts';
 import type { Snapshot } from './entry.ts';
 import { acknowledge } from './following.ts';
 import type { SnapshotPart } from './message.ts';
 import { continueChecksum, emptyChecksum } from './snapshot-parts.ts';
-
-/** A leader's snapshot as far as it has come. */
-export interface IncomingSnapshot {
-  readonly leader: string;
-  readonly term: number;
-  readonly index: number;
-  readonly parts: number;
-  readonly texts: string[];
-  checksum: number;
-}
 
 /** Collects the parts of a snapshot in order; nothing of it counts before all are there. */
 export function onSnapshotPart(core: Core, from: string, message: SnapshotPart): void {

@@ -1,4 +1,5 @@
 import type { FencingLevel } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
 import { BackOff, type TriedOrder } from './back-off.ts';
 import { type FenceDevice, targetCheck, targetName } from './fence-device.ts';
 import { FenceLifecycle } from './fence-machine.ts';
@@ -62,7 +63,6 @@ interface Running {
   readonly timeoutAtMs: number;
 }
 
-const NEVER = Number.POSITIVE_INFINITY;
 const CALLER: readonly string[] = [''];
 
 /** All fence requests of one leader: delays, retries, action limits, back-off. Pure; time comes in as arguments. */

@@ -1,6 +1,5 @@
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
-import type { StoredState, StoreOperation } from '@holdfast/ports';
-import { assert } from '@holdfast/ports';
+import { assert, NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
 import type { AuditRecord, PageAuthority, PageToken, StatusReport } from '@holdfast/protocol';
 import { refusal } from './api/refusal.ts';
 import { FIRST_RECORD_KEY, type FirstRecord } from './first-record.ts';
@@ -15,7 +14,6 @@ import { readConsensus } from './replicated/stored-consensus.ts';
 import { RunningNode } from './running-node.ts';
 
 const INCARNATION_KEY = 'incarnation';
-const NEVER = Number.POSITIVE_INFINITY;
 const NO_HOLDERS: NodeInspection['holders'] = new Map();
 const NOTHING_REMEMBERED: NodeInspection['remembered'] = new Map();
 

@@ -1,11 +1,11 @@
 import { isMajority } from '@holdfast/consensus';
+import { NEVER } from '@holdfast/ports';
 import { endingTimeMs } from './member/ending-time.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
 
 /** Least time that a member has to leave when the whole cluster stops. Milliseconds. */
 const STOP_ALL_MS = 60_000;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** Drives the end of this incarnation: a shutdown, a proof against it in the log, or a shutdown that timed out. */
 export class Departure {

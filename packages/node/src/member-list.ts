@@ -1,11 +1,10 @@
-import type { TransportPeer } from '@holdfast/ports';
+import { NEVER, type TransportPeer } from '@holdfast/ports';
 import type { MemberContact, RosterAsk, RosterNews } from '@holdfast/protocol';
 import type { FirstRecord } from './first-record.ts';
 import type { NodeContext } from './node-context.ts';
 
 /** A member that has known no leader for so many detection times asks one after the other who the members are. */
 const ASK_AFTER = 3;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Keeps those who are watched and admitted in step with the member list in the log. A member whose log lies behind may

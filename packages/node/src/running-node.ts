@@ -1,6 +1,6 @@
 import { Membership } from '@holdfast/membership';
 import type { RevisionedConfiguration } from '@holdfast/model';
-import type { StoredState, StoreOperation } from '@holdfast/ports';
+import { NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
 import {
   type AuditRecord,
   type Envelope,
@@ -75,7 +75,6 @@ export interface RunningNodeInit {
   readonly raiseIncarnation: (to: number) => void;
 }
 
-const NEVER = Number.POSITIVE_INFINITY;
 /** Rounds of one settling; more mean that two parts of the node keep waking each other. */
 const MAX_ROUNDS = 10_000;
 
@@ -227,7 +226,6 @@ export class RunningNode {
       this.#lives.bidFarewell();
       return;
     }
-    const { attention } = this.#context;
     // Due work comes first: a member that was paused notices before it obeys what piled up (rule 7).
     this.#tickCores();
     switch (input.kind) {
@@ -242,45 +240,39 @@ export class RunningNode {
         break;
       case 'agentResult':
         this.#member.agentResult(input.result);
-        attention.wanted = true;
         break;
       case 'processEnded':
         this.#member.desk.processEnded(input.resource, nowMs);
-        attention.wanted = true;
         break;
       case 'fenceResult':
         if (!this.#context.fenceAgents.result(input.result) && !this.#tieBreak.result(input.result))
           this.#member.fenceResult(input.result);
-        attention.wanted = true;
         break;
       case 'computed':
         this.#seat.leadership?.planner.computed(input.token, input.result);
-        attention.wanted = true;
         break;
       case 'foreseen':
         this.#seat.leadership?.losses.foreseen(input.token, input.idle);
         this.#statusBoard.news();
-        attention.wanted = true;
         break;
       case 'request':
         this.#requests.accept(input.requestId, input.request);
-        attention.wanted = true;
         break;
       case 'watchdog':
         this.#member.watchdog(input.armedTimeoutMs);
-        attention.wanted = true;
         break;
       case 'witnessObject':
         this.#context.witnessObjects.answered(input.action, input.object, input.answer, nowMs);
-        attention.wanted = true;
         break;
       case 'shutdown':
         this.#departure.begin(input.timeoutMs);
-        attention.wanted = true;
         break;
       default:
         break;
     }
+    // Ticks, messages and gossip arrive on an idle node too. They wake the roles only if they change something.
+    if (input.kind !== 'tick' && input.kind !== 'message' && input.kind !== 'gossip')
+      this.#context.attention.wanted = true;
     this.settle(nowMs, wallMs);
   }
 

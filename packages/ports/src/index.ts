@@ -8,6 +8,7 @@ export * from './compliance/transport-compliance.ts';
 export * from './fence-runner.ts';
 export * from './log-entry.ts';
 export * from './logger.ts';
+export * from './never.ts';
 export * from './store.ts';
 export * from './transport.ts';
 export * from './watchdog.ts';

@@ -1,4 +1,4 @@
-import type { Author } from './control.ts';
+import type { Author } from './author.ts';
 
 /** The copy of a resource that has a name, as only one in the cluster does at a time. */
 export interface ClaimReport {

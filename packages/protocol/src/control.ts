@@ -1,4 +1,5 @@
 import type { ClusterInformation, ErrorCode } from '@holdfast/model';
+import type { Author } from './author.ts';
 import type { ClaimRequest } from './claim.ts';
 import type { PageTokenChange } from './page-token.ts';
 import type { SiteTicketChange } from './site-ticket.ts';
@@ -12,16 +13,6 @@ export interface ChangeOptions {
   readonly dryRun?: boolean;
   /** A dry run does not ask the agents. @default false */
   readonly force?: boolean;
-}
-
-/** The asker of something. The member that was asked says so: the kernel names the user to it. */
-export interface Author {
-  /** User at the other end of the control socket, and who logged in as that where the kernel knows. */
-  readonly user: string;
-  /** The member that was asked. */
-  readonly host: string;
-  /** The client's own word for what it does: a command line without secrets. */
-  readonly command: string;
 }
 
 /** Something that was changed or done to a machine, as every member remembers it. */

@@ -1,6 +1,7 @@
 /** @holdfast/protocol: what crosses a process boundary. See README.md. */
 
 export { errorResponse, httpStatus } from './api-error.ts';
+export type * from './author.ts';
 export type * from './claim.ts';
 export * from './cluster-event.ts';
 export * from './cluster-identity.ts';

@@ -1,4 +1,4 @@
-import type { Author } from './control.ts';
+import type { Author } from './author.ts';
 
 /** Leave for one person to use the page over the network, as the cluster keeps it: without the token itself. */
 export interface PageToken {

@@ -1,5 +1,5 @@
 import type { TicketChange, TicketLapse } from '@holdfast/model';
-import type { Author } from './control.ts';
+import type { Author } from './author.ts';
 
 /** Request to the leader: changes a ticket of this site (`rsc_ticket`), or with null forgets it. From level 4. */
 export interface SiteTicketChange {

@@ -1,15 +1,20 @@
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
+import type { FirstRecord } from '@holdfast/node';
+import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { readBootId } from './boot-id.ts';
-import type { MemberOptions } from './member.ts';
-import type { MemberAdapters } from './member-adapters.ts';
+import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 
 /** Facts with which the core of a member begins a life. */
 export function nodeOptions({
   configuration,
   first,
   identity,
-}: Pick<MemberOptions, 'configuration' | 'first' | 'identity'>): Parameters<MemberAdapters['createCore']>[0] {
+}: {
+  configuration: LocalConfiguration;
+  first: FirstRecord;
+  identity: DaemonIdentity;
+}): Parameters<MemberAdapters['createCore']>[0] {
   return {
     name: first.name,
     clusterUuid: first.clusterUuid,

@@ -1,8 +1,8 @@
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 
 /** Head start of each member in line for the leadership over the next. Milliseconds; a few round trips and syncs. */
 const TURN_MS = 40;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Passes suspicion of the leader on to consensus, one voter after the other in order of names, so that those who

@@ -1,5 +1,6 @@
 import { findVoter } from '@holdfast/consensus';
 import { privateAttribute } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
 import type { TransientAttributes } from '../member/transient-attributes.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
@@ -10,7 +11,6 @@ import { LOOK_MS, TROUBLE_MS } from './witness-objects.ts';
 const STORE_ATTRIBUTE = privateAttribute('witness-object');
 const REACHED = 'reached';
 const VANISHED = 'it was deleted from the store, and is being replaced';
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Each of two voters looks now and then at the witness object, and tells the others whether the store answers. A tie
@@ -27,8 +27,8 @@ export class StoreWatch implements TimedPart {
   }
 
   advance(): void {
-    const { replica, witnessObjects, wonObjects, nowMs } = this.#context;
-    wonObjects.advance(this.#context);
+    const { replica, witnessObjects, wonObjects, outbox, nowMs } = this.#context;
+    wonObjects.advance(replica, witnessObjects, outbox, nowMs);
     const { members } = replica.consensus.members;
     const { object } = members;
     this.#againAtMs = NEVER;

@@ -1,6 +1,6 @@
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
-import type { FenceResult } from '@holdfast/ports';
+import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
@@ -20,8 +20,6 @@ interface Together {
 }
 
 type Proof = Omit<NonNullable<SoleVoterFacts['proof']>, 'confirmedAt'>;
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Rule 9: of two voters, the one that proves the other powered off or reset goes on alone. The only place where a

@@ -1,11 +1,11 @@
 import type { SoleVoterNeeds } from '@holdfast/consensus';
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import { type TiePeer, tieTurn } from './tie-turn.ts';
 import { RETRY_MS } from './witness-objects.ts';
 
 /** Time that the one whose turn it is has to create the object, before the other one tries. Milliseconds. */
 const TURN_MS = 1000;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** Rule 19: creates the witness objects that decide between this member and the other one of two voters. */
 export class TieClaim {

@@ -5,7 +5,7 @@ import {
   type FenceOrder,
   type FenceOutcome,
 } from '@holdfast/fencing';
-import type { FenceResult } from '@holdfast/ports';
+import { type FenceResult, NEVER } from '@holdfast/ports';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import { tellFenceAgent } from '../member/fence-agent-ending.ts';
@@ -19,7 +19,6 @@ const LOOK_PAUSE_MS = 1000;
 const LOOK_TIMEOUT_MS = 20_000;
 /** An order that nobody waits for any more may still be carried out for so long. Milliseconds. */
 const LATE_MS = 20_000;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * After a failure: the question to the device that is under way, or when to ask again, or to give the order again.

@@ -1,10 +1,10 @@
 import { findVoter, type WitnessObject } from '@holdfast/consensus';
-import type { StoreOperation } from '@holdfast/ports';
-import type { NodeContext } from '../node-context.ts';
-import { TROUBLE_MS } from './witness-objects.ts';
+import { NEVER, type StoreOperation } from '@holdfast/ports';
+import type { Outbox } from '../outbox.ts';
+import type { Replica } from '../replicated/replica.ts';
+import { TROUBLE_MS, type WitnessObjects } from './witness-objects.ts';
 
 const WON_KEY = 'witness-won';
-const NEVER = Number.POSITIVE_INFINITY;
 
 interface WonTie {
   readonly objects: readonly WitnessObject[];
@@ -40,7 +40,7 @@ export class WonObjects {
     this.#persist([{ op: 'put', key: WON_KEY, value: won }]);
   }
 
-  advance({ replica, witnessObjects, outbox, nowMs }: NodeContext): void {
+  advance(replica: Replica, witnessObjects: WitnessObjects, outbox: Outbox, nowMs: number): void {
     this.#againAtMs = NEVER;
     if (this.#won === undefined || replica.appliedIndex < this.#won.index) return;
     const { objects, loser } = this.#won;

@@ -1,5 +1,5 @@
 import type { Message, Pledge } from '@holdfast/consensus';
-import type { StoreOperation } from '@holdfast/ports';
+import { NEVER, type StoreOperation } from '@holdfast/ports';
 import type { Envelope, PeerMessage, PledgeNews, RememberedLife } from '@holdfast/protocol';
 import type { LeaseDesk } from '../authority/lease-desk.ts';
 import type { LeaderSeat } from '../leader/leader-seat.ts';
@@ -14,7 +14,6 @@ export const OUTDATED_KEY = 'outdated';
 const HELD_PARTS = 500;
 /** Time that a member with an outdated store has to tell the others before its process ends. Milliseconds. */
 const FAREWELL_MS = 1000;
-const NEVER = Number.POSITIVE_INFINITY;
 /** A pledge is told with so many heartbeats after it changed, and with every tenth. */
 const FRESH_BEATS = 3;
 const REPEAT_BEATS = 10;

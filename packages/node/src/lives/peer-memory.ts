@@ -1,11 +1,10 @@
 import { joinPledges, type Pledge } from '@holdfast/consensus';
-import type { StoreOperation } from '@holdfast/ports';
+import { NEVER, type StoreOperation } from '@holdfast/ports';
 
 /** Key of the record with what this member remembers of the others. */
 const PEER_LIVES_KEY = 'peer-lives';
 /** New pledges are written this long after they were heard, all in one record. Milliseconds. */
 const FLUSH_MS = 1000;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** Memory of another member: its newest life, and what its lives have promised (rule 16). */
 export interface RememberedPeer {

@@ -1,6 +1,6 @@
 import type { GraphAction } from '@holdfast/model';
 import { metaValues } from '@holdfast/model';
-import type { AgentResult, FenceResult } from '@holdfast/ports';
+import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, FenceCommand, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-desk.ts';
@@ -26,8 +26,6 @@ export interface LocalMemberParts {
   /** First life on this boot of the machine; 0: not known. */
   readonly bootSince: number;
 }
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** The member role of a node: obeys the leader, reports to it, and looks after itself without one. */
 export class LocalMember implements MemberFacts {

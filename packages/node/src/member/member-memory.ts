@@ -1,4 +1,4 @@
-import type { StoreOperation } from '@holdfast/ports';
+import { NEVER, type StoreOperation } from '@holdfast/ports';
 import { type AgentOf, isSameAgent } from './agent-knowledge.ts';
 import type { RememberedResource } from './remembered-resource.ts';
 import type { ResourceSlot } from './resource-slot.ts';
@@ -23,7 +23,6 @@ const ATTRIBUTES_KEY = 'member/attributes';
 const RESOURCE_PREFIX = 'member/resource/';
 /** Changes are collected this long before they are written: a start of hundreds is few writes. Milliseconds. */
 const COLLECT_MS = 200;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Node-owned state on this member's disk (DESIGN section 5): fail counts and other transient attributes, and of the

@@ -1,3 +1,4 @@
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
 
@@ -20,8 +21,6 @@ export interface WatchdogWord {
   readonly watchdogMs: number | null;
   readonly watchdogRound: number;
 }
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Rule 11: arms this host's watchdog as `fencing-watchdog-timeout` asks, feeds it, and has the log say so. Others count

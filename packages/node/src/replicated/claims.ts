@@ -1,7 +1,6 @@
 import type { ClaimReport } from '@holdfast/protocol';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import type { MemberRecord } from './member-record.ts';
-import type { SnapshotData } from './snapshot-data.ts';
 
 /** More names are not kept. */
 export const MOST_CLAIMS = 1000;
@@ -70,14 +69,14 @@ export class Claims {
   }
 
   /** Older snapshots lack these fields. */
-  restore({ claims = [], newestClaim = 0 }: Pick<SnapshotData, 'claims' | 'newestClaim'>): void {
+  restore({ claims = [], newestClaim = 0 }: ClaimsSnapshot): void {
     this.#byName.clear();
     for (const claim of claims) this.#byName.set(claim.name, claim);
     this.#newest = Math.max(newestClaim, ...claims.map(({ index }) => index));
   }
 
   /** Part of a snapshot; none while there are none, so that older members can read it. */
-  toSnapshot(): Pick<SnapshotData, 'claims' | 'newestClaim'> {
+  toSnapshot(): ClaimsSnapshot {
     return {
       ...(this.#byName.size > 0 ? { claims: [...this.#byName.values()] } : {}),
       ...(this.#newest > 0 ? { newestClaim: this.#newest } : {}),
@@ -95,4 +94,12 @@ export function claimReport(claim: Claim | undefined): ClaimReport | null {
   if (!claim) return null;
   const { name, node, copy, value } = claim;
   return { name, node, copy, value };
+}
+
+/** The fields of a snapshot that hold the claims. */
+export interface ClaimsSnapshot {
+  /** Absent when there are none, as below level 4. */
+  readonly claims?: readonly Claim[];
+  /** Log index of the newest claim, even if it has ended. Absent before the first, and before version 0.10.0. */
+  readonly newestClaim?: number;
 }

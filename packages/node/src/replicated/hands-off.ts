@@ -1,5 +1,6 @@
 import type { ClusterInformation, NodeState, Resource } from '@holdfast/model';
 import { RUNNING_CLUSTER, unpackCluster } from '@holdfast/policy-engine';
+import { NEVER } from '@holdfast/ports';
 import { holdingSubject } from './configuration-facts.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
@@ -23,8 +24,6 @@ interface Reading {
   readonly fromMs: number;
   readonly untilMs: number;
 }
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Rule 21: says what the configuration tells the cluster to leave alone. The policy engine does the reading, so

@@ -1,3 +1,4 @@
+import { NEVER } from '@holdfast/ports';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 
 /**
@@ -17,7 +18,6 @@ const UNHURRIED: ReadonlySet<ReplicatedCommand['kind']> = new Set([
   'configureStaged',
   'unstage',
 ]);
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** Called once a proposal is decided: its outcomes, or null when it may or may not have been applied. */
 export type Decided = (outcomes: readonly CommandOutcome[] | null) => void;

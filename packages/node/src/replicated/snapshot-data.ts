@@ -5,7 +5,7 @@ import {
   type TicketState,
 } from '@holdfast/model';
 import type { AuditRecord, PageAuthority, PageToken, RecoveryReport } from '@holdfast/protocol';
-import type { Claim } from './claims.ts';
+import type { ClaimsSnapshot } from './claims.ts';
 import type { Holder } from './command.ts';
 import type { Invitation, MemberRecord, ProofRecord } from './member-record.ts';
 import type { ReplacedIdentity } from './replaced-identities.ts';
@@ -13,7 +13,7 @@ import type { Retirement } from './retirement.ts';
 import type { OwnAttributes } from './told-attributes.ts';
 
 /** Content of a snapshot of the replicated state, as JSON. */
-export interface SnapshotData<C = unknown> {
+export interface SnapshotData<C = unknown> extends ClaimsSnapshot {
   readonly members: readonly MemberRecord[];
   /** Invitations that are not used yet. */
   readonly tickets: readonly Invitation[];
@@ -28,10 +28,6 @@ export interface SnapshotData<C = unknown> {
   readonly pageAuthority?: PageAuthority;
   /** Absent when there are none, as below level 4. */
   readonly siteTickets?: readonly TicketState[];
-  /** Absent when there are none, as below level 4. */
-  readonly claims?: readonly Claim[];
-  /** Log index of the newest claim, even if it has ended. Absent before the first, and before version 0.10.0. */
-  readonly newestClaim?: number;
   /** Absent when there are none, and before version 0.10.0. */
   readonly retired?: readonly Retirement[];
   readonly configuration: C;

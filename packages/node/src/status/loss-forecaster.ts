@@ -1,4 +1,5 @@
 import { levelSteps } from '@holdfast/fencing';
+import { NEVER } from '@holdfast/ports';
 import type { LossForecast, LostService } from '@holdfast/protocol';
 import { reachesStore } from '../authority/store-watch.ts';
 import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
@@ -21,7 +22,6 @@ import {
 const QUIET_MS = 500;
 /** Between two rounds it rests so many times as long as one took: at most a fifth of a processor in a large cluster. */
 const REST = 4;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** Parts of the leader that the forecast needs. */
 export interface ForecastSources {

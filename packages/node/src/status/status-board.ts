@@ -1,3 +1,4 @@
+import { NEVER } from '@holdfast/ports';
 import { isOutdated, type StatusReport, warningFields, warningsOf } from '@holdfast/protocol';
 import type { Outbox } from '../outbox.ts';
 import type { LeaderView } from './leader-view.ts';
@@ -19,7 +20,6 @@ const PART_OF_TIME = 1 / 20;
 const OLDEST_PER_RESOURCE_MS = 5;
 /** An unchanged status is repeated this often, so that its age stays small. Milliseconds. */
 const REPEAT_MS = 5000;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** Parts of a member that its status is made of. */
 export interface StatusSources {

@@ -1,4 +1,5 @@
 import { isTrue, LAPSE_ATTRIBUTE, type TicketLapse, type TicketState, ticketExpiryMs } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
 import type { Hello, MemberReport } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
@@ -12,7 +13,6 @@ export interface RevokerParts {
   readonly replan: (reason: string) => void;
 }
 
-const NEVER = Number.POSITIVE_INFINITY;
 /** The wall clock can be stepped, so an expiry is checked at least this often. Milliseconds. */
 const POLL_MS = 5000;
 /** How long a new leader waits for the report of a node that sends heartbeats, in detection times. */

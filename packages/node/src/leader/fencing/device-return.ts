@@ -1,10 +1,10 @@
 import type { FenceDevice } from '@holdfast/fencing';
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import { ANSWER_GRACE_MS, askDevice, type DeviceQuestion, endQuestion } from './device-question.ts';
 
 /** Numbers of these questions: above those that fencing comes to in one term, and below those of trials. */
 const FIRST_ATTEMPT = 2 ** 39;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** Wait for an order about one target. */
 interface Wait {

@@ -1,5 +1,6 @@
 import { type FenceDevice, levelSteps } from '@holdfast/fencing';
 import { withoutSecretValues } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import type { TimedPart } from '../../timed-part.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
@@ -19,7 +20,6 @@ const PACE_MS = 1000;
 const CALM_MS = 10_000;
 /** Trials at the same time, all but one of devices that hang. */
 const MOST_TRIALS = 8;
-const NEVER = Number.POSITIVE_INFINITY;
 /** Numbers of trials begin far above those that fencing comes to in one term. */
 const FIRST_ATTEMPT = 2 ** 40;
 

@@ -1,4 +1,5 @@
 import { findVoter } from '@holdfast/consensus';
+import { NEVER } from '@holdfast/ports';
 import type { Hello } from '@holdfast/protocol';
 import type { LeaseDesk } from '../../authority/lease-desk.ts';
 import type { NodeContext } from '../../node-context.ts';
@@ -23,8 +24,6 @@ interface Leaver {
   readonly record: MemberRecord;
   readonly keeps: readonly string[];
 }
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** The leader's care for the member list: who is admitted, lost or leaving (rules 6, 11, 13, 17). */
 export class Admissions {

@@ -1,3 +1,4 @@
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import { attributeChanges, type OwnAttributes } from '../../replicated/told-attributes.ts';
 import { mattersForPlacement } from '../transitions/placement-attributes.ts';
@@ -6,7 +7,6 @@ import type { MemberBoard } from './member-board.ts';
 
 /** Feature level from which on the log holds the attributes that members have until their next boot. */
 const LEVEL = 2;
-const NEVER = Number.POSITIVE_INFINITY;
 /** Counts of failures are the leader's business; a storm of them is none of the log's. */
 const OWN_BUSINESS = /^(fail-count|last-failure)-/;
 

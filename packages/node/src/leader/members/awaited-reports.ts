@@ -1,9 +1,9 @@
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberBoard } from './member-board.ts';
 
 /** So long a plan waits for the report of a member that can have nothing, in detection times. */
 const PATIENCE = 3;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** First reports of acknowledged members to this leader, for which plans wait. */
 export class AwaitedReports {

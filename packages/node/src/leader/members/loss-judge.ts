@@ -1,3 +1,4 @@
+import { NEVER } from '@holdfast/ports';
 import type { LeaseDesk } from '../../authority/lease-desk.ts';
 import { majoritySinceMs } from '../../authority/majority-contact.ts';
 import type { NodeContext } from '../../node-context.ts';
@@ -15,7 +16,6 @@ const UNREACHABLE_FACTOR = 5;
 const FOLLOWING_FACTOR = 20;
 /** So long after it came a machine may still be busy with its boot, probes and first starts, in detection times. */
 const SETTLING_FACTOR = 10;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** A member's time out of reach, as it was when it began. */
 interface Silence {

@@ -1,4 +1,5 @@
 import type { WitnessObject } from '@holdfast/consensus';
+import { NEVER } from '@holdfast/ports';
 import { LOOK_MS, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '../../authority/witness-objects.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { TimedPart } from '../../timed-part.ts';
@@ -6,7 +7,6 @@ import type { TimedPart } from '../../timed-part.ts';
 /** How long the result of a store's trial stays valid. Milliseconds. */
 const TRIED_MS = 3_600_000;
 const AGAIN_MS = 1000;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * The leader's care for the witness object of two voters (rule 19): their list names one as long as the configuration

@@ -1,10 +1,10 @@
 import { findVoter, type Voter } from '@holdfast/consensus';
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 
 /** Longest wait for the old identity of a name to be removed. Milliseconds. */
 const REPLACE_MS = 10_000;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** True if a member is admitted and heard. */
 export function isPresent({ replica, membership }: NodeContext, name: string): boolean {

@@ -1,4 +1,5 @@
 import type { ResourceHistory } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
 import { newestRecord, provesStopped } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding } from '../../replicated/command.ts';
@@ -7,8 +8,6 @@ import { isInterrupted, withFailedMigration } from '../engine-input/interrupted-
 import type { BoardEntry, MemberBoard } from '../members/member-board.ts';
 import type { TransitionsUnderWay } from '../transitions/transitions-under-way.ts';
 import { judge } from './holding-evidence.ts';
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * A live migration is carried out on the source, and a virtual machine may be on the target with the first half:

@@ -1,3 +1,4 @@
+import { NEVER } from '@holdfast/ports';
 import { isProbe } from '@holdfast/transition';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
@@ -14,7 +15,6 @@ export interface Conclusion {
   readonly progress: number;
 }
 
-const NEVER = Number.POSITIVE_INFINITY;
 const BACK_OFF_MS = 100;
 const BACK_OFF_MAX_MS = 5000;
 /** Plans for configuration changes alone are made at least this far apart. Milliseconds. */

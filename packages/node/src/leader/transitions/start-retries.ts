@@ -1,4 +1,5 @@
 import { type ClusterInformation, metaValues, parseDurationMs } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
@@ -50,7 +51,6 @@ export interface RetryPlanner {
 const LONGEST_PAUSE_MS = 15 * 60_000;
 /** Time that a resource has to run beyond its last pause before its pauses begin anew. Milliseconds. */
 const WELL_MS = 60_000;
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * `start-retry-interval`: a resource that has failed on every node that may run it is tried again, after a pause that
