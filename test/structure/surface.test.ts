@@ -1,40 +1,41 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from './source-files.ts';
 import { surfaceLines } from './surface-lines.ts';
 
-/** One file for each release; that of the version in package.json is the present one's. */
-const FOLDER = join(ROOT, 'test/structure/surface');
+/** One line for each public name: the version that introduced it, a tab, and the name. */
+const FILE = join(ROOT, 'test/structure/surface.txt');
 const version: string = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')).version;
 
 describe('the public surface', () => {
-  let now: string[] = [];
+  const since = new Map<string, string>();
+  let current: string[] = [];
   beforeAll(async () => {
-    now = await surfaceLines();
-    expect(now.length).toBeGreaterThan(500);
-    if (process.env.HOLDFAST_REWRITE === '1')
-      writeFileSync(join(FOLDER, `${version}.txt`), `${now.join('\n')}\n`);
+    for (const line of readFileSync(FILE, 'utf8').trim().split('\n')) {
+      const [release = '', name = ''] = line.split('\t');
+      since.set(name, release);
+    }
+    current = await surfaceLines();
+    expect(current.length).toBeGreaterThan(500);
+    if (process.env.HOLDFAST_REWRITE !== '1') return;
+    // Names of the version in development may still be withdrawn. Names of a release may not.
+    for (const [name, release] of since) if (release === version) since.delete(name);
+    for (const name of current) if (!since.has(name)) since.set(name, version);
+    const lines = [...since.keys()].sort().map((name) => `${since.get(name)}\t${name}\n`);
+    writeFileSync(FILE, lines.join(''));
   });
 
-  const recorded = readdirSync(FOLDER).map((name) => name.replace(/\.txt$/, ''));
-
-  it.each(recorded)('has all that %s had', (release) => {
-    const known = new Set(now);
-    const released = readFileSync(join(FOLDER, `${release}.txt`), 'utf8')
-      .trim()
-      .split('\n');
+  it('has every name of every earlier version', () => {
+    const present = new Set(current);
     expect(
-      released.filter((line) => !known.has(line)),
-      'users have these: they go on working',
+      [...since].filter(([name]) => !present.has(name)),
+      'users rely on these names, so they must keep working',
     ).toEqual([]);
   });
 
-  it('is written down for this version', () => {
-    const written = readFileSync(join(FOLDER, `${version}.txt`), 'utf8')
-      .trim()
-      .split('\n');
-    const added = now.filter((line) => !written.includes(line));
-    expect(added, 'new: write it down with HOLDFAST_REWRITE=1').toEqual([]);
+  it('has no name that is missing from surface.txt', () => {
+    const added = current.filter((name) => !since.has(name));
+    expect(added, 'record new names with HOLDFAST_REWRITE=1').toEqual([]);
   });
 });
