@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import { afterEach, describe, expect, test } from 'vitest';
+import { release } from 'node:os';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { kernelEnds } from '../../src/spawner/kernel-ends.ts';
 import { PolledEnds } from '../../src/spawner/polled-ends.ts';
 
@@ -16,14 +17,23 @@ function sleeper(): { readonly pid: number; end(): void } {
   return { pid: child.pid!, end: () => void child.kill('SIGKILL') };
 }
 
+const [major = 0, minor = 0] = release().split('.').map(Number);
+const hasPidfds = process.platform === 'linux' && (major > 5 || (major === 5 && minor >= 3));
 const kernel = kernelEnds();
 
 describe.each([
-  { how: 'told by the kernel', ends: kernel },
-  { how: 'looked for', ends: new PolledEnds() },
-])('ends of processes that are $how', ({ ends }) => {
+  { how: 'told by the kernel', ends: kernel, isSupported: hasPidfds },
+  { how: 'looked for', ends: new PolledEnds(), isSupported: true },
+])('ends of processes that are $how', ({ ends: created, isSupported }) => {
+  beforeEach(({ skip }) => skip(!isSupported, 'pidfd_open(2) needs Linux 5.3'));
+
+  function watcher() {
+    if (created === undefined) throw new Error('the kernel has pidfds, but the watcher could not be created');
+    return created;
+  }
+
   test('are heard of once, of those that are still watched', async () => {
-    if (ends === undefined) return;
+    const ends = watcher();
     const ended: string[] = [];
     const [first, second, third] = [sleeper(), sleeper(), sleeper()];
     ends.watch(first.pid, () => ended.push('first'));
@@ -39,7 +49,7 @@ describe.each([
   });
 
   test('are heard of when they were before', async () => {
-    if (ends === undefined) return;
+    const ends = watcher();
     const gone = sleeper();
     gone.end();
     await expect.poll(() => readdirSync('/proc').includes(String(gone.pid))).toBe(false);
