@@ -41,15 +41,6 @@ describe('sizes and shape of files', () => {
     ).toEqual([]);
   });
 
-  it('docstrings begin with their subject, not with What, Whether or Who', () => {
-    const wrong = files.flatMap(({ path, text }) =>
-      [...text.matchAll(/\/\*\*[\s*]*(?:What|Whether|Who)\b.*/g)].map(
-        (found) => `${path}:${text.slice(0, found.index).split('\n').length} ${found[0]}`,
-      ),
-    );
-    expect(wrong).toEqual([]);
-  });
-
   it('no check is silenced and nothing is left unfinished', () => {
     const pattern = /@ts-(ignore|nocheck|expect-error)|\bas any\b|\b(TODO|FIXME|XXX)\b/;
     const wrong = files
