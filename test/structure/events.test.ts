@@ -7,7 +7,7 @@ it('events with typed fields are told by the node core only, where the compiler 
   const names = [...list.matchAll(/^ {2}'?([a-z-]+)'?: true,$/gm)].map((match) => match[1]);
   expect(names.length).toBeGreaterThan(10);
   // Drills are no matter of the node core; their one event is made where its fields are.
-  const own = /^packages\/((node|protocol|client)\/|daemon\/src\/drills\/drill-desk\.ts)/;
+  const own = /^packages\/((node|protocol|client)\/|observe\/src\/drills\/)/;
   const others = files.filter(({ path }) => !own.test(path));
   const found = others.flatMap(({ path, text }) =>
     [...text.matchAll(/^\s+event: '([a-z-]+)',$/gm)]

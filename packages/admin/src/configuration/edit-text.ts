@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { readTextFile } from './read-input.ts';
 
+/** The result of an editor session, with the temporary file that holds it. */
 export interface EditedText {
   readonly text: string;
   readonly file: string;

@@ -145,6 +145,7 @@ export function writeMemberConfiguration(
   writeFileSync(member.configFile, `${JSON.stringify(configuration, null, 2)}\n`);
 }
 
+/** Replaces the record of the development cluster in `directory` atomically. */
 export function writeDevRecord(directory: string, record: DevRecord): void {
   const path = join(directory, 'cluster.json');
   writeFileSync(`${path}.new`, JSON.stringify(record, null, 2));

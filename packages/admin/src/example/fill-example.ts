@@ -3,6 +3,7 @@ import type { Example, Placeholder } from './read-example.ts';
 
 /** A value for all machines, or one for each; `none` for what there need not be. */
 export type ExampleValue = string | readonly string[] | typeof NONE;
+/** The values for the placeholders of an example, by name. */
 export type ExampleValues = ReadonlyMap<string, ExampleValue>;
 
 /** There is no such thing. */

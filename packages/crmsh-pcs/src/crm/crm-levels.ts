@@ -110,6 +110,7 @@ export const LEVELS: Readonly<Record<string, ReadonlyMap<string, string>>> = {
 /** Levels that crmsh has within `configure`, too: a draft waits there. */
 export const LEVELS_IN_CONFIGURE: readonly string[] = ['ra', 'cib', 'history', 'cibstatus', 'template'];
 
+/** Maps each top-level crmsh command, and its aliases, to the command that implements it. */
 export const ROOT: ReadonlyMap<string, string> = new Map([
   ['status', 'status'],
   ['st', 'status'],

@@ -13,6 +13,7 @@ export interface PlanJob {
   readonly events: InjectedEvents;
 }
 
+/** The policy thread's response to a `PlanJob`. */
 export interface PlanDone {
   readonly kind: 'plan';
   readonly plan: Plan;
