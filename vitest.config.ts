@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { LONGEST } from './scripts/test-phases.mjs';
+import { LONGEST } from './scripts/test-tiers.mjs';
 
 const manifest = readFileSync(new URL('package.json', import.meta.url), 'utf8');
 const pinned: string = JSON.parse(manifest).dependencies.node;
@@ -31,7 +31,7 @@ export default defineConfig({
   resolve: { conditions: ['source'] },
   ssr: { resolve: { conditions: ['source'], externalConditions: ['source'] } },
   test: {
-    include: ['packages/*/test/**/*.test.ts', 'test/*/**/*.test.ts', 'resource-agents/**/*.test.ts'],
+    include: ['packages/*/test/**/*.test.ts', 'test/*/**/*.test.ts', 'resource-agents/test/**/*.test.ts'],
     // Generous: many tests start real processes, and a busy machine makes those slow, not wrong.
     testTimeout: 90_000,
     hookTimeout: 90_000,

@@ -1,6 +1,7 @@
 // The entry of npm's scripts, such as `npm start` and `npm test`: does all set-up, then runs the real thing on the pinned Node.
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { randomInt } from 'node:crypto';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { packageAll } from './package.mjs';
@@ -14,12 +15,21 @@ import {
   runOrExit,
   say,
 } from './setup.mjs';
-import { PHASES } from './test-phases.mjs';
+import { filesOf, testTiers } from './test-tiers.mjs';
 
 const DEV_PROGRAM = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
 
 const [command, ...args] = process.argv.slice(2);
-const COMMANDS = { start, test, build, package: pack, prepare: prepareInstalled, libraries };
+const COMMANDS = {
+  start,
+  test: (rest) => test('quick', rest),
+  'test:system': (rest) => test('system', rest),
+  'test:soak': (rest) => test('soak', rest),
+  build,
+  package: pack,
+  prepare: prepareInstalled,
+  libraries,
+};
 const run = COMMANDS[command];
 if (!run) {
   say(`unknown command ${command}; known: ${Object.keys(COMMANDS).join(', ')}`);
@@ -69,37 +79,47 @@ async function pack(words) {
   packageAll(arch);
 }
 
-async function test(rest) {
+/** Runs a tier. Arguments select test files: from all of them for `npm test`, otherwise from those of the tier. */
+async function test(tier, selection) {
   await build();
-  if (rest.length > 0) return runOrExit(PINNED_NODE, [vitest(), 'run', ...rest]);
-  checkTests();
+  if (tier === 'quick' && selection.length > 0)
+    return runOrExit(PINNED_NODE, [vitest(), 'run', ...selection]);
+  if (tier === 'quick') checkTests();
+  const seed = Number(process.env.HOLDFAST_SEED ?? randomInt(1_000_000));
+  const selected = testFiles().filter(
+    (file) => selection.length === 0 || selection.some((part) => file.includes(part)),
+  );
+  const phases = testTiers(seed)[tier].filter((phase) => filesOf(phase, selected).length > 0);
+  if (phases.length === 0) {
+    say(`no file of the ${tier} tests matches "${selection.join(' ')}"`);
+    process.exit(64);
+  }
+  if (tier === 'soak') say(`the seed is ${seed}; set HOLDFAST_SEED=${seed} to repeat this run`);
   const totals = { passed: 0, failed: 0, skipped: 0, failures: [] };
   let broken = false;
   const reports = mkdtempSync(join(tmpdir(), 'holdfast-test-'));
-  mkdirSync(reports, { recursive: true });
-  for (const phase of PHASES) {
+  for (const [index, phase] of phases.entries()) {
     say(`tests: ${phase.name}`);
-    const beganMs = performance.now();
-    const report = join(reports, `${phase.folders.length}-${phase.workers}-${phase.name.slice(0, 4)}.json`);
+    const startedMs = performance.now();
+    const report = join(reports, `${index}.json`);
     const result = spawnSync(
       PINNED_NODE,
       [
         vitest(),
         'run',
-        ...phase.folders,
-        ...(phase.without ?? []).map((path) => `--exclude=${path}`),
+        // vitest matches a relative path as a substring, which would select other files too.
+        ...filesOf(phase, selected).map((file) => join(ROOT, file)),
         `--maxWorkers=${phase.workers}`,
-        ...(phase.shared ? ['--no-isolate'] : []),
-        '--passWithNoTests',
+        ...(phase.sharesProcess ? ['--no-isolate'] : []),
         '--reporter=default',
         '--reporter=json',
         `--outputFile.json=${report}`,
       ],
-      { cwd: ROOT, stdio: ['ignore', 'inherit', 'inherit'] },
+      { cwd: ROOT, env: { ...phase.env, ...process.env }, stdio: ['ignore', 'inherit', 'inherit'] },
     );
     broken ||= result.status !== 0;
     addTotals(totals, report, phase.name);
-    say(`tests: ${phase.name} took ${Math.round((performance.now() - beganMs) / 1000)} s`);
+    say(`tests: ${phase.name} took ${Math.round((performance.now() - startedMs) / 1000)} s`);
   }
   rmSync(reports, { recursive: true, force: true });
   // At the end, since those who keep only the last lines of a long output must find it there.
@@ -118,6 +138,16 @@ function checkTests() {
     '--diagnostic-level=error',
     ROOT,
   ]);
+}
+
+function testFiles() {
+  const packages = readdirSync(join(ROOT, 'packages')).map((name) => `packages/${name}/test`);
+  return [...packages, 'resource-agents/test', 'test']
+    .filter((directory) => existsSync(join(ROOT, directory)))
+    .flatMap((directory) =>
+      readdirSync(join(ROOT, directory), { recursive: true }).map((file) => join(directory, file)),
+    )
+    .filter((file) => file.endsWith('.test.ts'));
 }
 
 function vitest() {

@@ -42,7 +42,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
   const reason =
     noNamespaces() ??
     (existsSync(server) ? undefined : `${name} is not installed`) ??
-    (IS_SHORT && database !== ownPostgres ? 'it takes minutes (HOLDFAST_EVENTS=all)' : undefined);
+    (IS_SHORT && database !== ownPostgres ? 'it takes minutes (npm run test:soak)' : undefined);
   if (reason) console.warn(`db commands on ${name}: skipped, ${reason}`);
 
   describe.skipIf(reason)(`db commands on ${name}`, { timeout: LONGEST_MS }, () => {

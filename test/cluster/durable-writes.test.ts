@@ -8,7 +8,7 @@ import { pause, until } from './namespaces/run-command.ts';
 import { randomNumbers } from './random-numbers.ts';
 
 /** kill -9 at so many random points. */
-const KILLS = Number(process.env.HOLDFAST_KILLS ?? 100);
+const KILLS = Number(process.env.HOLDFAST_KILLS ?? 25);
 const WRITERS = 3;
 
 /** One write: a node attribute block named after it, so that every acknowledged write can be found again. */

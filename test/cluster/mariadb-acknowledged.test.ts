@@ -11,7 +11,7 @@ import { pause, until } from './namespaces/run-command.ts';
 const reason =
   noNamespaces() ??
   (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`acknowledged commits of MariaDB: skipped, ${reason}`);
 
 const SETTINGS = `

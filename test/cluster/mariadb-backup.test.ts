@@ -11,7 +11,7 @@ const TOOL = '/usr/bin/mariadb-backup';
 const reason =
   noNamespaces() ??
   (existsSync('/usr/sbin/mariadbd') && existsSync(TOOL) ? undefined : 'mariadb-backup is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`MariaDB replicas from backups: skipped, ${reason}`);
 
 const LARGE_ROW = `

@@ -8,7 +8,7 @@ import { pause, until } from './namespaces/run-command.ts';
 const reason =
   noNamespaces() ??
   (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`failures of MariaDB: skipped, ${reason}`);
 
 /** Made by hand before there was a cluster, without a binary log. */

@@ -12,7 +12,7 @@ import { pause, until } from './namespaces/run-command.ts';
 const reason =
   noNamespaces() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`passwords and connection limits of PostgreSQL: skipped, ${reason}`);
 
 const MAX_CONNECTIONS = 10;

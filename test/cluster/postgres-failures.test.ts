@@ -9,7 +9,7 @@ import { pause, until } from './namespaces/run-command.ts';
 const reason =
   noNamespaces() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`failures of PostgreSQL: skipped, ${reason}`);
 
 /** The log of the first machine has a small disk of its own. */

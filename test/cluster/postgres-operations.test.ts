@@ -12,7 +12,7 @@ import { until } from './namespaces/run-command.ts';
 const reason =
   noNamespaces() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`slots, tablespaces and the lag limit of PostgreSQL: skipped, ${reason}`);
 const version = reason
   ? 0

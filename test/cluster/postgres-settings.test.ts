@@ -11,7 +11,7 @@ import { pause, until } from './namespaces/run-command.ts';
 const reason =
   noNamespaces() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`settings of PostgreSQL: skipped, ${reason}`);
 
 /** A database from before the cluster: it has an unlogged table, and was once restored to a point in time. */

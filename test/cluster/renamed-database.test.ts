@@ -13,7 +13,7 @@ const WATCH_MS = 35_000;
 const reason =
   noNamespaces() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`a renamed database: skipped, ${reason}`);
 
 describe.skipIf(reason)('a renamed PostgreSQL database', { timeout: 400_000 }, () => {

@@ -15,7 +15,7 @@ const DATABASES = [
 const LONGEST_MS = 600_000;
 const reason =
   noNamespaces() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`databases whose machines are all in trouble: skipped, ${reason}`);
 
 /** Failures that more than the machine of the promoted copy takes part in. */

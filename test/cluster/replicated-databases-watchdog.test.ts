@@ -16,7 +16,7 @@ const DATABASES = [
 const LONGEST_MS = 600_000;
 const reason =
   noNamespaces() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`databases on machines with a watchdog: skipped, ${reason}`);
 
 /** The power device is dead all the time, so that the others have nothing but the watchdog's time to count on. */

@@ -12,7 +12,7 @@ const APART_MS = 3000;
 
 const reason =
   noNamespaces() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes many minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes many minutes (npm run test:soak)');
 if (reason) console.warn(`restarted switches: skipped, ${reason}`);
 
 describe.skipIf(reason).each([3, 5, 2])('%i machines on one switch, with their power control', (count) => {

@@ -35,7 +35,7 @@ exit 0`;
 
 const reason =
   noNamespaces() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes a minute (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes a minute (npm run test:soak)');
 if (reason) console.warn(`a returning machine: skipped, ${reason}`);
 
 describe.skipIf(reason)('a machine that comes back with an agent that hangs', () => {

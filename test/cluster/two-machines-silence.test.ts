@@ -7,7 +7,7 @@ import { pause, until } from './namespaces/run-command.ts';
 
 const reason =
   noNamespaces() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes two minutes (HOLDFAST_EVENTS=all)');
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes two minutes (npm run test:soak)');
 if (reason) console.warn(`a short silence: skipped, ${reason}`);
 
 describe.skipIf(reason)('two machines with power control that takes longer than a machine to boot', () => {

@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
 const HERE = dirname(fileURLToPath(import.meta.url));
-const SEEDS = process.env['HOLDFAST_SEEDS'] ?? (process.env['CI'] ? '65' : '30');
+const SEEDS = process.env['HOLDFAST_SEEDS'] ?? '40';
+const FIRST = process.env['HOLDFAST_FIRST_SEED'] ?? '1';
 // A seed with an operator takes about a fifth of the time of a plain one.
 const PLAIN_SEEDS = Math.ceil(Number(SEEDS) * 0.4);
 const OPERATOR_SEEDS = Number(SEEDS) * 2;
@@ -14,7 +15,7 @@ const OBJECT_SEEDS = Math.ceil(Number(SEEDS) / 10);
 function runSeeds(...more: readonly string[]): void {
   const run = spawnSync(
     process.execPath,
-    ['--conditions=source', join(HERE, 'run-seeds.ts'), '--trace', '60', ...more],
+    ['--conditions=source', join(HERE, 'run-seeds.ts'), '--first', FIRST, '--trace', '60', ...more],
     { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 },
   );
   console.log(run.stdout.slice(-6000));
@@ -24,24 +25,24 @@ function runSeeds(...more: readonly string[]): void {
 
 describe('simulated clusters', () => {
   it(`${PLAIN_SEEDS} seeds of ten virtual minutes end without a finding`, { timeout: 1_500_000 }, () => {
-    runSeeds('--seeds', String(PLAIN_SEEDS), '--first', '1');
+    runSeeds('--seeds', String(PLAIN_SEEDS));
   });
 
   it(`${OPERATOR_SEEDS} seeds in which an operator works during the faults do`, {
     timeout: 1_500_000,
   }, () => {
-    runSeeds('--seeds', String(OPERATOR_SEEDS), '--first', '1', '--operator');
+    runSeeds('--seeds', String(OPERATOR_SEEDS), '--operator');
   });
 
   it(`${WIDE_SEEDS} seeds in which clients hang do`, { timeout: 600_000 }, () => {
-    runSeeds('--seeds', String(WIDE_SEEDS), '--first', '1', '--hanging');
+    runSeeds('--seeds', String(WIDE_SEEDS), '--hanging');
   });
 
   it(`${WIDE_SEEDS} seeds of wide worlds, with every fault, do`, { timeout: 600_000 }, () => {
-    runSeeds('--seeds', String(WIDE_SEEDS), '--first', '1', '--all', '--wide', '--by-hand', '--changing');
+    runSeeds('--seeds', String(WIDE_SEEDS), '--all', '--wide', '--by-hand', '--changing');
   });
 
   it(`${OBJECT_SEEDS} seeds of two machines with a witness object do`, { timeout: 600_000 }, () => {
-    runSeeds('--seeds', String(OBJECT_SEEDS), '--first', '1', '--shape', 'object', '--all', '--wide');
+    runSeeds('--seeds', String(OBJECT_SEEDS), '--shape', 'object', '--all', '--wide');
   });
 });

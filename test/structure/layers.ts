@@ -102,4 +102,5 @@ export const PURE_PACKAGES = [
   'fencing',
   'node',
   'simulate',
+  'importers',
 ] as const;

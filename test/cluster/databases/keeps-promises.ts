@@ -40,7 +40,7 @@ export function keepsPromises(
   const reason =
     noNamespaces() ??
     (missing === undefined ? undefined : `${missing} is not installed`) ??
-    (EVENTS.every(isLeftOut) ? 'it takes minutes (HOLDFAST_EVENTS=all)' : undefined);
+    (EVENTS.every(isLeftOut) ? 'it takes minutes (npm run test:soak)' : undefined);
   if (reason) console.warn(`${name}: skipped, ${reason}`);
 
   describe.skipIf(reason)(`${name} and clients that write all the time`, () => {

@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { filesOf, LONGEST, type TestPhase, testTiers } from '../../scripts/test-tiers.mjs';
+import { PURE_PACKAGES } from './layers.ts';
+import { sourceFiles } from './source-files.ts';
+
+const { quick, system, soak } = testTiers(1);
+const phases = [...quick, ...system, ...soak];
+const sources = sourceFiles('packages', 'resource-agents', 'test');
+const tests = sources.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
+const filesIn = (tier: readonly TestPhase[]) => tier.flatMap((phase) => filesOf(phase, tests));
+
+test('`npm test` and `test:system` together run every test file, and only the seeds run in both', () => {
+  expect(tests.length).toBeGreaterThan(300);
+  expect(filesIn([...quick, ...system]).sort()).toEqual([...tests, 'test/simulation/seeds.test.ts'].sort());
+});
+
+test('`test:soak` runs every file that skips cases without HOLDFAST_EVENTS', () => {
+  const gated = sources
+    .filter(({ path, text }) => tests.includes(path) && /env\.HOLDFAST_EVENTS/.test(text))
+    .map(({ path }) => path);
+  expect(gated).not.toEqual([]);
+  expect(filesIn(soak)).toEqual(expect.arrayContaining(gated));
+});
+
+test('every path that the tiers name has test files', () => {
+  const named = [...LONGEST, ...phases.flatMap(({ paths, exclude = [] }) => [...paths, ...exclude])];
+  expect(named.filter((path) => !tests.some((file) => file.startsWith(path)))).toEqual([]);
+});
+
+test('only tests of pure packages share a process', () => {
+  const shared = phases.filter((phase) => phase.sharesProcess).flatMap(({ paths }) => paths);
+  expect(shared).not.toEqual([]);
+  const pure = PURE_PACKAGES.map((name) => `packages/${name}/`);
+  expect(shared.filter((path) => !pure.includes(path))).toEqual([]);
+});
