@@ -1,4 +1,4 @@
-import { lossOf, type NodeReport, type ResourceReport, type StatusReport } from '@holdfast/client';
+import { lossOf, type StatusReport } from '@holdfast/client';
 import { reasonsByNode, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { formatBrief } from '../src/status/format-brief.ts';
@@ -6,53 +6,10 @@ import { paint } from '../src/status/paint.ts';
 import { checkExit, simpleLine } from '../src/status/simple-line.ts';
 import { readCondition } from '../src/status/wait-condition.ts';
 import { wrapText } from '../src/status/wrap-text.ts';
+import { node, resource, status } from './status-fixtures.ts';
 
 const NOW_MS = new Date(2026, 4, 3, 14, 10, 0).getTime();
 const format = { paint: paint(false), nowMs: NOW_MS, width: 60 };
-
-function node(name: string, changes: Partial<NodeReport> = {}): NodeReport {
-  const base = {
-    peerId: 'p',
-    voter: true,
-    witness: false,
-    incarnation: 1,
-    standby: false,
-    maintenance: false,
-  };
-  return { ...base, name, state: 'online', links: [], ...changes };
-}
-
-function resource(id: string, changes: Partial<ResourceReport> = {}): ResourceReport {
-  const base = {
-    parents: [],
-    agent: 'ocf:acme:web',
-    managed: true,
-    disabled: false,
-    failed: false,
-    blocked: false,
-  };
-  return { ...base, id, role: 'Started', nodes: ['n1'], reason: null, ...changes };
-}
-
-function status(changes: Partial<StatusReport> = {}): StatusReport {
-  return {
-    cluster: { name: 'shop', uuid: 'u-1' },
-    answeredBy: 'n1',
-    leader: 'n1',
-    term: 4,
-    quorate: true,
-    votes: { total: 3, present: 3, needed: 2 },
-    appliedIndex: 9,
-    ageMs: 0,
-    nodes: ['n1', 'n2', 'n3'].map((name) => node(name)),
-    resources: [resource('ip'), resource('web')],
-    fencing: { configured: true, unsafe: false, pending: [], history: [] },
-    failures: [],
-    transition: null,
-    warnings: [],
-    ...changes,
-  };
-}
 
 const brief = (changes: Partial<StatusReport>): string => formatBrief(status(changes), format).join('\n');
 

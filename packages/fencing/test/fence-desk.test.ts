@@ -146,6 +146,17 @@ describe('fencing', () => {
     expect(made.takeOutcomes()).toMatchObject([{ ok: true, method: 'off', device: 'p1,p2' }]);
   });
 
+  test('a failed power-on after all devices have confirmed off is still proof', () => {
+    const levels = [{ index: '1', devices: 'p1,p2', target: 'n2' }];
+    const made = desk([device('p1'), device('p2')], levels);
+    made.request(order(), none, 0);
+    for (const [at, ok] of [true, true, false].entries()) {
+      expect(made.takeAttempts(0)).toMatchObject([{ agentAction: ok ? 'off' : 'on' }]);
+      made.answer(at + 1, ok, '', 0);
+    }
+    expect(made.takeOutcomes()).toMatchObject([{ ok: true, method: 'off' }]);
+  });
+
   test('a partial level is no proof', () => {
     const levels = [{ index: '1', devices: 'p1,p2', target: 'n2' }];
     const once = { pcmk_off_retries: '1' };

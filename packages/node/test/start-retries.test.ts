@@ -45,6 +45,7 @@ describe('a resource that has failed on every node', () => {
     expect(rounds.map((atS, at) => atS - (rounds[at - 1] ?? 0)).slice(1)).toEqual([10, 20, 40]);
     const status = world.request(world.leader()?.name ?? '', { kind: 'status' });
     expect(JSON.stringify(world.answers.get(status))).toMatch(/tried again by itself in \d+ s/);
+    expect(JSON.stringify(world.answers.get(status))).toMatch(/"retry":"tried again by itself in \d+ s/);
     world.faults.clear();
     expect(world.run(81_000, () => world.where('web').length === 1)).toBe(true);
   });

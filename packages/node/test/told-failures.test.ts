@@ -34,6 +34,8 @@ describe('what went wrong is told', () => {
     const reason = status(world).resources.find(({ id }) => id === 'web')?.reason;
     for (const name of NAMES) expect(reason).toContain(`${name}: its start failed there: not installed`);
     expect(reason).toMatch(/; when that is put right: holdfast resource cleanup web$/);
+    const byNode = status(world).resources.find(({ id }) => id === 'web')?.reasonParts?.byNode;
+    expect(byNode).toEqual([{ nodes: NAMES, why: expect.stringContaining('not installed') }]);
   });
 
   test('with the resource for which a member was fenced', () => {

@@ -44,6 +44,7 @@ describe('what is in trouble', () => {
       world.run(8000, () => resourceOf(world, 'web')?.reason?.startsWith('waits for the start') === true),
     ).toBe(true);
     expect(resourceOf(world, 'web')?.reason).toMatch(/^waits for the start of slow on n\d$/);
+    expect(resourceOf(world, 'web')?.reasonParts).toEqual({ waiting: true });
   });
 });
 

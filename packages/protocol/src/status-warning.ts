@@ -37,6 +37,7 @@ export const WARNING_LEVELS = {
   UPGRADE_INCOMPLETE: 'note',
 } as const satisfies Record<string, WarningLevel>;
 
+/** The stable name of a kind of warning. */
 export type WarningCode = keyof typeof WARNING_LEVELS;
 
 /** A warning of the status, for programs. They use the code, the level and the subjects: the text may change. */

@@ -330,7 +330,7 @@ export class FenceCoordinator {
   #prove(order: FenceOrder, proof: Proof): void {
     const { target } = order;
     const known = this.#work.get(target);
-    // A proof that was not obtained by the present request, such as one of a withdrawn request, is a request of its own.
+    // A proof that the present request did not obtain, such as that of a withdrawn request, gets its own lifecycle.
     const lifecycle = known?.lifecycle.can('propose') ? known.lifecycle : new FenceLifecycle();
     this.#work.set(target, { order, done: known?.done ?? [], lifecycle: lifecycle.send('propose') });
     this.#context.replica.propose([proof], (outcomes) => {
