@@ -1,4 +1,4 @@
-import { formatCib, formatXml, parseCib, readXml, type XmlOutput } from '@holdfast/formats';
+import { formatCib, formatXml, parseCib, readXml, type XmlOutput, xml } from '@holdfast/formats';
 import type { Configuration } from '@holdfast/model';
 import type { StatusReport } from '@holdfast/protocol';
 
@@ -24,16 +24,12 @@ function statusTree(status: StatusReport | undefined): XmlOutput {
     const here = status?.resources.filter((resource) => resource.nodes.includes(uname)) ?? [];
     const failed = status?.failures.filter((failure) => failure.node === uname) ?? [];
     const ids = new Set([...here.map(({ id }) => id), ...failed.map(({ resource }) => resource)]);
-    const histories = [...ids].map((id) => element('lrm_resource', { id }));
-    const lrm = element('lrm', { id: uname }, [element('lrm_resources', {}, histories)]);
-    const attributes = element('transient_attributes', { id: uname });
-    return element('node_state', { id: uname, uname }, [lrm, attributes]);
+    const histories = [...ids].map((id) => xml('lrm_resource', { id }));
+    const lrm = xml('lrm', { id: uname }, [xml('lrm_resources', {}, histories)]);
+    const attributes = xml('transient_attributes', { id: uname });
+    return xml('node_state', { id: uname, uname }, [lrm, attributes]);
   });
-  return element('status', {}, nodes);
-}
-
-function element(name: string, attributes: Record<string, string>, children: XmlOutput[] = []): XmlOutput {
-  return { name, attributes, children };
+  return xml('status', {}, nodes);
 }
 
 /** The configuration in what is left of such a tree. */

@@ -40,6 +40,6 @@ function outputOf(node: AccessNode): XmlOutput {
   return { name: node.nodeName, attributes: Object.fromEntries(node.values), children };
 }
 
-function keyOf(name: string, id: string | number | undefined): string {
+function keyOf(name: string, id: unknown): string {
   return `${name} ${id ?? ''}`;
 }

@@ -52,3 +52,18 @@ test('crm_mon leaves out other resources in a document, too', async () => {
   expect(stdout).toContain('<pacemaker-result');
   expect(stdout).not.toContain('id="web"');
 });
+
+test.each([
+  ['crm_mon', ['-1', '--output-as=xml']],
+  ['crm_resource', ['--list', '--output-as=xml']],
+])('%s writes every instance of a globally unique clone, and bundles, in XML', async (program, args) => {
+  const unique = `<meta_attributes id="m">${option('globally-unique', 'true')}${option('clone-max', '2')}</meta_attributes>`;
+  const bundle = '<bundle id="box"><podman image="localhost/box" replicas="2"/></bundle>';
+  const kinds = join(folder, 'kinds.xml');
+  writeFileSync(kinds, cib(WITHOUT_FENCING, CLONE.replace('<primitive', `${unique}<primitive`) + bundle));
+  const { stdout } = await answerHere(program, args, { file: kinds });
+  expect(stdout).toContain('<clone id="all" multi_state="false" unique="true"');
+  expect(stdout).toContain('<bundle id="box" type="podman" image="localhost/box"');
+  const ids = [...stdout.matchAll(/<resource id="([^"]*)"/g)].map(([, id]) => id);
+  expect(ids).toEqual(['web:0', 'web:1', 'box-podman-0', 'box-podman-1']);
+});

@@ -14,7 +14,6 @@ export { describeLocalAgents, programOf, tellLocalAgents } from './pcs/local-age
 export { namedAgent } from './pcs/named-agent.ts';
 export { PCS_COMMANDS } from './pcs/pcs-commands.ts';
 export { primitivesIn, withoutTags } from './pcs/pcs-objects.ts';
-export { linesOfList } from './pcs/pcs-status.ts';
 export { misused, type PcsCall, readPcsWords } from './pcs/pcs-words.ts';
 export { refuseAffected } from './pcs/refuse-affected.ts';
 export { translatePcs } from './pcs/translate-pcs.ts';

@@ -19,7 +19,7 @@ export { suggestAgent } from './agent-metadata/suggest-name.ts';
 export type { CibWarning } from './cib-xml/element-reader.ts';
 export { childOf } from './cib-xml/element-reader.ts';
 export { formatCib, formatEntity } from './cib-xml/format-cib.ts';
-export { escapeAttribute, formatXml, type XmlOutput } from './cib-xml/format-xml.ts';
+export { escapeAttribute, escapeText, formatXml, type XmlOutput, xml } from './cib-xml/format-xml.ts';
 export { type ParseCibOptions, parseCib } from './cib-xml/parse-cib.ts';
 export { readEntities } from './cib-xml/read-entity.ts';
 export { MOVED_OPTIONS } from './cib-xml/upgrade/upgrade-legacy-options.ts';

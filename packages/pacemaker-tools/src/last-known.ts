@@ -1,5 +1,5 @@
 import type { ClusterInformation, NodeState, OperationRecord, ResourceHistory } from '@holdfast/model';
-import type { PreviewAnswer, StatusReport } from '@holdfast/protocol';
+import type { NodeReport, PreviewAnswer, StatusReport } from '@holdfast/protocol';
 import { type Cluster, failure, nodeNumber } from './cluster.ts';
 
 /**
@@ -11,22 +11,33 @@ export async function informationNow(cluster: Cluster, status: StatusReport): Pr
   if (answer.ok) return (answer.value as PreviewAnswer).now;
   const { code } = answer.error;
   if (code !== 'NO_LEADER' && code !== 'TIMEOUT') throw failure(answer.error);
-  return lastKnown(cluster, status);
+  // The last report of a leader may list nodes that this member can no longer reach.
+  const reachable = new Set(cluster.nodes().flatMap(({ name, online }) => (online ? [name] : [])));
+  return lastKnown(
+    cluster,
+    status,
+    ({ name, state }) => reachable.has(name) && (state === 'online' || state === 'pending'),
+  );
 }
 
-function lastKnown(cluster: Cluster, status: StatusReport): ClusterInformation {
-  const heard = cluster.nodes();
-  const nodes = status.nodes.map(({ name, state }): NodeState => {
-    // The last word of a leader may say more than this member hears now.
-    const isHeard = heard.some((each) => each.name === name && each.online);
-    const isThere = isHeard && (state === 'online' || state === 'pending');
+/** Builds the policy engine's input from a status report. `isOnline` selects the nodes that count as online. */
+export function lastKnown(
+  cluster: Cluster,
+  status: StatusReport,
+  isOnline: (node: NodeReport) => boolean,
+): ClusterInformation {
+  const { configuration } = cluster.configuration();
+  const members = status.nodes.filter(({ witness }) => !witness);
+  const nodes = members.map((node): NodeState => {
+    const { name, state } = node;
+    const isThere = isOnline(node);
     const pairs = Object.entries(cluster.attributesOf(name)).map(([key, value]) => ({ name: key, value }));
     return {
       id: nodeNumber(cluster, name),
       name,
       inCcm: String(isThere),
       crmd: isThere ? 'online' : 'offline',
-      join: isThere ? (state === 'online' ? 'member' : 'pending') : 'down',
+      join: isThere ? (state === 'pending' ? 'pending' : 'member') : 'down',
       // Who is lost without proof, or was not heard of, may still run what it ran.
       expected: state === 'offline' || state === 'fenced' ? 'down' : 'member',
       transientAttributes: pairs.length === 0 ? [] : [{ rules: [], pairs }],
@@ -34,8 +45,15 @@ function lastKnown(cluster: Cluster, status: StatusReport): ClusterInformation {
       hasHistory: true,
     };
   });
-  const { configuration } = cluster.configuration();
-  return { header: {}, configuration, status: { nodes, tickets: [] } };
+  // A member need not have an entry in the configuration.
+  const added = nodes
+    .filter(({ name }) => !configuration.nodes.some((each) => each.name === name))
+    .map(({ id, name }) => ({ id, name, attributes: [], utilization: [] }));
+  return {
+    header: {},
+    configuration: { ...configuration, nodes: [...configuration.nodes, ...added] },
+    status: { nodes, tickets: [] },
+  };
 }
 
 /** Just so much history that it says what the status says. */

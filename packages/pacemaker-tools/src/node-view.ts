@@ -1,6 +1,16 @@
 import { isPrivateAttribute } from '@holdfast/model';
+import type { ClusterState } from '@holdfast/policy-engine';
 import type { NodeReport } from '@holdfast/protocol';
-import type { Cluster } from './cluster.ts';
+import type { StatusContext } from '@holdfast/simulate';
+import { type Cluster, nodeNumber } from './cluster.ts';
+import { timeText } from './time-text.ts';
+
+/** Returns the options with which Pacemaker's programs print a status: numeric node ids and local time. */
+export function statusContext(cluster: Cluster, state: ClusterState): StatusContext {
+  const nodeId: StatusContext['nodeId'] = ({ kind, id, name }) =>
+    kind === 'cluster' ? nodeNumber(cluster, name) : id;
+  return { state, pending: true, nodeId, formatTime: timeText };
+}
 
 /** The state of a node in the reference's terms, in its order, which scripts rely on. */
 export function nodeFlags({ state, standby, standbyOnFail = false, maintenance }: NodeReport) {

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { HoldfastError } from '@holdfast/model';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
@@ -48,6 +49,22 @@ describe('crm_mon', () => {
     expect(code).toBe(0);
     expect(stdout).toMatch(/<resource id="db" .* role="Promoted"/);
     expect(stdout).toContain('<attribute name="master-db" value="10"/>');
+  });
+
+  test('lists the promoted instance of an unclean node in XML while there is no leader', async () => {
+    const view = viewOf(world, 'n2');
+    const report = await view.status();
+    const nodes = report.nodes.map((node) =>
+      node.name === 'n3' ? { ...node, state: 'unclean' as const } : node,
+    );
+    const cluster: Cluster = {
+      ...view,
+      status: async () => ({ ...report, leader: null, nodes }),
+      request: async () => ({ ok: false, error: new HoldfastError('NO_LEADER').toJSON() }),
+    };
+    const { stdout } = await runProgram({ program: 'crm_mon', args: ['-1X'], environment: {} }, cluster);
+    expect(stdout).toMatch(/<node name="n3" id="3" online="false" .* unclean="true"/);
+    expect(stdout).toMatch(/<resource id="db" .* role="Promoted" active="true".*\n *<node name="n3"/);
   });
 
   test('prints text as the reference does, for people and for monitoring systems', async () => {

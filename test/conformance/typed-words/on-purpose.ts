@@ -121,12 +121,6 @@ const WANTED: readonly Wanted[] = [
     line: /^property (un)?set .*cluster-name/,
     difference: /invalid cluster property option|cannot be removed/,
   },
-  // Copies of a clone that do not run are one element, as in the status.
-  { line: /^crm_resource -L --output-as=xml$/, difference: /there: .*nodes_running_on="0"/s },
-  {
-    line: /^crm_mon.* --(output-as=|as-)xml/,
-    difference: /^other text\n.*there:(\n *<resource id="\w+" [^\n]*nodes_running_on="0"\/>)+$/s,
-  },
   // The reference's own schema has no type of this name.
   { line: /^crmadmin .*--output-as=xml$/, difference: /there: .*type="cluster"/s },
   // A value that is none.

@@ -10,7 +10,6 @@ import type { PcsView } from '@holdfast/crmsh-pcs';
 import {
   forceFlags,
   levelsBelow,
-  linesOfList,
   misused,
   namedAgent,
   type PcsCall,
@@ -109,8 +108,10 @@ export class Pcs extends EditCommand {
     process.exitCode = code;
     if (before && code === 0) await this.#show(flags, before);
     const lines = stdout.split('\n').filter((line) => line !== '');
-    if (list && code === 0) this.#say(linesOfList(stdout, list));
-    else if (below && code === 0) this.#say([below, ...lines.map((line) => ` ${line}`)]);
+    if (list && code === 0 && stdout === '') {
+      if (list.empty === undefined) throw misused('there is no such resource');
+      this.say(list.empty);
+    } else if (below && code === 0) this.#say([below, ...lines.map((line) => ` ${line}`)]);
     else if (stdout !== '') this.say(stdout.trimEnd());
     if (stderr !== '') this.logToStderr(stderr.trimEnd());
     if (list?.hasLevels) await this.#show(flags, levelsBelow);

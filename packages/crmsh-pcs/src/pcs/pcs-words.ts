@@ -1,7 +1,6 @@
 import type { AdvisedAction, ConfigurationDraft } from '@holdfast/formats';
 import { HoldfastError, type NodeState } from '@holdfast/model';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
-import type { ResourceList } from './pcs-status.ts';
 import type { PcsView } from './views/view-of.ts';
 
 /** First words of pcs that have a meaning here. */
@@ -66,7 +65,12 @@ export interface PcsCall {
   readonly program: string;
   readonly args: readonly string[];
   /** Resources are listed without a title. */
-  readonly list?: ResourceList;
+  readonly list?: {
+    /** Printed instead of an empty list. If it is absent, an empty list is an error. */
+    readonly empty?: string;
+    /** Fencing levels are printed below the list. */
+    readonly hasLevels: boolean;
+  };
   /** Lines above the text. */
   readonly before?: PcsView;
   /** A title, with the text indented below it. */

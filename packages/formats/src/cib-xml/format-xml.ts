@@ -3,7 +3,7 @@ import type { XmlElement } from './xml-element.ts';
 /** An element to be printed: attributes that are undefined are left out, in the order given. */
 export interface XmlOutput {
   readonly name: string;
-  readonly attributes: Readonly<Record<string, string | number | undefined>>;
+  readonly attributes: Readonly<Record<string, string | number | boolean | undefined>>;
   readonly children: readonly XmlOutput[];
   readonly text?: string;
   /** The text is printed as it is, as character data. */
@@ -58,6 +58,7 @@ export function escapeAttribute(value: string): string {
   return /[&<>"\n\r\t]/.test(value) ? value.replace(/[&<>"\n\r\t]/g, (char) => ESCAPES[char] ?? char) : value;
 }
 
-function escapeText(text: string): string {
+/** Escapes the text between tags. */
+export function escapeText(text: string): string {
   return text.replace(/[&<>]/g, (char) => ESCAPES[char] ?? char);
 }

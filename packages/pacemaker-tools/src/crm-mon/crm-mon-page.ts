@@ -1,4 +1,25 @@
-import { type Line, treeOf } from './crm-mon-tree.ts';
+import { escapeAttribute, escapeText } from '@holdfast/formats';
+import type { NodeInstance, ResourceInstance } from '@holdfast/policy-engine';
+import {
+  nodeCondition,
+  nodeHealth,
+  nodeTitle,
+  type StatusContext,
+  type StatusLine,
+} from '@holdfast/simulate';
+
+/** A piece of text and its CSS class. */
+export type Span = readonly [text: string, className?: string];
+
+/** A status line, optionally with the styled text that replaces it in HTML. */
+export interface PageLine extends StatusLine {
+  readonly spans?: readonly Span[];
+}
+
+/** Creates a line that has the same words in text and in HTML. */
+export function spanLine(...spans: readonly Span[]): PageLine {
+  return { text: spans.map(([text]) => text).join(''), spans, children: [] };
+}
 
 /** Choices that people make about the page. */
 export interface PageView {
@@ -22,100 +43,83 @@ const STYLE = [
   '.maint, .standby, .rsc-managed { color: #0b57d0 }',
 ].join('\n');
 
-/** The text of the monitor as a page. */
+/** Writes the sections of a status as an HTML document. */
 export function statusPage(
-  text: string,
+  sections: readonly PageLine[],
   { refreshSeconds, title = 'Cluster Status', stylesheet }: PageView,
 ): string {
   const refresh = `<meta http-equiv="refresh" content="${refreshSeconds}">`;
-  const link = `<link rel="stylesheet" href="${escaped(stylesheet ?? '').replaceAll('"', '&quot;')}">`;
-  const sections = text
-    .trim()
-    .split('\n\n')
-    // Every resource says by itself that it is not managed.
-    .filter((each) => /^\w/.test(each))
-    .map((each) => {
-      const [head = '', ...lines] = each.split('\n');
-      const name = head.replace(/:$/, '');
-      return `<h2>${escaped(name)}</h2>\n${list(treeOf(lines).map((line) => itemOf(line, name)))}`;
-    });
+  const link = `<link rel="stylesheet" href="${escapeAttribute(stylesheet ?? '')}">`;
   return [
     '<!DOCTYPE html>',
     '<html lang="en">',
     '<head>',
-    `<title>${escaped(title)}</title>`,
+    `<title>${escapeText(title)}</title>`,
     '<meta charset="utf-8">',
     ...(refreshSeconds === undefined ? [] : [refresh]),
     `<style>${STYLE}</style>`,
     ...(stylesheet === undefined ? [] : [link]),
     '</head>',
     '<body>',
-    ...sections,
+    ...sections.map((section) => block('h2', section)),
     '</body>',
     '</html>\n',
   ].join('\n');
 }
 
-function itemOf({ text, children }: Line, section: string): string {
-  const words = text.replace(/^ *\* /, '');
-  if (section === 'Cluster Summary') return item(summaryOf(words));
-  if (section === 'Node List') return nodeItem(words, children);
-  const below = () => list(children.map((each) => itemOf(each, section)));
-  const named = words.replace(/^Node: (?=.*:$)/, '');
-  if (named !== words) return item([`<h3>${escaped(named)}</h3>\n${below()}`], true);
-  if (children.length > 0) return item([`<h3>${escaped(words.replace(/:$/, ''))}</h3>\n${below()}`], true);
-  if (/^\S+( \(\S+\))?\t\(/.test(words)) return item([span(words, resourceClass(words))]);
-  if (section === 'Node Attributes') return item([escaped(words.trim().replace(/\s+: /g, ': '))]);
-  return item([escaped(section === 'Tickets' ? words.replace(': ', ':\t') : words)]);
+/** Writes a heading and the list below it. */
+function block(tag: string, { text, compactText, children }: PageLine): string {
+  return `<${tag}>${escapeText(compactText ?? text.replace(/:$/, ''))}</${tag}>\n${list(children.map(itemOf))}`;
 }
 
-/** A line of the summary, with the name of its fact in bold. */
-function summaryOf(words: string): string[] {
-  const [, name, value = ''] = /^(Stack|Current DC|Last updated|Last change): *(.*)$/.exec(words) ?? [];
-  const [, before, after] = /^(.*)DISABLED(.*)$/.exec(words) ?? [];
-  if (before !== undefined) return [span(before), span('DISABLED', 'bold'), span(after ?? '')];
-  if (name === undefined) return [span(words)];
-  const title = span(`${name}: `, 'bold');
-  if (name === 'Current DC' && value === 'NONE') return [title, span(value, 'warning')];
-  const [, dc, quorum] = /^(.* -) partition (\S+) quorum$/.exec(value) ?? [];
-  if (dc === undefined) return [title, span(value)];
-  const state = span(` ${quorum}`, quorum === 'with' ? undefined : 'warning');
-  return [title, span(dc), span(' partition'), state, span(' quorum')];
+function itemOf(line: PageLine): string {
+  const { text, compactText = text, children, resource, spans } = line;
+  if (spans && line.node) return nodeItem(spans, children[0]);
+  if (spans) return item(spans.map(span));
+  if (children.length > 0) return item([block('h3', line)], true);
+  return item([
+    resource?.isPrimitive ? span([text, resourceClass(resource, line)]) : escapeText(compactText),
+  ]);
 }
 
-/** `Node n1 (1): standby, feature set 3.16.1`, and with `:` at its end what runs there. */
-function nodeItem(words: string, children: readonly Line[]): string {
-  const [, name = '', state = '', features] = /^\w+ (.+?): (.*?)(, feature set [^:]*)?:?$/.exec(words) ?? [];
-  const spans = [...stateOf(state), ...(features ? [span(features)] : [])].join('');
-  if (!words.endsWith(':')) return item([span(`${name}:`, 'bold'), spans]);
-  const running = children.flatMap((each) => each.children).map((each) => itemOf(each, 'Resources'));
-  const resources = running.length === 0 ? '' : item([`<h3>Resources</h3>\n${list(running)}`], true);
-  const status = item([`${span('Status:')}${spans}${resources}`], true);
-  return item([`<h3>${escaped(name)}:</h3>\n${list([status])}`], true);
+function nodeItem([title = [''], ...state]: readonly Span[], resources: PageLine | undefined): string {
+  const spans = state.map(span).join('');
+  if (!resources) return item([span(title), spans]);
+  const running = resources.children.length === 0 ? '' : itemOf(resources);
+  const status = item([`${span(['Status:'])}${spans}${running}`], true);
+  return item([`<h3>${escapeText(title[0])}</h3>\n${list([status])}`], true);
 }
 
-function stateOf(state: string): string[] {
-  const [, condition = '', health] = /^(.*?)( \(health is \w+\))?$/.exec(state) ?? [];
-  const ill = health ? [span(health, `health_${/is (\w+)/.exec(health)?.[1]?.toLowerCase()}`)] : [];
-  if (/^(OFFLINE|UNCLEAN)/.test(condition)) return [span(` ${condition}`, 'offline'), ...ill];
-  const online = span(' online', 'online');
-  if (condition === 'online') return [online, ...ill];
-  if (condition === 'maintenance') return [online, span(' (in maintenance mode)', 'maint'), ...ill];
-  const standby = /^standby(?: \((.*)\))?$/.exec(condition);
-  if (!standby) return [span(` ${condition}`, 'online'), ...ill];
-  return [online, span(` (in standby${standby[1] ? `, ${standby[1]}` : ''})`, 'standby'), ...ill];
+const ONLINE: Span = [' online', 'online'];
+/** The page's wording for each condition of a node that is neither offline nor unclean. */
+const CONDITIONS: Readonly<Record<string, readonly Span[]>> = {
+  online: [ONLINE],
+  pending: [[' pending', 'online']],
+  maintenance: [ONLINE, [' (in maintenance mode)', 'maint']],
+  standby: [ONLINE, [' (in standby)', 'standby']],
+  'standby (on-fail)': [ONLINE, [' (in standby, on-fail)', 'standby']],
+  'standby (with active resources)': [ONLINE, [' (in standby, with active resources)', 'standby']],
+};
+
+/** Returns the name of a node, followed by its state and `suffix`. */
+export function nodeSpans(node: NodeInstance, context: StatusContext, suffix: string): Span[] {
+  const condition = nodeCondition(node);
+  const health = nodeHealth(node, context.state.options);
+  const spans: Span[] = [[`${nodeTitle(node, context)}:`, 'bold']];
+  spans.push(...(CONDITIONS[condition] ?? [[` ${condition}`, 'offline']]));
+  if (health !== 'green') spans.push([` (health is ${health.toUpperCase()})`, `health_${health}`]);
+  return suffix === '' ? spans : [...spans, [suffix]];
 }
 
-/** The worst that a line says of a resource. */
-function resourceClass(words: string): string {
-  if (/\((.*, )?(unmanaged|maintenance)\b/.test(words)) return 'rsc-managed';
-  if (/failure ignored/.test(words)) return 'rsc-failure-ignored';
-  if (/\t +(ORPHANED +)?(FAILED|Stopped)/.test(words)) return 'rsc-failed';
-  return / \[ \S+ .*\]$/.test(words) ? 'rsc-multiple' : 'rsc-ok';
+function resourceClass(resource: ResourceInstance, { stopped }: PageLine): string {
+  if (!resource.blocked && (resource.maintenance || !resource.managed)) return 'rsc-managed';
+  if (resource.ignoreFailure) return 'rsc-failure-ignored';
+  if (resource.failed || stopped) return 'rsc-failed';
+  return resource.runningOn.length > 1 ? 'rsc-multiple' : 'rsc-ok';
 }
 
-function span(text: string, name?: string): string {
-  return `<span${name === undefined ? '' : ` class="${name}"`}>${escaped(text)}</span>`;
+function span([text, className]: Span): string {
+  return `<span${className === undefined ? '' : ` class="${className}"`}>${escapeText(text)}</span>`;
 }
 
 function item(parts: readonly string[], isBlock = false): string {
@@ -125,8 +129,4 @@ function item(parts: readonly string[], isBlock = false): string {
 
 function list(items: readonly string[]): string {
   return items.length > 1 ? `<ul>\n${items.join('\n')}\n</ul>` : `<ul>${items.join('')}</ul>`;
-}
-
-function escaped(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

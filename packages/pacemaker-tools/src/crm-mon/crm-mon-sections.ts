@@ -30,6 +30,8 @@ export class ChosenSections {
   readonly #chosen: Set<Section>;
   /** Beginning of the ids of the constraints that are shown as bans. */
   banPrefix = '';
+  /** Set by `resources:KIND`, with which `pcs` asks for a bare list of `stonith`, `resource` or `any` resources. */
+  pcsList: string | undefined;
 
   /** @param isWhole everything is usual, as in XML */
   constructor(isWhole: boolean) {
@@ -55,6 +57,7 @@ export class ChosenSections {
   #named(option: string, name: string): readonly Section[] {
     const [word = '', prefix] = name.split(':');
     if (word === 'bans') this.banPrefix = prefix ?? '';
+    if (word === 'resources') this.pcsList = prefix;
     if (word === 'summary' || word === 'fencing') return SETS[word];
     if ((ALL as readonly string[]).includes(word)) return [word as Section];
     const words = ['all', 'default', 'none', 'summary', 'fencing', ...ALL].sort().join(', ');

@@ -1,33 +1,31 @@
 import { primitivesOf, type Resource } from '@holdfast/model';
 import { ConfigurationFacts } from '@holdfast/node';
+import { type ResourceInstance, unpackCluster } from '@holdfast/policy-engine';
+import type { StatusReport } from '@holdfast/protocol';
 import {
-  type ClusterState,
-  type NodeInstance,
-  type ResourceInstance,
-  unpackCluster,
-} from '@holdfast/policy-engine';
-import type { CopyReport, StatusReport } from '@holdfast/protocol';
-import {
-  formatClusterStatus,
-  formatFailedOperations,
-  formatNodeAttributes,
-  formatRestrictions,
+  attributeLines,
+  briefLines,
+  failedOperationLines,
+  featureSet,
+  formatLines,
+  formatSection,
+  historyLines,
+  MAINTENANCE_NOTICE,
+  nodeLine,
+  nodeListLines,
+  resourceLines,
+  resourceLinesOn,
+  type StatusContext,
+  type StatusLine,
+  statusLine,
 } from '@holdfast/simulate';
 import type { Cluster, LastChange } from '../cluster.ts';
 import { informationNow } from '../last-known.ts';
+import { statusContext } from '../node-view.ts';
 import { timeText } from '../time-text.ts';
 import { type WrittenCluster, writtenCluster } from '../written-cluster.ts';
-import { briefly } from './crm-mon-brief.ts';
-import {
-  banLines,
-  failCountLines,
-  failureLines,
-  fenceLines,
-  operationLines,
-  ticketLines,
-} from './crm-mon-details.ts';
-import { activeOnly, stoppedOnly } from './crm-mon-lists.ts';
-import { detailedNode, nodeText, withNumbers } from './crm-mon-numbers.ts';
+import { banLines, failureLines, fenceLines, instanceCount, ticketLines } from './crm-mon-details.ts';
+import { nodeSpans, type PageLine, type PageView, type Span, spanLine, statusPage } from './crm-mon-page.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
 
 /** Choices that people make about the text. */
@@ -43,8 +41,8 @@ export interface TextView {
   readonly timed: boolean;
   /** Nodes have their numbers, each copy of a clone a line, and failures all that is on record. */
   readonly detailed: boolean;
-  /** Every node has a line, as on a page. */
-  readonly eachNode: boolean;
+  /** Writes HTML instead of text. */
+  readonly page?: PageView | undefined;
   /** The only nodes or resources that are asked about. */
   readonly nodes?: readonly string[] | undefined;
   readonly resources?: readonly string[] | undefined;
@@ -54,7 +52,7 @@ export interface TextView {
 export async function statusText(cluster: Cluster, status: StatusReport, view: TextView): Promise<string> {
   const { sections, resources, nodes } = view;
   const state = unpackCluster(await informationNow(cluster, status));
-  const instances = instanceCount(status, state);
+  const instances = instanceCount(state);
   // Made for this text alone, so what is not asked about can be taken out.
   if (nodes !== undefined) {
     keepOnly(state.nodes, ({ name }) => nodes.includes(name));
@@ -68,32 +66,43 @@ export async function statusText(cluster: Cluster, status: StatusReport, view: T
     );
     keepOnly(state.failedOperations, (each) => ids.has(each.resource.configured.id));
   }
-  const events = [...status.fencing.pending, ...status.fencing.history];
-  const section = (isShown: boolean, title: string, lines: () => readonly string[]): string => {
-    const shown = isShown ? lines() : [];
-    return shown.length === 0 ? '' : [`${title}:`, ...shown].join('\n');
+  const context = {
+    ...statusContext(cluster, state),
+    ...(view.detailed ? { copies: true } : { nodeId: undefined }),
   };
-  const blocks = [
-    summaryText(cluster, status, sections, instances),
-    sections.has('maint-mode') ? formatRestrictions(state).replace(/^\n/, '') : '',
-    ...placesText(state, cluster, { status, view }),
-    sections.has('attributes') ? outdented(formatNodeAttributes(state).replace(/^\n/, '')) : '',
-    section(sections.has('operations'), 'Operations', () => operationLines(state, view.timed)),
-    section(sections.has('failcounts') && !sections.has('operations'), 'Migration Summary', () =>
-      failCountLines(state),
+  if (sections.pcsList) return pcsList(context, view);
+  const events = [...status.fencing.pending, ...status.fencing.history];
+  const section = (isShown: boolean, title: string, lines: () => readonly StatusLine[]): StatusLine[] => {
+    const shown = isShown ? lines() : [];
+    return shown.length === 0 ? [] : [statusLine(`${title}:`, shown)];
+  };
+  const summary = section(true, 'Cluster Summary', () => summaryLines(cluster, status, sections, instances));
+  const others = [
+    ...(view.byNode && sections.has('resources')
+      ? [statusLine('Node List:', nodeLines(context, cluster, view))]
+      : section(sections.has('nodes'), 'Node List', () => nodeLines(context, cluster, view))),
+    ...(sections.has('resources') ? resourceSection(context, view) : []),
+    ...section(sections.has('attributes'), 'Node Attributes', () => attributeLines(context)),
+    ...(sections.has('operations')
+      ? section(true, 'Operations', () => historyLines(context, view.timed ? 'timing' : 'operations'))
+      : section(sections.has('failcounts'), 'Migration Summary', () => historyLines(context, 'failcounts'))),
+    ...section(sections.has('failures'), 'Failed Resource Actions', () =>
+      view.detailed ? failedOperationLines(state) : failureLines(state),
     ),
-    section(sections.has('failures'), 'Failed Resource Actions', () =>
-      view.detailed ? formatFailedOperations(state).map((each) => `  ${each}`) : failureLines(state),
+    ...section(sections.has('fencing-failed'), 'Failed Fencing Actions', () => fenceLines(events, 'failed')),
+    ...section(sections.has('tickets'), 'Tickets', () => ticketLines(state)),
+    ...section(sections.has('bans'), 'Negative Location Constraints', () =>
+      banLines(state, sections.banPrefix),
     ),
-    section(sections.has('fencing-failed'), 'Failed Fencing Actions', () => fenceLines(events, 'failed')),
-    section(sections.has('tickets'), 'Tickets', () => ticketLines(state)),
-    section(sections.has('bans'), 'Negative Location Constraints', () => banLines(state, sections.banPrefix)),
-    section(sections.has('fencing-succeeded'), 'Fencing History', () => fenceLines(events, 'done')),
-    section(sections.has('fencing-pending'), 'Pending Fencing Actions', () => fenceLines(events, 'pending')),
+    ...section(sections.has('fencing-succeeded'), 'Fencing History', () => fenceLines(events, 'done')),
+    ...section(sections.has('fencing-pending'), 'Pending Fencing Actions', () =>
+      fenceLines(events, 'pending'),
+    ),
   ];
-  const shown = blocks.map((each) => each.replace(/\n+$/, '')).filter((each) => each !== '');
-  const text = shown.length === 0 ? '' : `${shown.join('\n\n')}\n`;
-  return view.detailed ? withNumbers(text, cluster) : text;
+  // A page has no maintenance notice, because each resource is shown as unmanaged.
+  if (view.page) return statusPage([...summary, ...others], view.page);
+  const notice = sections.has('maint-mode') && state.options.maintenanceMode ? [MAINTENANCE_NOTICE] : [];
+  return [...summary.map(formatSection), ...notice, ...others.map(formatSection)].join('\n');
 }
 
 function keepOnly<T>(list: T[], isWanted: (each: T) => boolean): void {
@@ -112,78 +121,85 @@ function isNamed(resource: Resource, ids: readonly string[]): boolean {
   return [resource, ...primitivesOf(resource)].some(({ id }) => ids.includes(id));
 }
 
-/** The nodes, and what runs where. */
-function placesText(
-  state: ClusterState,
-  cluster: Cluster,
-  { status, view }: { readonly status: StatusReport; readonly view: TextView },
-): string[] {
-  const { sections, inactive, byNode, detailed, eachNode } = view;
-  const { options } = state;
-  const [short = '', resources = ''] = formatClusterStatus(state, '', { copies: detailed }).split('\n\n');
-  const lineOf = (node: NodeInstance) =>
-    detailed ? detailedNode(node, options, cluster) : nodeText(node, options);
-  const nodes =
-    detailed || eachNode
-      ? ['Node List:', ...state.nodes.map((node) => `  * ${lineOf(node)}`)].join('\n')
-      : outdented(short.replace(/^:\n/, ''));
-  const nodeList = sections.has('nodes') && state.nodes.length > 0 ? nodes : '';
-  if (!sections.has('resources')) return [nodeList];
-  const counted = (text: string, hasTotals: boolean) => (view.brief ? briefly(text, hasTotals) : text);
-  if (byNode) {
-    const stopped = inactive ? stoppedOnly(outdented(resources)) : '';
-    return [counted(nodesWithResources(state, cluster, { status, view }), false), stopped];
-  }
-  const whole = outdented(resources).trimEnd();
-  const all = whole.includes('\n') ? whole : `${whole}\n  * No resources`;
-  const list = inactive ? all : activeOnly(whole, detailed);
-  return [nodeList, counted(list, inactive)];
+function nodeLines(context: StatusContext, cluster: Cluster, view: TextView): PageLine[] {
+  const byNode = view.byNode && view.sections.has('resources');
+  if (!byNode && !view.detailed && !view.page) return nodeListLines(context);
+  return context.state.nodes.flatMap((node) => {
+    const features = view.detailed && cluster.written?.() ? featureSet(node) : undefined;
+    const suffix = features === undefined ? '' : `, feature set ${features}`;
+    const text = nodeLine(node, context).text + suffix;
+    const spans = nodeSpans(node, context, suffix);
+    if (!byNode) return [{ text, node, spans, children: [] }];
+    const running = resourceLinesOn(node, context);
+    if (view.brief && running.length === 0) return [];
+    const resources = statusLine('Resources:', view.brief ? briefLines(running, false) : running);
+    return [{ text: `${text}:`, node, spans, children: [resources] }];
+  });
 }
 
-/** Instances of clones count one by one, also those that do not run, as far as the state is known. */
-export function instanceCount({ resources }: StatusReport, state: ClusterState | undefined): number {
-  if (state) return state.allResources.filter(({ isPrimitive }) => isPrimitive).length;
-  return resources.reduce((sum, { copies = [] }) => sum + Math.max(1, copies.length), 0);
+function resourceSection(context: StatusContext, { inactive, byNode, brief }: TextView): StatusLine[] {
+  if (byNode && !inactive) return [];
+  const [title, which, empty] = byNode
+    ? (['Inactive Resources:', 'inactive', 'No inactive resources'] as const)
+    : inactive
+      ? (['Full List of Resources:', 'all', 'No resources'] as const)
+      : (['Active Resources:', 'active', 'No active resources'] as const);
+  const lines = resourceLines(context, which);
+  if (lines.length === 0) return [statusLine(title, [statusLine(empty)])];
+  return [statusLine(title, brief && !byNode ? briefLines(lines, inactive) : lines)];
 }
 
-function summaryText(
+/** Prints the resources as `pcs` lists them: without a title, and nothing if there are none. */
+function pcsList(context: StatusContext, { inactive, sections: { pcsList: kind } }: TextView): string {
+  return formatLines(
+    resourceLines(context, inactive ? 'all' : 'active'),
+    ({ resource }) => kind === 'any' || (resource?.standard === 'stonith') === (kind === 'stonith'),
+  );
+}
+
+function summaryLines(
   cluster: Cluster,
   status: StatusReport,
   sections: ChosenSections,
   instances: number,
-): string {
+): PageLine[] {
   const { leader, quorate, nodes, resources } = status;
   const disabled = resources.filter((each) => each.disabled).length;
   const written = writtenCluster(cluster);
   const change = cluster.lastChange?.() ?? (written && { time: '', user: '', client: '', origin: '' });
   // Nobody leaves that out by accident.
   const isLost = written ? written.dc === undefined : leader === null;
-  const lines = [
-    ...(sections.has('stack') ? [`Stack: ${written?.stack ?? 'holdfast'}`] : []),
-    ...(sections.has('dc') || isLost
-      ? [`Current DC: ${leaderText(written ?? { dc: leader, quorate })}`]
-      : []),
-    ...(isLost && !written ? [`Nobody leads: this is what ${cluster.self} knows by itself`] : []),
-    ...(sections.has('times') ? [`Last updated: ${timeText(Math.floor(Date.now() / 1000))}`] : []),
-    ...(sections.has('times') && change ? [`Last change:  ${change.time}${authorOf(change)}`] : []),
-    ...(sections.has('counts')
-      ? [
-          `${counted(nodes.length, 'node')} configured`,
-          `${counted(instances, 'resource instance')} configured${disabled > 0 ? ` (${disabled} DISABLED)` : ''}`,
-        ]
-      : []),
-    ...(sections.has('options') ? optionLines(cluster) : []),
-  ];
-  return lines.length === 0 ? '' : ['Cluster Summary:', ...lines.map((line) => `  * ${line}`)].join('\n');
+  const lines: PageLine[] = [];
+  const fact = (name: string, ...value: Span[]) => spanLine([`${name}: `, 'bold'], ...value);
+  if (sections.has('stack')) lines.push(fact('Stack', [written?.stack ?? 'holdfast']));
+  if (sections.has('dc') || isLost)
+    lines.push(fact('Current DC', ...leaderSpans(written ?? { dc: leader, quorate })));
+  if (isLost && !written)
+    lines.push(spanLine([`Nobody leads: this is what ${cluster.self} knows by itself`]));
+  if (sections.has('times')) lines.push(fact('Last updated', [timeText(Math.floor(Date.now() / 1000))]));
+  if (sections.has('times') && change) {
+    const time = `${change.time}${authorOf(change)}`;
+    // The text has an extra space, which aligns the two times.
+    lines.push({ ...fact('Last change', [time]), text: `Last change:  ${time}` });
+  }
+  if (sections.has('counts')) {
+    const total = `${counted(instances, 'resource instance')} configured`;
+    lines.push(spanLine([`${counted(nodes.length, 'node')} configured`]));
+    lines.push(
+      disabled > 0 ? spanLine([`${total} (${disabled} `], ['DISABLED', 'bold'], [')']) : spanLine([total]),
+    );
+  }
+  if (sections.has('options')) for (const text of optionLines(cluster)) lines.push(spanLine([text]));
+  return lines;
 }
 
-function leaderText({
+function leaderSpans({
   dc,
   quorate,
-}: Pick<WrittenCluster, 'quorate'> & { readonly dc?: WrittenCluster['dc'] | string | null }): string {
-  if (!dc) return 'NONE';
+}: Pick<WrittenCluster, 'quorate'> & { readonly dc?: WrittenCluster['dc'] | string | null }): Span[] {
+  if (!dc) return [['NONE', 'warning']];
   const name = typeof dc === 'string' ? dc : `${dc.name} (version ${dc.version})`;
-  return `${name} - partition ${quorate ? 'with' : 'WITHOUT'} quorum`;
+  return [[`${name} -`], [' partition'], quorate ? [' with'] : [' WITHOUT', 'warning'], [' quorum']];
 }
 
 /** A document need not say all of it. */
@@ -212,38 +228,6 @@ function optionLines(cluster: Cluster): string[] {
   ];
 }
 
-/** Sections are headings of their own here, not items of a list. */
-function outdented(text: string): string {
-  return text.replace(/^ {2}/gm, '').replace(/^\* /gm, '');
-}
-
-function nodesWithResources(
-  state: ClusterState,
-  cluster: Cluster,
-  { status: { resources }, view }: { readonly status: StatusReport; readonly view: TextView },
-): string {
-  const { brief, detailed } = view;
-  const copies = resources.flatMap((each) =>
-    (each.copies ?? []).map((copy) => ({ ...copy, id: each.id, agent: each.agent })),
-  );
-  const lines = state.nodes.flatMap((node) => {
-    const running = copies.filter((copy) => copy.node === node.name && copy.role !== 'Stopped');
-    if (brief && running.length === 0) return [];
-    return [
-      `  * ${detailed ? detailedNode(node, state.options, cluster) : nodeText(node, state.options)}:`,
-      '    * Resources:',
-      ...running.map((copy) => `      * ${copy.id}\t(${copy.agent}):\t${stateOf(copy)}`),
-    ];
-  });
-  return ['Node List:', ...lines].join('\n');
-}
-
-function stateOf({ role, failed, blocked, unmanaged }: CopyReport): string {
-  const state = !failed ? ` ${role}` : role === 'Promoted' ? ' FAILED Promoted' : ' FAILED';
-  const marks = [...(blocked ? ['blocked'] : []), ...(unmanaged ? ['unmanaged'] : [])];
-  return marks.length === 0 ? state : `${state} (${marks.join(', ')})`;
-}
-
 /** One line for monitoring systems. */
 export async function shortText(cluster: Cluster, status: StatusReport): Promise<string> {
   const { leader, nodes } = status;
@@ -260,7 +244,7 @@ export async function shortText(cluster: Cluster, status: StatusReport): Promise
     `${counted(nodes.length - standby - maintenance, 'node')} online`,
     ...(standby > 0 ? [counted(standby, 'standby node')] : []),
     ...(maintenance > 0 ? [counted(maintenance, 'maintenance node')] : []),
-    `${counted(instanceCount(status, state), 'resource instance')} configured`,
+    `${counted(instanceCount(state), 'resource instance')} configured`,
   ];
   return `CLUSTER OK: ${parts.join(', ')}\n`;
 }

@@ -13,7 +13,6 @@ import {
 import { type GivenOptions, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { onlyAbout } from './crm-mon-choice.ts';
-import { statusPage } from './crm-mon-page.ts';
 import { ChosenSections } from './crm-mon-sections.ts';
 import { shortText, statusText } from './crm-mon-text.ts';
 import { monitorXml } from './crm-mon-xml.ts';
@@ -94,6 +93,11 @@ async function shown(
     throw new CommandFailure(EXIT.disconnected, 'nothing was heard from a leader yet');
   if (given.has('simple-status')) return say(await shortText(cluster, status));
   if (form !== 'xml') {
+    const page = {
+      refreshSeconds: given.has('daemonize') ? secondsOf(given) : undefined,
+      title: given.get('html-title'),
+      stylesheet: given.get('html-stylesheet'),
+    };
     const text = await statusText(cluster, status, {
       sections,
       inactive: given.has('inactive'),
@@ -101,16 +105,10 @@ async function shown(
       brief: given.has('brief'),
       timed: given.has('timing-details'),
       detailed: given.has('show-detail'),
-      eachNode: form === 'html',
+      page: form === 'html' ? page : undefined,
       ...choice,
     });
-    if (form !== 'html') return say(text);
-    const page = statusPage(text, {
-      refreshSeconds: given.has('daemonize') ? secondsOf(given) : undefined,
-      title: given.get('html-title'),
-      stylesheet: given.get('html-stylesheet'),
-    });
-    return say(given.has('web-cgi') ? `Content-Type: text/html\n\n${page}` : page);
+    return say(given.has('web-cgi') ? `Content-Type: text/html\n\n${text}` : text);
   }
   const whole = await monitorXml(cluster, status, sections);
   const parts = onlyAbout(whole, choice);

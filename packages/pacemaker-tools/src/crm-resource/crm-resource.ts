@@ -187,7 +187,7 @@ async function carryOut(
     case 'list':
       return say(await resourceList(cluster));
     case 'list-raw':
-      return say(await instanceNames(cluster));
+      return say((await instanceNames(cluster)).map((name) => `${name}\n`).join(''));
     case 'list-operations':
     case 'list-all-operations': {
       const isAll = command === 'list-all-operations';

@@ -1,4 +1,4 @@
-import type { XmlOutput } from '@holdfast/formats';
+import { type XmlOutput, xml } from '@holdfast/formats';
 import { OP_STATUS, ocfCodeText, operationStatusText, parseDurationMs, type Resource } from '@holdfast/model';
 import { attributesByHand, unpackCluster } from '@holdfast/policy-engine';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
@@ -156,21 +156,16 @@ function answerOf(
       execution_code: String(opStatus),
       execution_message: operationStatusText(opStatus) ?? 'unknown',
     };
-    const element = (name: string, attributes: XmlOutput['attributes'], children: XmlOutput[] = []) => ({
-      name,
-      attributes,
-      children,
-    });
     const printed = (source: string, text: string) =>
-      text === '' ? [] : [{ ...element('output', { source }), text }];
+      text === '' ? [] : [{ ...xml('output', { source }), text }];
     const texts = [...printed('stdout', output), ...printed('stderr', errorOutput)];
     const { class: standard, type, provider } = agent;
     const names = { action: option, class: standard, type, ...(id ? { rsc: id } : {}), provider };
-    const children = [element('overrides', {}), element('agent-status', { ...status, ...reason })];
-    if (texts.length > 0) children.push(element('command', { code: String(rcCode) }, texts));
+    const children = [xml('overrides', {}), xml('agent-status', { ...status, ...reason })];
+    if (texts.length > 0) children.push(xml('command', { code: String(rcCode) }, texts));
     return failed(call, given, {
       code: rcCode,
-      children: [element('resource-agent-action', names, children)],
+      children: [xml('resource-agent-action', names, children)],
     });
   }
   const name = [agent.class, agent.provider, agent.type].filter(Boolean).join(':');

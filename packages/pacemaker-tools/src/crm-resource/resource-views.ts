@@ -2,28 +2,26 @@ import { formatCib, formatXml, readXml, type XmlElement } from '@holdfast/format
 import { type Configuration, EMPTY_CONFIGURATION, primitivesOf, type Resource } from '@holdfast/model';
 import { type ClusterState, unpackCluster } from '@holdfast/policy-engine';
 import type { PreviewAnswer } from '@holdfast/protocol';
-import { formatClusterStatus, formatPrimitive } from '@holdfast/simulate';
+import { formatSection, primitiveLine, resourceLines, statusLine } from '@holdfast/simulate';
 import { configurationDocument, findElement } from '../cib/cib-document.ts';
 import { ask, type Cluster } from '../cluster.ts';
 
-async function stateOf(cluster: Cluster): Promise<ClusterState> {
+/** Returns the state of the cluster as the leader sees it. @throws CommandFailure */
+export async function stateOf(cluster: Cluster): Promise<ClusterState> {
   const { now } = (await ask(cluster, { kind: 'preview' })) as PreviewAnswer;
   return unpackCluster(now);
 }
 
 /** Every resource with its state; where a single copy runs the reference does not say here. */
 export async function resourceList(cluster: Cluster): Promise<string> {
-  const [, resources = ''] = formatClusterStatus(await stateOf(cluster), '').split('\n\n');
-  return resources
-    .replace(/^ {2}/gm, '')
-    .replace(/^\* /, '')
-    .replace(/(\):\t (?:FAILED )?(?:Started|Promoted|Unpromoted|FAILED)) [^(\s]+/g, '$1');
+  const lines = resourceLines({ state: await stateOf(cluster), pending: true, omitNodes: true }, 'all');
+  return formatSection(statusLine('Full List of Resources:', lines));
 }
 
 /** Names of all instances. */
-export async function instanceNames(cluster: Cluster): Promise<string> {
+export async function instanceNames(cluster: Cluster): Promise<string[]> {
   const { allResources } = await stateOf(cluster);
-  return allResources.flatMap((each) => (each.isPrimitive ? [`${each.id}\n`] : [])).join('');
+  return allResources.flatMap((each) => (each.isPrimitive ? [each.id] : []));
 }
 
 /** A resource as it is written; of a primitive that is made from a template also with what that says. */
@@ -55,7 +53,7 @@ export async function resourceXmlText(cluster: Cluster, resource: Resource, isRa
   const lines = state.allResources
     .filter((each) => each.isPrimitive && ids.has(each.configured.id))
     .filter((each) => resource.kind === 'primitive' || each.runningOn.length > 0)
-    .map((each) => `${formatPrimitive(each, { state, pending: true })}\n`);
+    .map((each) => `${primitiveLine(each, { state, pending: true }).text}\n`);
   return `${lines.join('')}Resource XML:\n${await configuredXml(cluster, resource, isRaw)}`;
 }
 

@@ -1,10 +1,10 @@
-import type { XmlOutput } from '@holdfast/formats';
+import { type XmlOutput, xml } from '@holdfast/formats';
 import type { Configuration, Constraint, Resource } from '@holdfast/model';
-import { primitivesOf } from '@holdfast/model';
+import { resourceXml, statusXml } from '@holdfast/simulate';
 import type { Cluster } from '../cluster.ts';
-import { resourcesXml } from '../crm-mon/crm-mon-xml.ts';
+import { statusContext } from '../node-view.ts';
 import { activeCopies } from './resource-moves.ts';
-import { configuredXml } from './resource-views.ts';
+import { configuredXml, instanceNames, stateOf } from './resource-views.ts';
 
 /** Questions of `crm_resource` that are answered as a document, too. */
 export const QUESTIONS_IN_XML = [
@@ -34,36 +34,36 @@ export interface XmlQuestion {
 /** Elements of the document, in the reference's order. */
 export async function questionXml(cluster: Cluster, asked: XmlQuestion): Promise<readonly XmlOutput[]> {
   const { question, id, resource, top = resource, parameter, told } = asked;
-  const lines = told.split('\n').filter((line) => line !== '');
   const items = (name: string, item: string, texts: readonly string[]): XmlOutput[] => {
-    const children = texts.map((text) => element('item', { name: item }, [], text));
-    return [element('list', { name, count: String(texts.length) }, children)];
+    const children = texts.map((text) => ({ ...xml('item', { name: item }), text }));
+    return [xml('list', { name, count: String(texts.length) }, children)];
   };
-  if (question === 'list-raw') return items('resource names', 'resource', lines);
+  if (question === 'list-raw') return items('resource names', 'resource', await instanceNames(cluster));
   if (question === 'get-parameter')
     return told === '' ? [] : items('attributes', parameter, [told.trimEnd()]);
   if (question === 'list' || !resource || !top)
-    return [element('resources', {}, resourcesXml((await cluster.status()).resources, cluster, 0))];
+    return statusXml(statusContext(cluster, await stateOf(cluster)), { resources: true });
   if (question === 'constraints')
-    return [element('constraints', {}, constraintsXml(cluster.configuration().configuration, top.id))];
+    return [xml('constraints', {}, constraintsXml(cluster.configuration().configuration, top.id))];
   if (question === 'locate') {
     const copies = await activeCopies(cluster, resource);
     const promoted = new Set(copies.flatMap(({ node, role }) => (role === 'Promoted' ? [node] : [])));
     const nodes = [...new Set(copies.map(({ node }) => node))];
-    const children = nodes.map((node) =>
-      element('node', promoted.has(node) ? { state: 'promoted' } : {}, [], node),
-    );
-    return [element('nodes', { resource: id }, children)];
+    const children = nodes.map((node) => ({
+      ...xml('node', promoted.has(node) ? { state: 'promoted' } : {}),
+      text: node,
+    }));
+    return [xml('nodes', { resource: id }, children)];
   }
-  const own = new Set(primitivesOf(resource).map((each) => each.id));
-  const reports = (await cluster.status()).resources.filter((each) => own.has(each.id));
-  const isWhole = resource.kind === 'group' || resource.kind === 'clone';
-  const depth = isWhole ? (reports[0]?.parents.indexOf(id) ?? 0) : Number.POSITIVE_INFINITY;
+  const context = statusContext(cluster, await stateOf(cluster));
+  const instances = context.state.allResources.filter(({ configured }) => configured.id === resource.id);
+  const running = instances.filter(({ runningOn }) => runningOn.length > 0);
+  const shown = running.length > 0 ? running : instances.slice(0, 1);
   const text = await configuredXml(cluster, resource, question === 'query-xml-raw');
   return [
-    element('resource_config', {}, [
-      ...resourcesXml(reports, cluster, depth),
-      { ...element('xml', {}, [], text), isCharacterData: true },
+    xml('resource_config', {}, [
+      ...shown.map((each) => resourceXml(each, context)),
+      { ...xml('xml'), text, isCharacterData: true },
     ]),
   ];
 }
@@ -72,7 +72,7 @@ function constraintsXml({ constraints }: Configuration, id: string): XmlOutput[]
   const locations = (resource: string): XmlOutput[] =>
     constraints.flatMap((each) => {
       if (each.kind !== 'location' || each.resource !== resource || each.node === undefined) return [];
-      return [element('rsc_location', { node: each.node, rsc: resource, id: each.id, score: each.score })];
+      return [xml('rsc_location', { node: each.node, rsc: resource, id: each.id, score: each.score })];
     });
   const pairs = constraints.flatMap((each) => (each.kind === 'colocation' ? [each] : []));
   return [
@@ -88,7 +88,7 @@ function constraintsXml({ constraints }: Configuration, id: string): XmlOutput[]
 
 function pairXml(pair: Extract<Constraint, { kind: 'colocation' }>): XmlOutput {
   const { id, resource, withResource, score, nodeAttribute, role, withRole } = pair;
-  return element('rsc_colocation', {
+  return xml('rsc_colocation', {
     id,
     rsc: resource,
     'with-rsc': withResource,
@@ -97,13 +97,4 @@ function pairXml(pair: Extract<Constraint, { kind: 'colocation' }>): XmlOutput {
     'rsc-role': role,
     'with-rsc-role': withRole,
   });
-}
-
-function element(
-  name: string,
-  attributes: XmlOutput['attributes'],
-  children: readonly XmlOutput[] = [],
-  text = '',
-): XmlOutput {
-  return { name, attributes, children, ...(text === '' ? {} : { text }) };
 }

@@ -1,49 +1,31 @@
 import { type ClusterState, parseRole, type ResourceInstance, Role } from '@holdfast/policy-engine';
-import { formatResource, type StatusLine } from './collection-lines.ts';
-import { formatNodeList } from './node-list.ts';
-import type { StatusContext } from './status-context.ts';
+import { nodeListLines } from './node-list.ts';
+import { resourceLines } from './resource-list.ts';
+import { attributeLines, failedOperationLines, historyLines } from './status-details-text.ts';
+import { formatLines, type StatusContext, statusLine } from './status-line.ts';
 
-/**
- * A cluster status as the reference prints it: the list of nodes and the full list of resources. Without `pending`
- * operations in progress are not told of, as in the status after a simulation.
- */
+/** Prints a cluster status as `crm_simulate` does: nodes, all resources, and optionally attributes and failures. */
 export function formatClusterStatus(
-  state: ClusterState,
+  context: StatusContext,
   title: string,
-  { pending = true, copies = false }: Partial<Omit<StatusContext, 'state'>> = {},
+  show: { readonly attributes?: boolean; readonly failCounts?: boolean },
 ): string {
-  const context = { state, pending, copies };
-  const lines = [`${title}:`, '  * Node List:', ...formatNodeList(state).map((line) => `    * ${line}`), ''];
-  lines.push('  * Full List of Resources:');
-  for (const resource of state.resources) {
-    if (!isShown(resource)) continue;
-    addLines(lines, formatResource(resource, context), '    ');
-  }
-  return `${lines.join('\n')}\n`;
+  const attributes = show.attributes ? attributeLines(context) : [];
+  const failures = show.failCounts ? failedOperationLines(context.state) : [];
+  const sections = [
+    statusLine('Node List:', nodeListLines(context)),
+    statusLine('Full List of Resources:', resourceLines(context, 'all')),
+  ];
+  if (attributes.length > 0) sections.push(statusLine('Node Attributes:', attributes));
+  if (show.failCounts) sections.push(statusLine('Migration Summary:', historyLines(context, 'failcounts')));
+  if (failures.length > 0) sections.push(statusLine('Failed Resource Actions:', failures));
+  return `${title}:\n${sections.map((section) => formatLines([section])).join('\n')}`;
 }
 
-function addLines(lines: string[], line: StatusLine, indent: string): void {
-  lines.push(`${indent}* ${line.text}`);
-  for (const child of line.children) addLines(lines, child, `${indent}  `);
-}
-
-/** Connections that guest nodes imply, and removed resources that are gone, are no lines of a status. */
-export function isShown(resource: ResourceInstance): boolean {
-  return resource.meta.get('internal_rsc') !== 'true' && (!resource.removed || isAnywhere(resource));
-}
-
-function isAnywhere(resource: ResourceInstance): boolean {
-  return resource.runningOn.length > 0 || resource.children.some(isAnywhere);
-}
-
-/** The lines on what keeps the cluster from acting at all: maintenance mode, or stopping everything. */
-export function formatRestrictions(state: ClusterState): string {
-  if (!state.options.maintenanceMode) return '';
-  return [
-    '\n              *** Resource management is DISABLED ***\n',
-    '  The cluster will not attempt to start, stop or recover services\n\n',
-  ].join('');
-}
+/** The notice that Pacemaker prints while the whole cluster is in maintenance mode. */
+export const MAINTENANCE_NOTICE =
+  '              *** Resource management is DISABLED ***\n' +
+  '  The cluster will not attempt to start, stop or recover services\n';
 
 /** The line on resources that are disabled or blocked, or undefined if there are none. */
 export function formatBlockedCounts(state: ClusterState): string | undefined {

@@ -6,21 +6,13 @@ import {
   Role,
 } from '@holdfast/policy-engine';
 import { failedProbeText } from './failed-probe.ts';
-import { formatPrimitive, formatPrimitiveAs, printedId } from './primitive-line.ts';
-import type { StatusContext } from './status-context.ts';
-
-/** A line of a list with those below it. */
-export interface StatusLine {
-  readonly text: string;
-  readonly children: readonly StatusLine[];
-}
-
-const leaf = (text: string): StatusLine => ({ text, children: [] });
+import { isActive, primitiveLine, printedId } from './primitive-line.ts';
+import { type StatusContext, type StatusLine, statusLine } from './status-line.ts';
 
 export function formatResource(resource: ResourceInstance, context: StatusContext): StatusLine {
   switch (resource.kind) {
     case 'primitive':
-      return leaf(formatPrimitive(resource, context));
+      return primitiveLine(resource, context);
     case 'group':
       return formatGroup(resource, context);
     case 'clone':
@@ -32,18 +24,23 @@ export function formatResource(resource: ResourceInstance, context: StatusContex
 
 function formatGroup(group: ResourceInstance, context: StatusContext): StatusLine {
   const header = `Resource Group: ${group.id}${flagText(stateFlags(group))}:`;
-  return { text: header, children: group.children.map((member) => formatResource(member, context)) };
+  const children = group.children.map((member) => formatResource(member, context));
+  return { text: header, children, resource: group };
 }
 
 function flagText(flags: readonly string[]): string {
   return flags.length === 0 ? '' : ` (${flags.join(', ')})`;
 }
 
+/** Returns true if the target role stops a group, clone or bundle, or keeps a promotable clone unpromoted. */
+export function isDisabled(resource: ResourceInstance): boolean {
+  const target = parseRole(resource.meta.get('target-role'));
+  return target === Role.stopped || (target === Role.unpromoted && resource.promotable);
+}
+
 function stateFlags(resource: ResourceInstance): string[] {
   const flags: string[] = [];
-  const target = parseRole(resource.meta.get('target-role'));
-  // Unpromoted keeps a promotable clone from what it is for.
-  if (target === Role.stopped || (target === Role.unpromoted && resource.promotable)) flags.push('disabled');
+  if (isDisabled(resource)) flags.push('disabled');
   if (resource.maintenance) flags.push('maintenance');
   else if (!resource.managed) flags.push('unmanaged');
   return flags;
@@ -79,7 +76,7 @@ function formatClone(clone: ResourceInstance, context: StatusContext): StatusLin
   if (!clone.unique && !context.copies && (clone.clone?.max ?? 0) > lists.active) {
     lines.push(...stoppedLines(clone, target === Role.stopped, context));
   }
-  return { text: `Clone Set: ${clone.id} [${child}]${flagText(flags)}:`, children: lines };
+  return { text: `Clone Set: ${clone.id} [${child}]${flagText(flags)}:`, children: lines, resource: clone };
 }
 
 function addInstance(
@@ -118,7 +115,7 @@ function stoppedLines(clone: ResourceInstance, disabled: boolean, context: Statu
     const text = probe === undefined ? (disabled ? 'Stopped (disabled)' : 'Stopped') : `Stopped (${probe})`;
     byText.set(text, [...(byText.get(text) ?? []), node]);
   }
-  return [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([text, nodes]) => nodeLine(text, nodes));
+  return [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([text, nodes]) => nodeLine(text, nodes, true));
 }
 
 /**
@@ -130,23 +127,13 @@ function mayHold(clone: ResourceInstance, node: NodeInstance, { state }: StatusC
   return (state.options.symmetric && !node.late) || some(clone, (each) => each.knownOn.has(node.index));
 }
 
-function nodeLine(label: string, nodes: readonly NodeInstance[]): StatusLine {
+function nodeLine(label: string, nodes: readonly NodeInstance[], stopped = false): StatusLine {
   const names = nodes.map(({ name }) => name).sort(compareNames);
-  return leaf(`${label}: [ ${names.join(' ')} ]`);
+  return { text: `${label}: [ ${names.join(' ')} ]`, children: [], stopped };
 }
 
 function some(resource: ResourceInstance, test: (each: ResourceInstance) => boolean): boolean {
   return test(resource) || resource.children.some((child) => some(child, test));
-}
-
-/** Active at all, or (with `wholly`) with every member. On an offline node only if it is unclean or unmanaged. */
-function isActive(resource: ResourceInstance, wholly: boolean): boolean {
-  if (!resource.isPrimitive) {
-    return wholly
-      ? resource.children.every((child) => isActive(child, true))
-      : resource.children.some((child) => isActive(child, false));
-  }
-  return resource.runningOn.some((node) => node.online || node.unclean || !resource.managed);
 }
 
 function locations(resource: ResourceInstance): Set<NodeInstance> {
@@ -179,12 +166,13 @@ function formatBundle(resource: ResourceInstance, context: StatusContext): Statu
     const { container, remote, ipAddress } = replica;
     const address = ipAddress === undefined ? '' : ` (${ipAddress})`;
     const name = `${printedId(remote ?? container ?? shown)}${address}`;
-    return [leaf(formatPrimitiveAs(shown, name, container?.runningOn[0], [], context))];
+    return [primitiveLine(shown, context, name, container?.runningOn.slice(0, 1) ?? [])];
   });
   const kind = replicas.length > 1 ? 'Container bundle set' : 'Container bundle';
   return {
     text: `${kind}: ${resource.id} [${resource.bundle?.image ?? ''}]${flagText(flags)}:`,
     children: lines,
+    resource,
   };
 }
 
@@ -195,5 +183,8 @@ function formatReplica(
   context: StatusContext,
 ): StatusLine {
   const parts = [ip, child, container, remote].filter((each) => each !== undefined);
-  return { text: `Replica[${offset}]`, children: parts.map((each) => formatResource(each, context)) };
+  return statusLine(
+    `Replica[${offset}]`,
+    parts.map((each) => formatResource(each, context)),
+  );
 }

@@ -1,6 +1,6 @@
 import { OCF, OP_STATUS } from '@holdfast/model';
 import type { ResourceInstance } from '@holdfast/policy-engine';
-import type { StatusContext } from './status-context.ts';
+import type { StatusContext } from './status-line.ts';
 
 /** Why a probe found a resource unusable, in the words of the status display; `undefined` if none did. */
 export function failedProbeText(

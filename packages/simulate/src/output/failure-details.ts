@@ -2,20 +2,16 @@ import { OCF, type OperationRecord, ocfCodeText, operationStatusText } from '@ho
 import type { ClusterState, NodeInstance, ResourceInstance } from '@holdfast/policy-engine';
 import { failCount } from '@holdfast/policy-engine';
 
-/** Failures of one resource on one node. */
-export interface ResourceFailures {
+/** The history of one resource on one node. */
+export interface ShownHistory {
   readonly resource: ResourceInstance;
-  readonly count: number;
+  readonly failCount: number;
   readonly lastFailureSeconds: number;
-}
-
-export interface NodeFailures {
-  readonly node: NodeInstance;
-  readonly resources: readonly ResourceFailures[];
+  readonly operations: readonly OperationRecord[];
 }
 
 /** Primitives by the names that histories have for them. Of several with one name it is the first. */
-export function primitivesByHistory({ allResources }: ClusterState): Map<string, ResourceInstance> {
+function primitivesByHistory({ allResources }: ClusterState): Map<string, ResourceInstance> {
   const found = new Map<string, ResourceInstance>();
   for (const each of allResources)
     if (each.isPrimitive)
@@ -23,20 +19,42 @@ export function primitivesByHistory({ allResources }: ClusterState): Map<string,
   return found;
 }
 
-/** The nodes where resources have failed, with how often; in the order of the status. */
-export function failuresByNode(state: ClusterState): NodeFailures[] {
+/**
+ * Returns the resources that have failed on each online node, in the order of the status section. With
+ * `withOperations`, returns the resources that have run an operation on any node instead.
+ */
+export function historiesByNode(
+  state: ClusterState,
+  withOperations: boolean,
+): { readonly node: NodeInstance; readonly resources: readonly ShownHistory[] }[] {
   const known = primitivesByHistory(state);
-  return state.input.status.nodes.flatMap((status): NodeFailures[] => {
+  return state.input.status.nodes.flatMap((status) => {
     const node = state.nodesById.get(status.id) ?? state.nodesByName.get(status.name);
-    if (node === undefined || !node.online) return [];
-    const resources = status.resources.flatMap(({ id }): ResourceFailures[] => {
-      const resource = known.get(id);
+    if (node === undefined) return [];
+    const resources = status.resources.flatMap((history): ShownHistory[] => {
+      const resource = known.get(history.id);
       if (resource === undefined) return [];
       const { count, lastFailure } = failCount(state, resource, node, { effective: true, fillers: true });
-      return count === 0 ? [] : [{ resource, count, lastFailureSeconds: lastFailure }];
+      const failures =
+        node.online && count > 0
+          ? { failCount: count, lastFailureSeconds: lastFailure }
+          : { failCount: 0, lastFailureSeconds: 0 };
+      const operations = withOperations ? history.operations.filter(isListed) : [];
+      if ((withOperations ? operations.length : failures.failCount) === 0) return [];
+      return [{ resource, ...failures, operations: operations.sort((a, b) => a.callId - b.callId) }];
     });
     return resources.length === 0 ? [] : [{ node, resources }];
   });
+}
+
+/** Returns false for notifications, and for probes that found nothing. */
+function isListed(record: OperationRecord): boolean {
+  return record.operation !== 'notify' && !(taskName(record) === 'probe' && record.rcCode === OCF.notRunning);
+}
+
+/** Returns the name of an operation. A monitor without an interval is a probe. */
+export function taskName({ operation, intervalMs }: OperationRecord): string {
+  return operation === 'monitor' && intervalMs === 0 ? 'probe' : operation;
 }
 
 /** One failed operation as the status display shows it. */

@@ -1,12 +1,14 @@
 import { INFINITY_SCORE, parseScore } from '@holdfast/model';
-import type { ClusterOptions, ClusterState, NodeInstance } from '@holdfast/policy-engine';
+import type { ClusterOptions, NodeInstance } from '@holdfast/policy-engine';
+import { type StatusContext, type StatusLine, statusLine } from './status-line.ts';
 
 /**
  * The node list of a status: a line for each node in a special state, then the others by kind. A guest whose
  * container is stopped is left out, since it is stopped like any resource.
  */
-export function formatNodeList(state: ClusterState): string[] {
-  const lines: string[] = [];
+export function nodeListLines(context: StatusContext): StatusLine[] {
+  const { state } = context;
+  const lines: StatusLine[] = [];
   const lists: Record<ListName, string[]> = {
     Online: [],
     OFFLINE: [],
@@ -17,11 +19,11 @@ export function formatNodeList(state: ClusterState): string[] {
   for (const node of state.nodes) {
     const condition = nodeStateText(node, state.options);
     if (condition === 'online') lists[onlineList(node)].push(node.name);
-    else if (condition !== 'OFFLINE') lines.push(`${nodeLabel(node)} ${node.name}: ${condition}`);
+    else if (condition !== 'OFFLINE') lines.push(nodeLine(node, context));
     else if (!node.isGuest) lists[node.isRemote ? 'RemoteOFFLINE' : 'OFFLINE'].push(node.name);
   }
   for (const [name, nodes] of Object.entries(lists)) {
-    if (nodes.length > 0) lines.push(`${name}: [ ${nodes.join(' ')} ]`);
+    if (nodes.length > 0) lines.push(statusLine(`${name}: [ ${nodes.join(' ')} ]`));
   }
   return lines;
 }
@@ -32,8 +34,22 @@ function onlineList(node: NodeInstance): ListName {
   return node.isGuest ? 'GuestOnline' : node.isRemote ? 'RemoteOnline' : 'Online';
 }
 
-function nodeLabel(node: NodeInstance): string {
-  return node.isGuest ? 'GuestNode' : node.isRemote ? 'RemoteNode' : 'Node';
+/** Describes one node: `Node n1 (1): online`. */
+export function nodeLine(node: NodeInstance, context: StatusContext): StatusLine {
+  const label = node.isGuest ? 'GuestNode' : node.isRemote ? 'RemoteNode' : 'Node';
+  const text = `${label} ${nodeTitle(node, context)}: ${nodeStateText(node, context.state.options)}`;
+  return { text, children: [], node };
+}
+
+/** Returns the name of a node, followed by its id if the context asks for ids and the two differ. */
+export function nodeTitle(node: NodeInstance, { nodeId }: StatusContext): string {
+  const id = nodeId?.(node) ?? node.name;
+  return id === node.name ? id : `${node.name} (${id})`;
+}
+
+/** Returns the feature set of an online cluster node. Pacemaker has published it as an attribute since 3.15.1. */
+export function featureSet({ online, kind, attributes }: NodeInstance): string | undefined {
+  return online && kind === 'cluster' ? (attributes.get('#feature-set') ?? '<3.15.1') : undefined;
 }
 
 /** The state of a node in the words of the status display. */
@@ -51,8 +67,8 @@ export function nodeCondition(node: NodeInstance): string {
 }
 
 /** The same with the node's health, where that counts. */
-export function nodeStateText(node: NodeInstance, options: ClusterOptions): string {
-  const health = options.healthStrategy === 'none' ? 'green' : nodeHealth(node, options);
+function nodeStateText(node: NodeInstance, options: ClusterOptions): string {
+  const health = nodeHealth(node, options);
   return nodeCondition(node) + (health === 'green' ? '' : ` (health is ${health.toUpperCase()})`);
 }
 
@@ -61,6 +77,7 @@ export function nodeStateText(node: NodeInstance, options: ClusterOptions): stri
  * the scores that the strategy gives to red and yellow, where yellow differs from green at all.
  */
 export function nodeHealth(node: NodeInstance, options: ClusterOptions): 'green' | 'yellow' | 'red' {
+  if (options.healthStrategy === 'none') return 'green';
   const { red, yellow, green } = healthScores(options);
   let worst = 0;
   for (const [name, value] of node.attributes) {

@@ -8,41 +8,53 @@ import {
   shownRole,
 } from '@holdfast/policy-engine';
 import { failedProbeText } from './failed-probe.ts';
-import type { StatusContext } from './status-context.ts';
+import type { StatusContext, StatusLine } from './status-line.ts';
 
-/** One primitive or instance: `id (class:provider:type): state node (flags)`. */
-export function formatPrimitive(resource: ResourceInstance, context: StatusContext): string {
-  const nodes = resource.runningOn;
-  const node = nodes.length > 1 ? undefined : (nodes[0] ?? resource.pendingNode ?? resource.lockNode);
-  const list = nodes.length > 1 ? nodes : [];
-  return formatPrimitiveAs(resource, printedId(resource), node, list, context);
-}
-
-/** The same with another name or node, for replicas of bundles. */
-export function formatPrimitiveAs(
+/**
+ * Describes one primitive or instance: `id (class:provider:type): state node (flags)`. A replica of a bundle passes its
+ * own name and the node of its container.
+ */
+export function primitiveLine(
   resource: ResourceInstance,
-  name: string,
-  node: NodeInstance | undefined,
-  nodes: readonly NodeInstance[],
   context: StatusContext,
-): string {
-  const agent = [resource.standard, resource.provider, resource.agent]
-    .filter((part) => part !== undefined)
-    .join(':');
-  let line = `${name}\t(${agent}):\t`;
-  if (resource.removed) line += ' ORPHANED';
-  if (resource.failed && resource.role > Role.unpromoted) line += ` FAILED ${roleName(resource.role)}`;
-  else if (resource.failed) line += ' FAILED';
-  else line += ` ${displayedState(resource, context)}`;
-  if (node !== undefined) line += ` ${node.name}`;
+  name = printedId(resource),
+  nodes: readonly NodeInstance[] = nodesOf(resource),
+): StatusLine {
+  const node = nodes.length === 1 ? nodes[0] : undefined;
+  const failed = resource.role > Role.unpromoted ? `FAILED ${roleName(resource.role)}` : 'FAILED';
+  const state = resource.failed ? failed : displayedState(resource, context);
+  let text = `${name}\t(${agentName(resource)}):\t${resource.removed ? ' ORPHANED' : ''} ${state}`;
+  if (node !== undefined && !context.omitNodes) text += ` ${node.name}`;
   const flags = primitiveFlags(resource, node, context);
-  if (flags.length > 0) line += ` (${flags.join(', ')})`;
-  if (nodes.length > 0) line += ` [ ${nodes.map((each) => each.name).join(' ')} ]`;
+  if (flags.length > 0) text += ` (${flags.join(', ')})`;
+  if (nodes.length > 1 && !context.omitNodes) text += ` [ ${nodes.map((each) => each.name).join(' ')} ]`;
   const probe =
     resource.role === Role.stopped && flags.length === 0
       ? failedProbeText(resource, undefined, context)
       : undefined;
-  return probe === undefined ? line : `${line} (${probe}) `;
+  if (probe !== undefined) text += ` (${probe}) `;
+  const stopped = state === 'Stopped' && !resource.removed;
+  return { text, children: [], resource, node: context.omitNodes ? undefined : node, stopped };
+}
+
+function nodesOf({ runningOn, pendingNode, lockNode }: ResourceInstance): readonly NodeInstance[] {
+  const node = pendingNode ?? lockNode;
+  return runningOn.length > 0 || node === undefined ? runningOn : [node];
+}
+
+/** Returns `class:provider:type`. */
+export function agentName({ standard, provider, agent }: ResourceInstance): string {
+  return [standard, provider, agent].filter((part) => part !== undefined).join(':');
+}
+
+/** Active at all, or (with `wholly`) with every member. On an offline node only if it is unclean or unmanaged. */
+export function isActive(resource: ResourceInstance, wholly: boolean): boolean {
+  if (!resource.isPrimitive) {
+    return wholly
+      ? resource.children.every((child) => isActive(child, true))
+      : resource.children.some((child) => isActive(child, false));
+  }
+  return resource.runningOn.some((node) => node.online || node.unclean || !resource.managed);
 }
 
 /** Instances of anonymous clones go by the configured name. */
@@ -51,7 +63,7 @@ export function printedId(resource: ResourceInstance): string {
 }
 
 /** Operations in progress, as the state they stand for. */
-export const PENDING_STATES: Readonly<Record<string, string>> = {
+const PENDING_STATES: Readonly<Record<string, string>> = {
   start: 'Starting',
   stop: 'Stopping',
   migrate_to: 'Migrating',
@@ -60,7 +72,8 @@ export const PENDING_STATES: Readonly<Record<string, string>> = {
   demote: 'Demoting',
 };
 
-function displayedState(resource: ResourceInstance, context: StatusContext): string {
+/** Returns the role of a primitive, or the name of the operation in progress. */
+export function displayedState(resource: ResourceInstance, context: StatusContext): string {
   const pending = context.pending ? PENDING_STATES[resource.pendingTask ?? ''] : undefined;
   if (pending !== undefined) return pending;
   return shownRole(resource);

@@ -1,104 +1,89 @@
-import type { XmlOutput } from '@holdfast/formats';
-import { parseRole, type ResourceInstance, Role, roleName } from '@holdfast/policy-engine';
-import { PENDING_STATES, printedId } from './primitive-line.ts';
-import { element } from './xml-element.ts';
+import { type XmlOutput, xml } from '@holdfast/formats';
+import type { ResourceInstance } from '@holdfast/policy-engine';
+import { isDisabled } from './collection-lines.ts';
+import { agentName, displayedState, isActive, printedId } from './primitive-line.ts';
+import type { StatusContext } from './status-line.ts';
 
 /** A resource of any kind as the reference's elements. */
-export function resourceXml(resource: ResourceInstance): XmlOutput {
+export function resourceXml(resource: ResourceInstance, context: StatusContext): XmlOutput {
   switch (resource.kind) {
     case 'primitive':
-      return primitiveXml(resource);
+      return primitiveXml(resource, context);
     case 'group': {
-      const members = resource.children.map(resourceXml);
-      return element(
+      const members = resource.children.map((each) => resourceXml(each, context));
+      return xml(
         'group',
         {
           id: resource.id,
           number_resources: members.length,
-          managed: String(resource.managed),
-          disabled: String(isDisabled(resource)),
+          managed: resource.managed,
+          disabled: isDisabled(resource),
         },
         members,
       );
     }
     case 'clone':
-      return element(
+      return xml(
         'clone',
         {
           id: resource.id,
-          multi_state: String(resource.promotable),
-          unique: String(resource.unique),
-          managed: String(resource.managed),
-          disabled: String(isDisabled(resource)),
-          failed: String(resource.failed),
-          failure_ignored: String(resource.ignoreFailure),
+          multi_state: resource.promotable,
+          unique: resource.unique,
+          managed: resource.managed,
+          disabled: isDisabled(resource),
+          failed: resource.failed,
+          failure_ignored: resource.ignoreFailure,
           target_role: resource.meta.get('target-role'),
         },
-        resource.children.map(resourceXml),
+        resource.children.map((each) => resourceXml(each, context)),
       );
     case 'bundle':
-      return bundleXml(resource);
+      return bundleXml(resource, context);
   }
 }
 
-function bundleXml(resource: ResourceInstance): XmlOutput {
+function bundleXml(resource: ResourceInstance, context: StatusContext): XmlOutput {
   const { bundle } = resource;
   const runtime = resource.configured.kind === 'bundle' ? resource.configured.container.runtime : undefined;
   const replicas = (bundle?.replicas ?? []).map((replica, index) => {
     const parts = [replica.ip, replica.child, replica.container, replica.remote];
-    const shown = parts.filter((part) => part !== undefined).map(resourceXml);
-    return element('replica', { id: index }, shown);
+    const shown = parts.filter((part) => part !== undefined).map((each) => resourceXml(each, context));
+    return xml('replica', { id: index }, shown);
   });
-  return element(
+  return xml(
     'bundle',
     {
       id: resource.id,
       type: runtime,
       image: bundle?.image,
-      unique: String(resource.unique),
-      managed: String(resource.managed),
-      failed: String(resource.failed),
+      unique: resource.unique,
+      managed: resource.managed,
+      failed: resource.failed,
     },
     replicas,
   );
 }
 
-function isDisabled(resource: ResourceInstance): boolean {
-  const target = parseRole(resource.meta.get('target-role'));
-  return target === Role.stopped || (target === Role.unpromoted && resource.promotable);
-}
-
-function primitiveXml(resource: ResourceInstance): XmlOutput {
-  const agent = [resource.standard, resource.provider, resource.agent].filter((part) => part !== undefined);
-  const promotable = isPromotable(resource);
-  const role = resource.role === Role.started && promotable ? Role.unpromoted : resource.role;
-  const active = resource.runningOn.some((node) => node.online || !resource.managed);
-  return element(
+function primitiveXml(resource: ResourceInstance, context: StatusContext): XmlOutput {
+  return xml(
     'resource',
     {
       id: printedId(resource),
-      resource_agent: agent.join(':'),
-      role: PENDING_STATES[resource.pendingTask ?? ''] ?? roleName(role),
+      resource_agent: agentName(resource),
+      role: displayedState(resource, context),
       target_role: resource.meta.get('target-role'),
-      active: String(active),
-      orphaned: String(resource.removed),
-      blocked: String(resource.blocked),
-      managed: String(resource.managed),
-      failed: String(resource.failed),
-      failure_ignored: String(resource.ignoreFailure),
+      active: isActive(resource, true),
+      orphaned: resource.removed,
+      blocked: resource.blocked,
+      managed: resource.managed,
+      failed: resource.failed,
+      failure_ignored: resource.ignoreFailure,
       nodes_running_on: resource.runningOn.length,
       pending: resource.pendingTask === 'monitor' ? 'Monitoring' : undefined,
       locked_to: resource.lockNode?.name,
     },
     resource.runningOn.map((node) =>
-      element('node', { name: node.name, id: node.id, cached: String(node.online) }),
+      xml('node', { name: node.name, id: context.nodeId?.(node) ?? node.id, cached: node.online }),
     ),
   );
-}
-
-function isPromotable(resource: ResourceInstance): boolean {
-  for (let each: ResourceInstance | undefined = resource; each !== undefined; each = each.parent) {
-    if (each.promotable) return true;
-  }
-  return false;
 }

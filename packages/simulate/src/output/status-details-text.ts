@@ -1,43 +1,68 @@
-import { formatScore } from '@holdfast/model';
-import type { ClusterState } from '@holdfast/policy-engine';
-import { formatDateText } from '@holdfast/policy-engine';
-import { failuresByNode, shownFailures } from './failure-details.ts';
+import { formatScore, INFINITY_SCORE, type OperationRecord, ocfCodeText } from '@holdfast/model';
+import { type ClusterState, formatDateText, type NodeInstance } from '@holdfast/policy-engine';
+import { historiesByNode, type ShownHistory, shownFailures, taskName } from './failure-details.ts';
 import { type ShownAttribute, shownAttributes } from './node-attributes.ts';
+import { nodeTitle } from './node-list.ts';
 import { printedId } from './primitive-line.ts';
+import { type StatusContext, type StatusLine, statusLine } from './status-line.ts';
 
-/** The section with the attributes of the nodes, as the reference aligns it; empty if no node has any. */
-export function formatNodeAttributes(state: ClusterState): string {
-  const lines = shownAttributes(state).flatMap(({ node, attributes }) => [
-    `    * Node: ${node.name}:`,
-    ...attributes.map((each) => `      * ${attributeText(each)}`),
-  ]);
-  return lines.length === 0 ? '' : `\n  * Node Attributes:\n${lines.join('\n')}\n`;
+/** Lists the attributes of each node that has any. */
+export function attributeLines(context: StatusContext): StatusLine[] {
+  return shownAttributes(context.state).map(({ node, attributes }) =>
+    nodeHeading(node, attributes.map(attributeLine), context),
+  );
 }
 
-function attributeText({ name, value, expected }: ShownAttribute): string {
-  const shown = `${name.padEnd(32)}\t: ${value.padEnd(10)}`;
+function nodeHeading(node: NodeInstance, children: StatusLine[], context: StatusContext): StatusLine {
+  const title = `${nodeTitle(node, context)}:`;
+  return { text: `Node: ${title}`, compactText: title, children };
+}
+
+function attributeLine({ name, value, expected }: ShownAttribute): StatusLine {
   const found = Number.parseInt(value, 10);
-  if (expected === undefined || Number.isNaN(found)) return shown;
-  if (found <= 0) return `${shown}\t: Connectivity is lost`;
-  return found < expected ? `${shown}\t: Connectivity is degraded (Expected=${expected})` : shown;
+  const notes: string[] = [];
+  if (expected !== undefined && found <= 0) notes.push('Connectivity is lost');
+  else if (expected !== undefined && found < expected)
+    notes.push(`Connectivity is degraded (Expected=${expected})`);
+  return {
+    text: [name.padEnd(32), value.padEnd(10), ...notes].join('\t: '),
+    compactText: [name, value, ...notes].join(': '),
+    children: [],
+  };
 }
 
-/** The sections with fail counts and with the failed operations. */
-export function formatFailures(state: ClusterState): string {
-  const counts = failuresByNode(state).flatMap(({ node, resources }) => [
-    `    * Node: ${node.name}:`,
-    ...resources.map(({ resource, count, lastFailureSeconds }) => {
-      const last = lastFailureSeconds > 0 ? ` last-failure='${formatDateText(lastFailureSeconds)}'` : '';
-      return `      * ${printedId(resource)}: migration-threshold=${resource.migrationThreshold} fail-count=${formatScore(count)}${last}`;
-    }),
-  ]);
-  const failed = formatFailedOperations(state).map((line) => `    ${line}\n`);
-  const summary = `\n  * Migration Summary:\n${counts.map((line) => `${line}\n`).join('')}`;
-  return failed.length === 0 ? summary : `${summary}\n  * Failed Resource Actions:\n${failed.join('')}`;
+/** Lists the resources of each node with their fail counts, or with their operations and optionally their timing. */
+export function historyLines(
+  context: StatusContext,
+  detail: 'failcounts' | 'operations' | 'timing',
+): StatusLine[] {
+  const { state, formatTime = formatDateText } = context;
+  const historyLine = ({ resource, failCount, lastFailureSeconds, operations }: ShownHistory): StatusLine => {
+    const threshold = Math.min(resource.migrationThreshold, INFINITY_SCORE);
+    const count = failCount > 0 ? ` fail-count=${formatScore(failCount)}` : '';
+    const last = lastFailureSeconds > 0 ? ` last-failure='${formatTime(lastFailureSeconds)}'` : '';
+    const text = `${printedId(resource)}: migration-threshold=${threshold}${count}${last}`;
+    const lines = operations.map((record) => operationLine(record, detail === 'timing' && formatTime));
+    return statusLine(lines.length > 0 ? `${text}:` : text, lines);
+  };
+  return historiesByNode(state, detail !== 'failcounts').map(({ node, resources }) =>
+    nodeHeading(node, resources.map(historyLine), context),
+  );
 }
 
-/** Failed operations, an item each, with everything that is on record. */
-export function formatFailedOperations(state: ClusterState): string[] {
+function operationLine(record: OperationRecord, formatTime: false | typeof formatDateText): StatusLine {
+  const { callId, intervalMs, lastRcChange, execTimeMs = 0, queueTimeMs = 0, rcCode } = record;
+  const facts = intervalMs > 0 ? [`interval="${intervalMs}ms"`] : [];
+  if (formatTime && lastRcChange !== undefined) {
+    facts.push(`last-rc-change="${formatTime(lastRcChange)}"`);
+    facts.push(`exec-time="${execTimeMs}ms"`, `queue-time="${queueTimeMs}ms"`);
+  }
+  if (formatTime) facts.push(`rc=${rcCode} (${ocfCodeText(rcCode) ?? 'unknown'})`);
+  return statusLine(`(${callId}) ${taskName(record)}${facts.length === 0 ? '' : `: ${facts.join(' ')}`}`);
+}
+
+/** Lists the failed operations with every recorded detail. */
+export function failedOperationLines(state: ClusterState): StatusLine[] {
   return shownFailures(state).map(({ record, node, exitText, statusText }) => {
     const parts = [`call=${record.callId}`, `status='${statusText}'`];
     if (record.exitReason !== undefined && record.exitReason !== '')
@@ -47,6 +72,6 @@ export function formatFailedOperations(state: ClusterState): string[] {
       parts.push(`queued=${record.queueTimeMs ?? 0}ms`, `exec=${record.execTimeMs ?? 0}ms`);
     }
     const key = record.operationKey === '' ? record.id : record.operationKey;
-    return `* ${key} on ${node.name} '${exitText}' (${record.rcCode}): ${parts.join(', ')}`;
+    return statusLine(`${key} on ${node.name} '${exitText}' (${record.rcCode}): ${parts.join(', ')}`);
   });
 }

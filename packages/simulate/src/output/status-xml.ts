@@ -1,117 +1,119 @@
-import type { XmlOutput } from '@holdfast/formats';
-import { formatScore } from '@holdfast/model';
-import type { ClusterState, NodeInstance } from '@holdfast/policy-engine';
-import { compareNames, formatDateText, formatUtc } from '@holdfast/policy-engine';
-import { isShown } from './cluster-status-text.ts';
-import { failuresByNode, shownFailures } from './failure-details.ts';
+import { type XmlOutput, xml } from '@holdfast/formats';
+import { formatScore, type OperationRecord, ocfCodeText } from '@holdfast/model';
+import { compareNames, formatDateText, formatUtc, type NodeInstance } from '@holdfast/policy-engine';
+import { historiesByNode, type ShownFailure, shownFailures, taskName } from './failure-details.ts';
 import { shownAttributes } from './node-attributes.ts';
-import { nodeHealth } from './node-list.ts';
+import { featureSet, nodeHealth } from './node-list.ts';
 import { printedId } from './primitive-line.ts';
+import { isShown } from './resource-list.ts';
 import { resourceXml } from './resource-xml.ts';
-import { element } from './xml-element.ts';
+import type { StatusContext } from './status-line.ts';
 
-/** Parts of a status in XML besides nodes and resources. */
+/** The sections of a status in XML. Each is left out by default. */
 export interface StatusXmlOptions {
-  readonly attributes: boolean;
-  readonly failCounts: boolean;
+  readonly nodes?: boolean;
+  readonly resources?: boolean;
+  readonly attributes?: boolean;
+  readonly history?: 'failcounts' | 'operations' | undefined;
+  readonly failures?: boolean;
+  /** Returns attributes that replace those of a node's element. */
+  readonly overrideNode?: (node: NodeInstance) => XmlOutput['attributes'];
 }
 
-/** A cluster status as the reference's elements. */
-export function statusXml(name: string, state: ClusterState, options: StatusXmlOptions): XmlOutput {
-  const nodes = [...state.nodes].sort((a, b) => compareNames(a.name, b.name));
-  const children = [
-    element(
-      'nodes',
-      {},
-      nodes.map((node) => nodeXml(node, state)),
-    ),
-    element(
-      'resources',
-      {},
-      state.resources.filter(isShown).map((each) => resourceXml(each)),
-    ),
-  ];
-  if (options.attributes) {
-    const shown = shownAttributes(state);
-    if (shown.length > 0) children.push(element('node_attributes', {}, shown.map(attributesXml)));
+/** Writes the sections of a cluster status, in the order of Pacemaker's schema. */
+export function statusXml(context: StatusContext, show: StatusXmlOptions): XmlOutput[] {
+  const { state } = context;
+  const sections: XmlOutput[] = [];
+  if (show.nodes) {
+    const sorted = state.nodes.toSorted((a, b) => compareNames(a.name, b.name));
+    const nodes = sorted.map((node) => nodeXml(node, context, show.overrideNode?.(node)));
+    sections.push(xml('nodes', {}, nodes));
   }
-  if (options.failCounts) {
-    children.push(historyXml(state));
-    const failures = failuresXml(state);
-    if (failures.length > 0) children.push(element('failures', {}, failures));
+  if (show.resources) {
+    const resources = state.resources.filter(isShown).map((each) => resourceXml(each, context));
+    sections.push(xml('resources', {}, resources));
   }
-  return element(name, {}, children);
+  const attributes = (show.attributes ? shownAttributes(state) : []).map(({ node, attributes }) => {
+    const children = attributes.map((each) => xml('attribute', { ...each }));
+    return xml('node', { name: node.name }, children);
+  });
+  if (attributes.length > 0) sections.push(xml('node_attributes', {}, attributes));
+  if (show.history) {
+    const nodes = historyXml(context, show.history === 'operations');
+    if (nodes.length > 0 || show.history === 'failcounts') sections.push(xml('node_history', {}, nodes));
+  }
+  const failures = show.failures ? shownFailures(state).map(failureXml) : [];
+  if (failures.length > 0) sections.push(xml('failures', {}, failures));
+  return sections;
 }
 
-function nodeXml(node: NodeInstance, state: ClusterState): XmlOutput {
-  return element('node', {
+function nodeXml(node: NodeInstance, context: StatusContext, overrides?: XmlOutput['attributes']): XmlOutput {
+  return xml('node', {
     name: node.name,
-    id: node.id,
-    online: String(node.online),
-    standby: String(node.standby),
-    standby_onfail: String(node.standbyOnFail),
-    maintenance: String(node.maintenance),
-    pending: String(node.pending),
-    unclean: String(node.unclean),
-    health: state.options.healthStrategy === 'none' ? 'green' : nodeHealth(node, state.options),
-    // A member that does not say is older than the version that began to.
-    feature_set:
-      node.online && node.kind === 'cluster' ? (node.attributes.get('#feature-set') ?? '<3.15.1') : undefined,
-    shutdown: String(node.shutdown),
-    expected_up: String(node.expectedUp),
-    is_dc: String(node.isDc),
+    id: context.nodeId?.(node) ?? node.id,
+    online: node.online,
+    standby: node.standby,
+    standby_onfail: node.standbyOnFail,
+    maintenance: node.maintenance,
+    pending: node.pending,
+    unclean: node.unclean,
+    health: nodeHealth(node, context.state.options),
+    feature_set: featureSet(node),
+    shutdown: node.shutdown,
+    expected_up: node.expectedUp,
+    is_dc: node.isDc,
     resources_running: node.running.length,
     type: node.kind === 'cluster' ? 'member' : 'remote',
     id_as_resource: node.isGuest ? node.connection?.launcher?.id : undefined,
+    ...overrides,
   });
 }
 
-function attributesXml({ node, attributes }: ReturnType<typeof shownAttributes>[number]): XmlOutput {
-  const children = attributes.map(({ name, value, expected }) =>
-    element('attribute', { name, value, expected }),
-  );
-  return element('node', { name: node.name }, children);
-}
-
-function historyXml(state: ClusterState): XmlOutput {
-  const nodes = failuresByNode(state).map(({ node, resources }) =>
-    element(
-      'node',
-      { name: node.name },
-      resources.map(({ resource, count, lastFailureSeconds }) =>
-        element('resource_history', {
-          id: printedId(resource),
-          orphan: String(resource.removed),
-          'migration-threshold': resource.migrationThreshold,
-          'fail-count': formatScore(count),
-          'last-failure': lastFailureSeconds > 0 ? formatDateText(lastFailureSeconds) : undefined,
-        }),
-      ),
-    ),
-  );
-  return element('node_history', {}, nodes);
-}
-
-function failuresXml(state: ClusterState): XmlOutput[] {
-  return shownFailures(state).map(({ record, node, exitText, statusText }) => {
-    const timed = record.lastRcChange !== undefined;
-    return element('failure', {
-      ...(record.operationKey === '' ? { id: record.id } : { op_key: record.operationKey }),
-      node: node.name,
-      exitstatus: exitText,
-      exitreason: record.exitReason || 'none',
-      exitcode: record.rcCode,
+function historyXml(
+  { state, formatTime = formatDateText }: StatusContext,
+  withOperations: boolean,
+): XmlOutput[] {
+  const operationXml = (record: OperationRecord): XmlOutput =>
+    xml('operation_history', {
       call: record.callId,
-      status: statusText,
-      ...(timed
-        ? {
-            'last-rc-change': formatUtc(record.lastRcChange),
-            queued: record.queueTimeMs,
-            exec: record.execTimeMs,
-            interval: record.intervalMs,
-            task: record.operation,
-          }
-        : {}),
+      task: taskName(record),
+      rc: record.rcCode,
+      rc_text: ocfCodeText(record.rcCode) ?? 'unknown',
+      interval: record.intervalMs > 0 ? `${record.intervalMs}ms` : undefined,
+      'last-rc-change': record.lastRcChange === undefined ? undefined : formatTime(record.lastRcChange),
+      'exec-time': `${record.execTimeMs ?? 0}ms`,
+      'queue-time': `${record.queueTimeMs ?? 0}ms`,
     });
+  return historiesByNode(state, withOperations).map(({ node, resources }) => {
+    const histories = resources.map(({ resource, failCount, lastFailureSeconds, operations }) => {
+      const attributes = {
+        id: printedId(resource),
+        orphan: resource.removed,
+        'migration-threshold': resource.migrationThreshold,
+        'fail-count': failCount > 0 ? formatScore(failCount) : undefined,
+        'last-failure': lastFailureSeconds > 0 ? formatTime(lastFailureSeconds) : undefined,
+      };
+      return xml('resource_history', attributes, operations.map(operationXml));
+    });
+    return xml('node', { name: node.name }, histories);
+  });
+}
+
+function failureXml({ record, node, exitText, statusText }: ShownFailure): XmlOutput {
+  return xml('failure', {
+    ...(record.operationKey === '' ? { id: record.id } : { op_key: record.operationKey }),
+    node: node.name,
+    exitstatus: exitText,
+    exitreason: record.exitReason || 'none',
+    exitcode: record.rcCode,
+    call: record.callId,
+    status: statusText,
+    ...(record.lastRcChange !== undefined && {
+      'last-rc-change': formatUtc(record.lastRcChange),
+      queued: record.queueTimeMs ?? 0,
+      exec: record.execTimeMs ?? 0,
+      interval: record.intervalMs,
+      task: record.operation,
+    }),
   });
 }

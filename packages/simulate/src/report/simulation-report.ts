@@ -1,4 +1,3 @@
-import type { ClusterState } from '@holdfast/policy-engine';
 import { formatUtc } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
 import { formatModification, type Modification } from '../events/modification.ts';
@@ -6,9 +5,7 @@ import {
   formatBlockedCounts,
   formatClusterStatus,
   formatDecisions,
-  formatFailures,
-  formatNodeAttributes,
-  formatRestrictions,
+  MAINTENANCE_NOTICE,
 } from '../output/index.ts';
 import { type ExecutedAction, formatExecuted } from '../playback/execute-action.ts';
 import type { SimulateOptions, Simulation } from '../simulate.ts';
@@ -70,10 +67,14 @@ export function formatReport(
 /** The cluster as it was, and what was changed about it. */
 function statusParts(simulation: Simulation, report: ReportOptions, time: string): string[] {
   const { current } = simulation;
-  const parts = [schemaLine(simulation), time, formatRestrictions(current)];
+  const parts = [
+    schemaLine(simulation),
+    time,
+    current.options.maintenanceMode ? `\n${MAINTENANCE_NOTICE}\n` : '',
+  ];
   const counts = formatBlockedCounts(current);
   if (counts !== undefined) parts.push(`${counts}\n\n`);
-  parts.push(statusText(current, 'Current cluster status', report, true));
+  parts.push(formatClusterStatus({ state: current, pending: true }, 'Current cluster status', report));
   if (report.modifications.length > 0) {
     const lines = report.modifications.map((change) => `  * ${formatModification(change)}\n`).join('');
     parts.push(`\nPerforming Requested Modifications:\n${lines}${time}`);
@@ -87,7 +88,10 @@ function transitionParts(simulation: Simulation, report: ReportOptions, time: st
   if (!report.simulate) return parts;
   parts.push(`\nExecuting Cluster Transition:\n${playback.executed.map(executedText).join('')}`);
   if (playback.outcome === 'incomplete') parts.push(...INVALID_TRANSITION.map((line) => `${line}\n`));
-  parts.push(time, `\n${statusText(revised, 'Revised Cluster Status', report, false)}`);
+  parts.push(
+    time,
+    `\n${formatClusterStatus({ state: revised, pending: false }, 'Revised Cluster Status', report)}`,
+  );
   return parts;
 }
 
@@ -98,14 +102,6 @@ function executedText(action: ExecutedAction): string {
   if (pretended === undefined) return line;
   const injected = pretended.modifications.map((change) => `  * ${formatModification(change)}\n`);
   return `${line}Pretending action ${pretended.actionId} failed with rc=${pretended.rcCode}\n${injected.join('')}`;
-}
-
-function statusText(state: ClusterState, title: string, report: ReportOptions, pending: boolean): string {
-  return [
-    formatClusterStatus(state, title, { pending }),
-    report.attributes ? formatNodeAttributes(state) : '',
-    report.failCounts ? formatFailures(state) : '',
-  ].join('');
 }
 
 function placementText({ result }: Simulation, report: ReportOptions): string {
