@@ -45,6 +45,7 @@ export * from './crm-syntax/statement.ts';
 export { type AdvisedAction, adviseOperations } from './edit/advise-operations.ts';
 export { bondWeakly, shareTemplate } from './edit/assist.ts';
 export { configurationOf } from './edit/build-configuration.ts';
+export { commitEdit, type EditTarget } from './edit/commit-edit.ts';
 export { completeIds } from './edit/complete-ids.ts';
 export { ConfigurationDraft } from './edit/configuration-draft.ts';
 export { findInBlocks, findPair, type PairIds, setInBlocks } from './edit/edit-attributes.ts';

@@ -1,12 +1,47 @@
-import type { ConfigurationDraft } from '@holdfast/formats';
-import { changeToJson, diffConfigurations } from '@holdfast/model';
-import { ask, type Cluster, hearOfIt } from './cluster.ts';
+import { ConfigurationDraft, commitEdit, type EditTarget } from '@holdfast/formats';
+import { type Configuration, changeToJson, HoldfastError } from '@holdfast/model';
+import { type Cluster, failure, hearOfIt } from './cluster.ts';
 
-/** Has the cluster take what a draft changes. @throws CommandFailure */
-export async function commit(cluster: Cluster, draft: ConfigurationDraft): Promise<void> {
-  const { configuration, revisions } = cluster.configuration();
-  const change = diffConfigurations(configuration, draft.configuration(), (key) => revisions.get(key) ?? 0);
-  if (change.operations.length === 0) return;
-  await ask(cluster, { kind: 'change', change: changeToJson(change), origin: 'agent' });
-  await hearOfIt(cluster);
+/** Commits an edit through `commitEdit`, and waits until this member has applied it. @throws CommandFailure */
+export async function commit(
+  cluster: Cluster,
+  edit: (before: Configuration) => Configuration,
+  shouldRetry?: EditTarget['shouldRetry'],
+): Promise<void> {
+  const target: EditTarget = {
+    shouldRetry,
+    async read(attempt) {
+      if (attempt > 1) await hearOfIt(cluster);
+      return cluster.configuration();
+    },
+    async commit(change) {
+      const response = await cluster.request({
+        kind: 'change',
+        change: changeToJson(change),
+        origin: 'agent',
+      });
+      if (response.ok) return hearOfIt(cluster);
+      const { code, details } = response.error;
+      throw code === 'CONFIG_CONFLICT' ? new HoldfastError(code, details) : failure(response.error);
+    },
+  };
+  await commitEdit(target, edit).catch((error: unknown) => {
+    throw error instanceof HoldfastError && error.code === 'CONFIG_CONFLICT'
+      ? failure(error.toJSON())
+      : error;
+  });
+}
+
+/** Commits an edit of a draft, and returns the message from its last attempt. @throws CommandFailure */
+export async function commitDraft(
+  cluster: Cluster,
+  edit: (draft: ConfigurationDraft) => string,
+): Promise<string> {
+  let message = '';
+  await commit(cluster, (before) => {
+    const draft = new ConfigurationDraft(before);
+    message = edit(draft);
+    return draft.configuration();
+  });
+  return message;
 }

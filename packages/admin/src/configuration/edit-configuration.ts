@@ -1,9 +1,9 @@
 import type { ControlClient } from '@holdfast/client';
-import { ConfigurationDraft } from '@holdfast/formats';
+import { ConfigurationDraft, commitEdit } from '@holdfast/formats';
 import {
   type Configuration,
+  type ConfigurationChange,
   changeToJson,
-  diffConfigurations,
   entityId,
   type Finding,
   findingsError,
@@ -41,11 +41,6 @@ export interface CommitOptions {
 /** Options for making a change. */
 export interface EditOptions extends CommitOptions {
   /**
-   * Most times that the edit is made: again on the newest configuration while somebody else writes the same objects.
-   * @default 3
-   */
-  readonly attempts?: number;
-  /**
    * The configuration that the edit is based on, where a person saw it some time ago: if one of the objects was changed
    * since, the edit is refused with CONFIG_CONFLICT. @default the configuration of now
    */
@@ -76,65 +71,80 @@ export interface EditResult {
  * with the revisions read, so that nobody's change is overwritten.
  * @throws HoldfastError from the edit, CONFIG_INVALID, CONFIG_CONFLICT, or what the cluster answers
  */
-export async function editConfiguration(
+export function editConfiguration(
   client: ControlClient,
   edit: (draft: ConfigurationDraft) => void,
   options: EditOptions = {},
 ): Promise<EditResult> {
-  for (let attempt = 1; ; attempt++)
-    try {
-      return await editOnce(client, edit, options);
-    } catch (error) {
-      const isConflict = error instanceof HoldfastError && error.code === 'CONFIG_CONFLICT';
-      const attempts = options.base ? 1 : (options.attempts ?? 3);
-      if (!isConflict || attempt >= attempts) throw error;
-    }
-}
-
-async function editOnce(
-  client: ControlClient,
-  edit: (draft: ConfigurationDraft) => void,
-  options: EditOptions,
-): Promise<EditResult> {
-  const state = options.base ?? (await fetchConfiguration(client));
-  const draft = new ConfigurationDraft(state.configuration);
-  edit(draft);
-  return commitDraft(client, state, draft, options);
+  return commitChecked(client, options, (before) => {
+    const draft = new ConfigurationDraft(before);
+    edit(draft);
+    return draft;
+  });
 }
 
 /**
  * Checks a draft that was made of a state, and commits the difference in one transaction.
  * @throws HoldfastError CONFIG_INVALID, AGENT_REFUSES, CONFIG_CONFLICT, or what the cluster answers
  */
-export async function commitDraft(
+export function commitDraft(
   client: ControlClient,
-  state: RevisionedConfiguration,
+  base: RevisionedConfiguration,
   draft: ConfigurationDraft,
-  { dryRun = false, force = false, consent, tell }: CommitOptions = {},
+  options: CommitOptions = {},
 ): Promise<EditResult> {
-  const after = withRecordsRenamed(state.configuration, draft.configuration());
-  const change = diffConfigurations(state.configuration, after, (key) => state.revisions.get(key) ?? 0);
-  const result = {
-    operations: change.operations.map((each) =>
-      each.kind === 'put'
-        ? { action: each.kind, kind: each.entity.kind, id: entityId(each.entity) }
-        : { action: each.kind, kind: each.entityKind, id: each.id },
-    ),
-    notes: draft.notes,
-  };
-  if (change.operations.length === 0) return { ...result, changed: false, applied: false, warnings: [] };
-  const warnings = await checkResult(client, state.configuration, after);
-  const agents = await agentFindings(client, after, state.configuration);
+  return commitChecked(client, { ...options, base }, () => draft);
+}
+
+async function commitChecked(
+  client: ControlClient,
+  { base, ...options }: EditOptions,
+  draftOf: (before: Configuration) => ConfigurationDraft,
+): Promise<EditResult> {
+  let notes: readonly string[] = [];
+  let findings: Pick<EditResult, 'warnings' | 'plan'> = { warnings: [] };
+  const change = await commitEdit(
+    {
+      read: () => base ?? fetchConfiguration(client),
+      commit: async (change, before, after) => {
+        findings = await checkAndSend(client, change, { before, after }, options);
+      },
+      shouldRetry: base && (() => false),
+    },
+    (before) => {
+      const draft = draftOf(before);
+      const after = withRecordsRenamed(before, draft.configuration());
+      notes = draft.notes;
+      return after;
+    },
+  );
+  const operations = change.operations.map((each) =>
+    each.kind === 'put'
+      ? { action: each.kind, kind: each.entity.kind, id: entityId(each.entity) }
+      : { action: each.kind, kind: each.entityKind, id: each.id },
+  );
+  const changed = operations.length > 0;
+  return { operations, notes, changed, applied: changed && !options.dryRun, ...findings };
+}
+
+async function checkAndSend(
+  client: ControlClient,
+  change: ConfigurationChange,
+  { before, after }: { readonly before: Configuration; readonly after: Configuration },
+  { dryRun = false, force = false, consent, tell }: CommitOptions,
+): Promise<Pick<EditResult, 'warnings' | 'plan'>> {
+  const warnings = await checkResult(client, before, after);
+  const agents = await agentFindings(client, after, before);
   if (agents.errors.length > 0 && !force) throw agentError(agents.errors);
   warnings.push(...agents.errors.map((each) => `forced: ${each}`), ...agents.warnings);
   const json = changeToJson(change);
-  if (tell && concernsPlaces(change, state.configuration))
+  if (tell && concernsPlaces(change, before))
     for (const sentence of await lostSafety(client, () => previewChange(client, json))) tell(sentence);
   const plan = dryRun || consent ? await planChange(client, json) : undefined;
   if (!dryRun) await consent?.(plan);
   // The agents were asked above.
   await client.change({ change: json, ...(dryRun ? { dryRun, force: true } : {}) });
-  return { ...result, changed: true, applied: !dryRun, warnings, ...(dryRun && plan ? { plan } : {}) };
+  return { warnings, ...(dryRun && plan ? { plan } : {}) };
 }
 
 const TOLD_ERRORS = 10;

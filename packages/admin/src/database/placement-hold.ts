@@ -1,12 +1,10 @@
 import type { ControlClient } from '@holdfast/client';
-import { ConfigurationDraft } from '@holdfast/formats';
+import { ConfigurationDraft, type NodeTest, timedRule } from '@holdfast/formats';
 import {
   type ClusterInformation,
   type Configuration,
   changeToJson,
   diffConfigurations,
-  type LocationConstraint,
-  type Rule,
 } from '@holdfast/model';
 import { previewChange } from '../configuration/change-plan.ts';
 import { editConfiguration, fetchConfiguration } from '../configuration/edit-configuration.ts';
@@ -116,13 +114,16 @@ export class PlacementHold {
   ): void {
     const present = this.#ids.filter((id) => draft.find(id) !== undefined);
     if (present.length > 0) draft.delete(present);
-    const put = (id: string, role: 'Promoted' | undefined, score: string, tests: readonly Test[]) =>
+    const put = (id: string, role: 'Promoted' | undefined, score: string, tests: readonly NodeTest[]) => {
+      const numbered = Object.fromEntries(tests.map((test, index) => [`expr-${index}`, test]));
+      const rules = [timedRule(id, { score, role, until }, numbered)];
       draft.replace({
         kind: 'constraint',
-        constraint: timedLocation({ id, resource: this.#clone, role, score, tests, until }),
+        constraint: { kind: 'location', id, resource: this.#clone, sets: [], rules },
       });
+    };
     const [nodesId, onlyId, preferredId] = this.#ids;
-    const isNot = (node: string): Test => ({
+    const isNot = (node: string): NodeTest => ({
       attribute: '#uname',
       operation: 'ne',
       value: node,
@@ -136,31 +137,4 @@ export class PlacementHold {
         { attribute: `master-${this.#primitive}`, operation: 'gt', value: '0', type: 'integer' },
       ]);
   }
-}
-
-type Test = Omit<Extract<Rule['expressions'][number], { kind: 'attribute' }>, 'kind' | 'id'>;
-
-function timedLocation(parts: {
-  readonly id: string;
-  readonly resource: string;
-  readonly role: 'Promoted' | undefined;
-  readonly score: string;
-  readonly tests: readonly Test[];
-  readonly until: string;
-}): LocationConstraint {
-  const { id, resource, role, score, tests, until } = parts;
-  const expressions: Rule['expressions'] = [
-    ...tests.map((test, index) => ({ kind: 'attribute' as const, id: `${id}-expr-${index}`, ...test })),
-    { kind: 'date', id: `${id}-lifetime-end`, operation: 'lt', end: until },
-  ];
-  // As in Pacemaker, the role of a constraint with rules is that of each rule.
-  const rule: Rule = {
-    kind: 'rule',
-    id: `${id}-rule`,
-    score,
-    ...(role ? { role } : {}),
-    booleanOp: 'and',
-    expressions,
-  };
-  return { kind: 'location', id, resource, sets: [], rules: [rule] };
 }

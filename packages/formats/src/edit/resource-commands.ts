@@ -150,9 +150,13 @@ function putLocation(
   score: string,
   options: MoveOptions,
 ): void {
-  const { node, role, until } = options;
+  const { node, role, until, whilePositive: attribute } = options;
   resourceOf(draft, resource);
-  const rule = until === undefined ? undefined : timedRule(constraintId, score, { ...options, until });
+  const tests: Record<string, NodeTest> = {
+    expr: { attribute: '#uname', operation: 'eq', value: node, type: 'string' },
+  };
+  if (attribute !== undefined) tests.positive = { attribute, operation: 'gt', value: '0', type: 'integer' };
+  const rule = until === undefined ? undefined : timedRule(constraintId, { score, role, until }, tests);
   const constraint: LocationConstraint = {
     kind: 'location',
     id: constraintId,
@@ -165,19 +169,23 @@ function putLocation(
   draft.replace({ kind: 'constraint', constraint });
 }
 
-/** The same with an end: a place with a time is a rule, as Pacemaker's `crm_resource --lifetime` writes it. */
-function timedRule(
+/** A condition on an attribute of a node. */
+export type NodeTest = Omit<Extract<Rule['expressions'][number], { kind: 'attribute' }>, 'kind' | 'id'>;
+
+/**
+ * Builds the rule of a move or ban that expires, as Pacemaker's `crm_resource --lifetime` writes it.
+ * @param id the id of the constraint
+ * @param tests the conditions that select nodes, by the suffix of their ids
+ */
+export function timedRule(
   id: string,
-  score: string,
-  { node, role, until, whilePositive: attribute }: MoveOptions & { readonly until: string },
+  {
+    score,
+    role,
+    until,
+  }: { readonly score: string; readonly role: string | undefined; readonly until: string },
+  tests: Readonly<Record<string, NodeTest>>,
 ): Rule {
-  const positive = {
-    kind: 'attribute',
-    id: `${id}-positive`,
-    operation: 'gt',
-    value: '0',
-    type: 'integer',
-  } as const;
   return {
     kind: 'rule',
     id: `${id}-rule`,
@@ -186,15 +194,11 @@ function timedRule(
     ...(role === undefined || role === 'Started' ? {} : { role }),
     booleanOp: 'and',
     expressions: [
-      {
-        kind: 'attribute',
-        id: `${id}-expr`,
-        attribute: '#uname',
-        operation: 'eq',
-        value: node,
-        type: 'string',
-      },
-      ...(attribute === undefined ? [] : [{ ...positive, attribute }]),
+      ...Object.entries(tests).map(([suffix, test]) => ({
+        kind: 'attribute' as const,
+        id: `${id}-${suffix}`,
+        ...test,
+      })),
       { kind: 'date', id: `${id}-lifetime-end`, operation: 'lt', end: until },
     ],
   };

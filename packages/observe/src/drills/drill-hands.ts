@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
-import { ConfigurationDraft } from '@holdfast/formats';
-import { type Configuration, changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
+import { ConfigurationDraft, commitEdit } from '@holdfast/formats';
+import { type Configuration, changeToJson, HoldfastError } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { ApiRequest, ApiResponse, DrillAuthor, StatusReport } from '@holdfast/protocol';
 
@@ -49,38 +49,39 @@ export class DrillHands {
 
   /** One transaction; made anew when somebody else changes the same meanwhile. @throws HoldfastError */
   async edit(change: (before: Configuration) => Configuration): Promise<void> {
-    const deadlineMs = performance.now() + PATIENCE_MS;
-    for (;;) {
-      await this.configuration();
-      const { configuration, revisions } = this.#cluster.configuration();
-      const wanted = diffConfigurations(
-        configuration,
-        change(configuration),
-        (key) => revisions.get(key) ?? 0,
-      );
-      if (wanted.operations.length === 0) return;
-      const request = {
-        kind: 'change',
-        change: changeToJson(wanted),
-        origin: this.origin,
-        by: this.#by,
-      } as const;
-      const answer = await this.#cluster.request(request);
-      if (answer.ok) return;
-      if (!PASSING.has(answer.error.code) || performance.now() > deadlineMs) throw errorOf(answer);
-      await setTimeout(PAUSE_MS);
-    }
+    const { origin } = this;
+    await commitEdit(
+      {
+        read: () => this.configuration().then(() => this.#cluster.configuration()),
+        commit: (wanted) =>
+          this.#cluster
+            .request({ kind: 'change', change: changeToJson(wanted), origin, by: this.#by })
+            .then(valueIn),
+        shouldRetry: retryPolicy(),
+      },
+      change,
+    );
   }
 
   async #patiently(ask: () => Promise<ApiResponse>): Promise<unknown> {
-    const deadlineMs = performance.now() + PATIENCE_MS;
-    for (;;) {
-      const answer = await ask();
-      if (answer.ok) return answer.value;
-      if (!PASSING.has(answer.error.code) || performance.now() > deadlineMs) throw errorOf(answer);
-      await setTimeout(PAUSE_MS);
-    }
+    const shouldRetry = retryPolicy();
+    for (;;)
+      try {
+        return valueIn(await ask());
+      } catch (error) {
+        if (!(await shouldRetry(error))) throw error;
+      }
   }
+}
+
+/** Returns a function that pauses after a transient error and then allows a retry, until the timeout has passed. */
+function retryPolicy(): (error: unknown) => Promise<boolean> {
+  const deadlineMs = performance.now() + PATIENCE_MS;
+  return async (error) =>
+    error instanceof HoldfastError &&
+    PASSING.has(error.code) &&
+    performance.now() <= deadlineMs &&
+    setTimeout(PAUSE_MS, true);
 }
 
 /** A configuration edited the way commands do it. */
@@ -93,6 +94,7 @@ export function edited(
   return draft.configuration();
 }
 
-function errorOf({ error }: Extract<ApiResponse, { ok: false }>): HoldfastError {
-  return new HoldfastError(error.code, error.details);
+function valueIn(response: ApiResponse): unknown {
+  if (response.ok) return response.value;
+  throw new HoldfastError(response.error.code, response.error.details);
 }

@@ -1,13 +1,18 @@
 import { findPair, type PairIds, setInBlocks } from '@holdfast/formats';
-import type { AttributeBlock, ConfigurationChange, ConfiguredNode, Entity } from '@holdfast/model';
-import { changeToJson, entityKey, nextAttributeValue } from '@holdfast/model';
-import { ask, type Cluster, failure, hearOfIt, nodeNumber } from '../cluster.ts';
+import {
+  type AttributeBlock,
+  type Configuration,
+  type ConfiguredNode,
+  nextAttributeValue,
+} from '@holdfast/model';
+import { ask, type Cluster, hearOfIt, nodeNumber } from '../cluster.ts';
+import { commit } from '../commit.ts';
 
 /** Lists of named values in the configuration that commands read and write, by the name of the section. */
 export const OPTION_SECTIONS = {
-  crm_config: { list: 'options', kind: 'options', set: 'cib-bootstrap-options' },
-  rsc_defaults: { list: 'resourceDefaults', kind: 'resource-defaults', set: 'rsc_defaults-options' },
-  op_defaults: { list: 'operationDefaults', kind: 'operation-defaults', set: 'op_defaults-options' },
+  crm_config: { list: 'options', set: 'cib-bootstrap-options' },
+  rsc_defaults: { list: 'resourceDefaults', set: 'rsc_defaults-options' },
+  op_defaults: { list: 'operationDefaults', set: 'op_defaults-options' },
 } as const;
 
 /** Name of a section of options. */
@@ -58,9 +63,6 @@ export function pairAt(
   return { id: pair.id ?? `${block?.id ?? ''}-${pair.name}`, name: pair.name, value: pair.value };
 }
 
-/** Attempts to write when somebody else was faster. */
-const ATTEMPTS = 5;
-
 /** Sets a value, or with null removes it, and waits until the cluster has it. @throws CommandFailure */
 export async function writeAt(
   cluster: Cluster,
@@ -68,28 +70,27 @@ export async function writeAt(
   name: string,
   text: string | null,
 ): Promise<void> {
-  const value = text === null ? null : nextAttributeValue(text, pairAt(cluster, place, name)?.value);
+  const value = () => (text === null ? null : nextAttributeValue(text, pairAt(cluster, place, name)?.value));
   const { set, pair } = place.ids ?? {};
   if (place.section === 'nodes' && !place.utilization && set === undefined && pair === undefined) {
     const { node } = place;
-    await ask(cluster, { kind: 'attribute', node, name, value, lifetime: 'forever', origin: 'agent' });
+    await ask(cluster, {
+      kind: 'attribute',
+      node,
+      name,
+      value: value(),
+      lifetime: 'forever',
+      origin: 'agent',
+    });
     await hearOfIt(cluster);
     return;
   }
-  for (let attempt = 1; ; attempt++) {
-    const entity = changed(cluster, place, name, value);
-    const expectedRevision = cluster.configuration().revisions.get(entityKey(entity)) ?? 0;
-    const change: ConfigurationChange = { operations: [{ kind: 'put', entity, expectedRevision }] };
-    const request = { kind: 'change', change: changeToJson(change), origin: 'agent' } as const;
-    const response = await cluster.request(request);
-    if (!response.ok && (response.error.code !== 'CONFIG_CONFLICT' || attempt >= ATTEMPTS))
-      throw failure(response.error);
-    await hearOfIt(cluster);
-    if (response.ok) return;
-  }
+  // On a stale replica the value could appear to be set already, and the write would be skipped.
+  await hearOfIt(cluster);
+  await commit(cluster, () => changed(cluster, place, name, value()));
 }
 
-function changed(cluster: Cluster, place: AttributePlace, name: string, value: string | null): Entity {
+function changed(cluster: Cluster, place: AttributePlace, name: string, value: string | null): Configuration {
   const { configuration } = cluster.configuration();
   const blocks = blocksOf(cluster, place);
   const { ids } = place;
@@ -106,9 +107,9 @@ function changed(cluster: Cluster, place: AttributePlace, name: string, value: s
       : (['attributes', ''] as const);
     const next = setInBlocks(blocks, name, value, undefined, ids);
     const own = withIds(next, `nodes-${nodeNumber(cluster, place.node)}${usual}`);
-    return { kind: 'node', value: { ...node, [list]: own } };
+    return { ...configuration, nodes: withEntry(configuration.nodes, { ...node, [list]: own }) };
   }
-  const { kind, set } = OPTION_SECTIONS[place.section];
+  const { list, set } = OPTION_SECTIONS[place.section];
   const found = findPair(blocks, name, ids)?.block;
   const id = found?.id ?? ids?.set ?? usualSet(blocks, set);
   const block = found ?? blocks.find((each) => each.id === id) ?? { id, rules: [], pairs: [] };
@@ -117,7 +118,13 @@ function changed(cluster: Cluster, place: AttributePlace, name: string, value: s
     setInBlocks([block], name, value, undefined, { ...ids, set: id }),
     id,
   );
-  return { kind, value: next };
+  return { ...configuration, [list]: withEntry(blocks, next) };
+}
+
+/** Replaces the entry that has the same id, or appends it. */
+function withEntry<T extends { readonly id?: string }>(list: readonly T[], entry: T): T[] {
+  const at = list.findIndex(({ id }) => id === entry.id);
+  return at < 0 ? [...list, entry] : list.with(at, entry);
 }
 
 /** The set for new values: the usual one, or another that always applies where that has rules. */

@@ -1,14 +1,9 @@
 import { AccessDocument, selectNodes } from '@holdfast/access';
 import { formatXml, parseCib, readXml, type XmlElement } from '@holdfast/formats';
-import {
-  type Configuration,
-  changeToJson,
-  diffConfigurations,
-  isRuntimeRecord,
-  withRecordsOf,
-} from '@holdfast/model';
-import { ask, type Cluster, hearOfIt } from '../cluster.ts';
+import { type Configuration, isRuntimeRecord, withRecordsOf } from '@holdfast/model';
+import type { Cluster } from '../cluster.ts';
 import { type CommandAnswer, CommandFailure, EXIT, say } from '../command-call.ts';
+import { commit } from '../commit.ts';
 import type { GivenOptions } from '../read-options.ts';
 import { applyPatch } from './apply-patch.ts';
 import { cibDocument, configurationDocument, findElement } from './cib-document.ts';
@@ -22,13 +17,31 @@ interface Edit {
 }
 
 /** Changes the document and has the cluster take the difference, as one change. @throws CommandFailure */
-export async function editCib(cluster: Cluster, { command, given, text }: Edit): Promise<CommandAnswer> {
-  const xpath = given.get('xpath');
+export async function editCib(cluster: Cluster, edit: Edit): Promise<CommandAnswer> {
+  const { command, text } = edit;
   const element = text === undefined ? undefined : readGiven(text);
   if (command === 'replace' && element?.name === 'cib') refuseOutdated(await cibDocument(cluster), element);
   const whole = command === 'patch' ? await cibDocument(cluster) : undefined;
-  const before = cluster.configuration();
-  const root = whole ?? configurationDocument(cluster);
+  // A patch or a whole CIB is based on one version, so repeating it would undo the concurrent change.
+  const isVersioned = command === 'patch' || element?.name === 'cib';
+  await commit(
+    cluster,
+    (before) => applyEdit(cluster, edit, whole ?? configurationDocument(cluster), before),
+    isVersioned ? () => false : undefined,
+  );
+  return say('');
+}
+
+/** Edits the document `root` and returns its configuration. @throws CommandFailure */
+function applyEdit(
+  cluster: Cluster,
+  { command, given, text }: Edit,
+  root: XmlElement,
+  before: Configuration,
+): Configuration {
+  const xpath = given.get('xpath');
+  // The element becomes part of the document, so each attempt parses its own.
+  const element = text === undefined ? undefined : readGiven(text);
   if (command === 'erase') erase(root);
   else if (command === 'delete-all' || (command === 'delete' && xpath !== undefined)) {
     if (xpath === undefined) throw new CommandFailure(EXIT.usage, '--delete-all needs --xpath');
@@ -42,13 +55,7 @@ export async function editCib(cluster: Cluster, { command, given, text }: Edit):
     refuseState(root, command.startsWith('delete') ? (xpath ?? element?.name) : given.get('scope'));
   const edited = read(root, () => configurationDocument(cluster));
   const isExplicit = command.startsWith('delete') || (element !== undefined && isRecordOnly(element));
-  const configuration = isExplicit ? edited : withRecordsOf(before.configuration, edited);
-  const { revisions } = before;
-  const change = diffConfigurations(before.configuration, configuration, (key) => revisions.get(key) ?? 0);
-  if (change.operations.length === 0) return say('');
-  await ask(cluster, { kind: 'change', change: changeToJson(change), origin: 'agent' });
-  await hearOfIt(cluster);
-  return say('');
+  return isExplicit ? edited : withRecordsOf(before, edited);
 }
 
 /** True for a single pair, or a set of nothing but runtime records: the caller means exactly what it names. */

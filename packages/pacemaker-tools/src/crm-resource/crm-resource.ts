@@ -1,5 +1,4 @@
 import { setTimeout } from 'node:timers/promises';
-import { ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, parseDurationMs, type Resource } from '@holdfast/model';
 import { isXmlAsked } from '../answer-form.ts';
 import { editCib } from '../cib/cib-edit.ts';
@@ -13,7 +12,7 @@ import {
   failedAnswer,
   say,
 } from '../command-call.ts';
-import { commit } from '../commit.ts';
+import { commitDraft } from '../commit.ts';
 import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { digests } from './resource-digests.ts';
@@ -231,23 +230,19 @@ async function carryOut(
   }
   const aim =
     command === 'ban' || command === 'move' ? await aimOf(given, { cluster, resource, command }) : undefined;
-  // Begun when nothing is waited for any more: what others change meanwhile would be taken back.
-  const draft = new ConfigurationDraft(cluster.configuration().configuration);
-  const text =
-    command === 'clear'
-      ? clearConstraints(given, { cluster, draft, resource })
-      : aim
-        ? restrict(given, { draft, resource, ...aim })
-        : changeValues(given, { draft, resource, isSet: command === 'set-parameter' });
-  await commit(cluster, draft);
+  const text = await commitDraft(cluster, (draft) => {
+    if (command === 'clear') return clearConstraints(given, { cluster, draft, resource });
+    if (aim) return restrict(given, { draft, resource, ...aim });
+    return changeValues(given, { draft, resource, isSet: command === 'set-parameter' });
+  });
   return say(given.has('quiet') ? '' : text);
 }
 
 /** Removes what has no effect any more, of all resources. */
 async function clearAll(given: GivenOptions, cluster: Cluster): Promise<CommandAnswer> {
-  const draft = new ConfigurationDraft(cluster.configuration().configuration);
-  const text = clearConstraints(given, { cluster, draft, resource: undefined });
-  await commit(cluster, draft);
+  const text = await commitDraft(cluster, (draft) =>
+    clearConstraints(given, { cluster, draft, resource: undefined }),
+  );
   return say(given.has('quiet') ? '' : text);
 }
 
