@@ -14,12 +14,17 @@ const BUNDLE = join(PACKAGE, 'dist/bundle');
 const LAUNCHERS = { holdfast: '', crm: 'crm', pcs: 'pcs', crm_simulate: 'crm-simulate' };
 
 /** Programs that must start at once are files of their own: shared parts bring along what other commands need. */
-const QUICK = [
-  'status/quick-status.ts',
-  'simulate/quick-crm-simulate.ts',
-  'tool/quick-tool.ts',
-  'complete/quick-complete.ts',
-];
+const QUICK = ['simulate/quick-crm-simulate.ts', 'tool/quick-tool.ts', 'complete/quick-complete.ts'];
+/**
+ * The fast path of `status` executes no `import()`. esbuild would still follow those in unused modules, and it cannot
+ * remove dead code from any package that they reach.
+ */
+const withoutDynamicImports = {
+  name: 'without-dynamic-imports',
+  setup({ onResolve }) {
+    onResolve({ filter: /./ }, ({ kind }) => (kind === 'dynamic-import' ? { external: true } : undefined));
+  },
+};
 const quickApart = {
   name: 'quick-apart',
   setup({ onResolve }) {
@@ -62,6 +67,11 @@ export async function bundleCli() {
   });
   await build({
     ...common,
+    entryPoints: [join(SOURCES, 'status/quick-status.ts')],
+    plugins: [lazyBuiltins, withoutDynamicImports],
+  });
+  await build({
+    ...common,
     entryPoints: [
       { in: join(SOURCES, 'main.ts'), out: 'holdfast' },
       { in: join(ROOT, 'packages/lab/src/dev-main.ts'), out: 'holdfast-dev' },
@@ -101,10 +111,7 @@ function writeToolLauncher() {
   const text = `#!/bin/sh
 name=\${0##*/}
 answered=/var/lib/holdfast/commands/$name
-case " $* " in
-*' --why '* | *' --list-registered '*) ;;
-*) [ -z "\${CIB_file-}\${CIB_shadow-}" ] && [ -x "$answered" ] && exec "$answered" "$@" ;;
-esac
+[ -z "\${CIB_file-}\${CIB_shadow-}" ] && [ -x "$answered" ] && exec "$answered" "$@"
 self=$(readlink -f "$0")
 exec "\${self%/*}/holdfast" tool "$name" "$@"
 `;

@@ -45,3 +45,13 @@ test.skipIf(process.getuid?.() !== 0)(
     expect(answer).toEqual({ code: 69, stdout: '', stderr: 'crm_resource: no leader is known yet\n' });
   },
 );
+
+test('the daemon runs the agent and the caller writes the file of --output-to', async () => {
+  told = { commands: folder };
+  const args = ['--force-check', '-r', 'web', '--output-to=result.txt'];
+  expect(await answerHere('crm_resource', args, { socket })).toMatchObject({
+    code: 7,
+    stdout: 'crm_resource --force-check -r web\n',
+    report: { file: 'result.txt' },
+  });
+});

@@ -361,6 +361,21 @@ test('the short way of status prints what the command prints', async () => {
   expect(await quickStatus(['status', '--watch'])).toBe(false);
 });
 
+test.each(['--all', '--json', '--simple', '--exit-code', '--simple --json'])(
+  'the fast path of status %s reports an error as the command does',
+  async (flags) => {
+    const argv = [...words(flags), '--socket', `${server.socket}.missing`];
+    const errors: string[] = [];
+    const stderr = vi
+      .spyOn(process.stderr, 'write')
+      .mockImplementation((text) => errors.push(String(text)) > 0);
+    const quick = await runCommand({ run: (args) => quickStatus(['status', ...args]) }, argv);
+    stderr.mockRestore();
+    expect(quick.code).not.toBe(0);
+    expect({ ...quick, err: errors.join('') }).toEqual(await runCommand(Status, argv));
+  },
+);
+
 test('a location on an unknown node is told at commit and by verify', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   const { err } = await run(Configure, ...words('location l a 100: n7'));

@@ -1,10 +1,11 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { CommandFailure } from '@holdfast/pacemaker-tools';
 import { describe, expect, test } from 'vitest';
 import { readSimulationInput } from '../../admin/src/simulation/read-input.ts';
 import type { SimulationRequest } from '../../admin/src/simulation/simulation-request.ts';
-import { CrmUsageError, parseCrmSimulate } from '../src/simulate/crm-simulate-arguments.ts';
+import { parseCrmSimulate } from '../src/simulate/crm-simulate-arguments.ts';
 import { runBatch } from '../src/simulate/run-batch.ts';
 import { runSimulation } from '../src/simulate/run-simulation.ts';
 
@@ -47,12 +48,12 @@ describe('arguments of crm_simulate', () => {
   });
 
   test('what is not known is refused', () => {
-    expect(() => parseCrmSimulate(['-Z'])).toThrow(new CrmUsageError('Unknown option -Z', 64));
-    expect(() => parseCrmSimulate(['-x'])).toThrow(new CrmUsageError('Missing argument for -x', 64));
+    expect(() => parseCrmSimulate(['-Z'])).toThrow(new CommandFailure(64, 'Unknown option -Z'));
+    expect(() => parseCrmSimulate(['-x'])).toThrow(new CommandFailure(64, 'Missing argument for -x'));
     expect(() => parseCrmSimulate(['--nonsense=1'])).toThrow('Unknown option --nonsense');
     expect(() => parseCrmSimulate(['-N', 'x'])).toThrow('Cannot parse integer value “x” for -N');
     const format = 'Error creating output format json: Unknown output format';
-    expect(() => parseCrmSimulate(['--output-as=json'])).toThrow(new CrmUsageError(format, 105));
+    expect(() => parseCrmSimulate(['--output-as=json'])).toThrow(new CommandFailure(105, format));
   });
 
   test('what asks for a graph makes one, and helps come in parts', () => {

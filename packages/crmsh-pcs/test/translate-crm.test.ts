@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { statementText } from '../../admin/src/configuration/statement-text.ts';
 import { takeFlags } from '../../admin/src/configuration/take-flags.ts';
 import { scriptLines } from '../../cli/src/shell/script-lines.ts';
-import { asLine, chosenCopy, scriptFile, translateCrm, waitsForCluster } from '../src/crm/translate-crm.ts';
+import { asLine, readCrmOptions, translateCrm } from '../src/crm/translate-crm.ts';
 
 describe('command lines of crmsh', () => {
   test.each([
@@ -77,7 +77,7 @@ test.each([
   ['-F --wait resource stop web', true],
   ['resource restart web --wait 5', false],
 ])('crm %s waits for the cluster: %s', (line, waits) => {
-  expect(waitsForCluster(line.split(' '))).toBe(waits);
+  expect(readCrmOptions(line.split(' ')).has('wait')).toBe(waits);
 });
 
 describe('the words of a command line', () => {
@@ -111,11 +111,11 @@ test('a whole command may be one word', () => {
 });
 
 test('options before a command may have their values joined', () => {
-  expect(chosenCopy(['-F', '--cib=try', 'configure', 'show'])).toBe('try');
+  expect(readCrmOptions(['-F', '--cib=try', 'configure', 'show']).get('cib')).toBe('try');
   expect(translateCrm(['--display=plain', '--cib=try', 'node', 'ready', 'n1'])).toMatchObject({
     id: 'node:ready',
   });
-  expect(scriptFile(['--file=x.crm'])).toBe('x.crm');
+  expect(readCrmOptions(['--file=x.crm']).get('file')).toBe('x.crm');
 });
 
 test('a script that does more than to configure is one for the shell', () => {

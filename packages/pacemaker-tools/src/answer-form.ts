@@ -1,11 +1,4 @@
-import {
-  type CommandAnswer,
-  type CommandCall,
-  CommandFailure,
-  EXIT,
-  failedAnswer,
-  say,
-} from './command-call.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, failedAnswer } from './command-call.ts';
 import { resultXml } from './result-xml.ts';
 
 /** Commands whose answers have a form and a place: `--output-as`, `--output-to`. */
@@ -31,16 +24,23 @@ export async function answerInForm(
 ): Promise<CommandAnswer> {
   const told = (error: unknown): CommandAnswer => failedAnswer(call.program, error);
   if (!FORMED.includes(call.program)) return answer(call).catch(told);
-  const { args, value: file = '-' } = without(call.args, '--output-to');
+  const { args, file } = takeOutputFile(call);
   const form = without(args, '--output-as').value ?? 'text';
   const unknown = `Error creating output format ${form}: Unknown output format`;
   if (form !== 'text' && form !== 'xml') return told(new CommandFailure(EXIT.error, unknown));
-  // Only a process of the caller writes files in its name.
-  if (file !== '-' && !call.readInput) return { ...say(''), apart: true };
   const plain = await answer({ ...call, args }).catch(told);
-  if (plain.apart || plain.byDaemon) return plain;
   const written = form === 'xml' ? inDocument(call, plain) : plain;
   return file === '-' ? written : { ...written, report: { file, everySeconds: 0, pidFile: '' } };
+}
+
+/** Removes `--output-to` from the arguments of a program that shares this option. The file `-` is standard output. */
+export function takeOutputFile({ program, args }: CommandCall): {
+  readonly args: readonly string[];
+  readonly file: string;
+} {
+  if (!FORMED.includes(program)) return { args, file: '-' };
+  const { args: rest, value: file = '-' } = without(args, '--output-to');
+  return { args: rest, file };
 }
 
 /** True for a call that is to be answered in a document. */

@@ -100,6 +100,13 @@ export function nodeNumber(cluster: Cluster, name: string): string {
   return String(hash >>> 1 || 1);
 }
 
+/** Refuses a call that needs an agent where no daemon answers it. @throws CommandFailure */
+export function refuseAgentRun(cluster: Cluster): never {
+  if (cluster.written?.())
+    throw new CommandFailure(EXIT.usage, 'only a machine of a cluster runs agents, and not a file');
+  throw new CommandFailure(EXIT.usage, 'the daemon of this machine answers this to root alone');
+}
+
 /** Has the cluster do something. @throws CommandFailure in the words of the cluster, where it does not */
 export async function ask(cluster: Cluster, request: CommandRequest): Promise<unknown> {
   const response = await cluster.request(request);

@@ -35,8 +35,6 @@ export interface CommandAnswer {
   readonly report?: Report;
   /** The same call is to be answered by a process of its own: it needs what the daemon does not read. */
   readonly apart?: true;
-  /** The opposite: only the daemon can carry out this call, which a process of its own has answered. */
-  readonly byDaemon?: true;
 }
 
 /** A file with the state of the cluster. */
@@ -86,52 +84,23 @@ export class CommandFailure extends Error {
   }
 }
 
-/** Ends a command that only a process of its own can carry out. */
-class ApartOnly extends Error {}
-
-/** Ends a command that only the daemon can carry out. */
-class DaemonOnly extends Error {}
-
-/** Leaves a call to the daemon, which runs agents. */
-export function answerByDaemon(): never {
-  throw new DaemonOnly();
-}
-
 /** A file that an option names, or standard input (`-`). */
 export function inputOf({ readInput }: CommandCall, path: string): string {
-  if (!readInput) throw new ApartOnly();
   try {
+    if (!readInput) throw new Error('the daemon reads no files');
     return readInput(path);
   } catch (error) {
     throw new CommandFailure(EXIT.noInput, `Could not read ${path}: ${(error as Error).message}`);
   }
 }
 
-/** Leaves a question to the command line, which has a command of its own for it. */
-export function answerApart(): never {
-  throw new ApartOnly();
-}
-
 /** Ends a command with a text on how it is used. */
 export class HelpAsked extends Error {}
-
-/** Copies of the caller. */
-export function copiesOf({ copies }: CommandCall): ConfigurationCopies {
-  if (!copies) throw new ApartOnly();
-  return copies;
-}
-
-/** Leaves a call in which the local time counts to a process of the caller, if that has another time zone. */
-export function demandZone({ readInput, environment }: CommandCall): void {
-  if (!readInput && environment.TZ !== process.env.TZ) throw new ApartOnly();
-}
 
 /** The answer to a call that has ended with an error. */
 export function failedAnswer(program: string, error: unknown): CommandAnswer {
   if (error instanceof HelpAsked)
     return say(`Usage:\n  ${program} [OPTION]...\n\nOptions:\n${error.message}`);
-  if (error instanceof ApartOnly) return { code: EXIT.ok, stdout: '', stderr: '', apart: true };
-  if (error instanceof DaemonOnly) return { code: EXIT.ok, stdout: '', stderr: '', byDaemon: true };
   const { code, stdout } = error instanceof CommandFailure ? error : { code: EXIT.error, stdout: '' };
   return { code, stdout, stderr: `${program}: ${(error as Error).message}\n` };
 }

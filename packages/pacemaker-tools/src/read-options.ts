@@ -29,7 +29,7 @@ export function readOptions(
   const take = (name: string, shown: string, attached: string | undefined): void => {
     const rule = rules.find(({ names }) => names.includes(name));
     // Of every command: how a text is laid out.
-    if (name === 'text-fancy') return;
+    if (!rule && name === 'text-fancy') return;
     if (!rule && /^(help(-.*)?|h|\?)$/.test(name)) throw new HelpAsked(rules.map(ruleText).join(''));
     if (!rule) throw new CommandFailure(EXIT.usage, `Unknown option ${shown}`);
     const [key = name] = rule.names;
@@ -67,6 +67,26 @@ export function readOptions(
     } else words.push(word);
   }
   return given;
+}
+
+/**
+ * Reads the options that precede a command, each written as a separate word. The first word that is no known option
+ * begins the `rest`, which may contain options of its own.
+ */
+export function readLeadingOptions(
+  args: readonly string[],
+  rules: readonly OptionRule[],
+): { readonly given: GivenOptions; readonly rest: readonly string[] } {
+  let end = 0;
+  for (;;) {
+    const [, letter, name = letter ?? '', value] =
+      /^(?:-(\w)|--([\w-]{2,})(=.*)?)$/s.exec(args[end] ?? '') ?? [];
+    const rule = rules.find(({ names }) => names.includes(name));
+    const next = end + (rule?.value === 'text' && value === undefined ? 2 : 1);
+    if (!rule || next > args.length || (rule.value === 'none' && value !== undefined))
+      return { given: readOptions(args.slice(0, end), rules), rest: args.slice(end) };
+    end = next;
+  }
 }
 
 /** `  -n, --name=VALUE` */

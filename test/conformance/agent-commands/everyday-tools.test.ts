@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
-import { TOOL_NAMES } from '../../../packages/crmsh-pcs/src/crm/translate-tool.ts';
 import { SmallWorld } from '../../../packages/node/test/small-world.ts';
 import { PROGRAMS, runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import type { ApiRequest, FenceReport } from '../../../packages/protocol/src/index.ts';
@@ -84,7 +83,7 @@ test('a package installs no program that nothing answers', () => {
   const [, list = ''] = /const TOOLS = \[([^\]]*)\]/.exec(text) ?? [];
   const installed = [...list.matchAll(/'([^']+)'/g)].map(([, name = '']) => name);
   expect(installed.length).toBeGreaterThan(10);
-  expect(installed.filter((name) => !PROGRAMS.includes(name) && !TOOL_NAMES.includes(name))).toEqual([]);
+  expect(installed.filter((name) => !PROGRAMS.includes(name) && name !== 'crm_simulate')).toEqual([]);
 });
 
 /** Calls that read like one of the list of agents' calls, and those that operators type in an emergency. */

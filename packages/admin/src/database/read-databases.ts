@@ -16,7 +16,6 @@ import {
   safeToLose,
 } from '@holdfast/model';
 import { reportsOf } from '../status/resource-state.ts';
-import { databaseOfPgsql } from './pgsql-copies.ts';
 
 /** A replicated database as its agents describe it. */
 export interface DatabaseView {
@@ -116,4 +115,39 @@ export function databaseAsJson(database: DatabaseView): unknown {
   return JSON.parse(
     JSON.stringify(database, (_name, value) => (typeof value === 'bigint' ? String(value) : value)),
   );
+}
+
+/**
+ * A database that `ocf:heartbeat:pgsql` runs with `rep_mode`, as far as the attributes tell that it sets: roles,
+ * positions, and which standby is synchronous. Undefined: it sets none for this resource.
+ */
+function databaseOfPgsql(
+  { configuration, status }: ClusterInformation,
+  id: string,
+): DatabaseView | undefined {
+  const copies = status.nodes.flatMap((node): CopyReport[] => {
+    const has = (name: string) => valueIn(node.transientAttributes, `${id}-${name}`);
+    const state = has('status');
+    if (state === undefined || state === 'STOP' || state === 'UNKNOWN') return [];
+    const shown = has('xlog-loc') ?? has('master-baseline');
+    const lasting = configuration.nodes.find(({ name }) => name === node.name)?.attributes ?? [];
+    const data = valueIn(lasting, `${id}-data-status`);
+    const isPrimary = state === 'PRI';
+    const isAlone = state === 'HS:alone' || data === 'DISCONNECT';
+    return [
+      {
+        node: node.name,
+        role: isPrimary ? 'primary' : 'replica',
+        atMs: 0,
+        ...(shown === undefined ? {} : { shown }),
+        ...(isPrimary ? {} : { sync: data === 'STREAMING|SYNC' ? 'waits' : 'follows' }),
+        ...(isAlone && !isPrimary ? { trouble: 'it follows nobody' } : {}),
+      },
+    ];
+  });
+  if (copies.length === 0) return undefined;
+  const primary = copies.find(({ role }) => role === 'primary');
+  const others = copies.filter((each) => each !== primary).map(({ node }) => node);
+  const hasHeir = copies.some(({ sync }) => sync === 'waits');
+  return { id, copies, safeToLose: !primary ? [] : hasHeir ? [primary.node, ...others] : others };
 }

@@ -1,4 +1,5 @@
 import { shadowFile } from '@holdfast/crmsh-pcs';
+import { readLeadingOptions } from '@holdfast/pacemaker-tools';
 
 /** Environment variable that names a file to work on in place of a cluster, as for Pacemaker's commands. */
 const FILE_VARIABLE = 'CIB_file';
@@ -43,12 +44,11 @@ export function takeCopy({ socket, file }: Destination): string | undefined {
 
 /** `--file FILE` before the command is for whatever command follows. Returns the other words. */
 export function takeLeadingFile(argv: readonly string[]): readonly string[] {
-  const [first = '', second] = argv;
-  const joined = /^--file=(.+)$/s.exec(first)?.[1];
-  const file = joined ?? (first === '--file' ? second : undefined);
-  if (file === undefined) return argv;
+  const { given, rest } = readLeadingOptions(argv, [{ names: ['file'], value: 'text' }]);
+  const file = given.get('file');
+  if (!file) return argv;
   chooseFile(file);
-  return argv.slice(joined === undefined ? 2 : 1);
+  return rest;
 }
 
 /** `--file FILE` and `--socket PATH` before the name of a program, whose arguments may have the same names. */
@@ -56,8 +56,7 @@ export function takeDestination(argv: readonly string[]): {
   readonly to: Destination;
   readonly words: readonly string[];
 } {
-  const [flag, value, ...rest] = argv;
-  if ((flag !== '--file' && flag !== '--socket') || value === undefined) return { to: {}, words: argv };
-  const { to, words } = takeDestination(rest);
-  return { to: { ...to, [flag.slice(2)]: value }, words };
+  const rules = ['file', 'socket'].map((name) => ({ names: [name], value: 'text' }) as const);
+  const { given, rest } = readLeadingOptions(argv, rules);
+  return { to: Object.fromEntries(given), words: rest };
 }

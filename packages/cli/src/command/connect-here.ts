@@ -10,9 +10,17 @@ export function connectHere(
 ): ControlClient {
   const file = cibFileOf(to);
   if (file !== undefined) return new ControlClient({ ...options, socketPath: file, answer: answerOf(file) });
+  return connectDaemon(to.socket, options);
+}
+
+/** Returns a client of the daemon at `socket`, or of the default one. */
+export function connectDaemon(
+  socket: string | undefined,
+  options: Pick<ControlClientOptions, 'timeoutMs' | 'origin'>,
+): ControlClient {
   // The page acts for whom it was opened by.
   const token = process.env.HOLDFAST_TOKEN;
-  const socketPath = resolveSocket(to.socket, process.env, process.cwd());
+  const socketPath = resolveSocket(socket, process.env, process.cwd());
   awaitStart(socketPath);
   return new ControlClient({ ...options, socketPath, token });
 }

@@ -1,4 +1,4 @@
-import { HoldfastError, visibleText } from '@holdfast/model';
+import { type HoldfastError, visibleText } from '@holdfast/model';
 
 /**
  * An error as lines for people: what failed, the place in the text with a mark under it, why, and what to do.
@@ -20,8 +20,17 @@ export function explainError(error: HoldfastError, text?: string): string[] {
   return lines.map(visibleText);
 }
 
-/** A command's error as JSON. */
-export function errorAsJson(error: unknown): unknown {
-  if (error instanceof HoldfastError) return { error: error.toJSON() };
-  return { error: { message: error instanceof Error ? error.message : String(error) } };
+/** The printing methods of an oclif command. */
+export interface CommandOutput {
+  jsonEnabled(): boolean;
+  log(line: string): void;
+  logToStderr(line: string): void;
+  logJson(json: unknown): void;
+}
+
+/** Prints an error as text or JSON and sets the exit code. `text` is what the error's position refers to. */
+export function reportError(error: HoldfastError, output: CommandOutput, text?: string): void {
+  process.exitCode = error.exitCode;
+  if (output.jsonEnabled()) output.logJson({ error: error.toJSON() });
+  else for (const line of explainError(error, text)) output.logToStderr(line);
 }

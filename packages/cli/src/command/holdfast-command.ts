@@ -6,7 +6,7 @@ import { cibFileOf } from './chosen-file.ts';
 import { closest } from './closest-word.ts';
 import { commandLine } from './command-line.ts';
 import { connectHere } from './connect-here.ts';
-import { errorAsJson, explainError } from './explain-error.ts';
+import { reportError } from './explain-error.ts';
 
 /** Flags every command that talks to a daemon has. */
 export interface ConnectionFlags {
@@ -89,9 +89,7 @@ export abstract class HoldfastCommand extends Command {
       if (known.oclif?.exit !== undefined && known.oclif.exit !== 0) known.oclif.exit = EXIT.usage;
       throw known;
     }
-    process.exitCode = known.exitCode;
-    if (this.jsonEnabled()) this.logJson(errorAsJson(known));
-    else for (const line of explainError(known, this.sourceText)) this.logToStderr(line);
+    reportError(known, this, this.sourceText);
   }
 }
 

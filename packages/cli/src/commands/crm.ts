@@ -1,6 +1,6 @@
 import { fetchConfiguration, readInput, takeFlags } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { chosenCopy, scriptFile, tellLocalAgents, translateCrm, waitsForCluster } from '@holdfast/crmsh-pcs';
+import { readCrmOptions, tellLocalAgents, translateCrm } from '@holdfast/crmsh-pcs';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { Command } from '@oclif/core';
 import { chooseCopy, cibFileOf } from '../command/chosen-file.ts';
@@ -27,13 +27,6 @@ function optionsOfShell(flags: readonly string[]): readonly string[] {
   return ['--keep-going', ...flags.filter((each) => each !== '--force')];
 }
 
-function valueOfFlag(flags: readonly string[], name: string): string | undefined {
-  const joined = flags.find((each) => each.startsWith(`${name}=`));
-  return (
-    joined?.slice(name.length + 1) ?? (flags.includes(name) ? flags[flags.indexOf(name) + 1] : undefined)
-  );
-}
-
 /** Ends so where there is no leader to ask. */
 const LOST = new HoldfastError('NO_LEADER').exitCode;
 
@@ -53,10 +46,12 @@ export class Crm extends Command {
   static override usage = 'crm [-F] [-w] [-D plain] [-c COPY] COMMAND...';
 
   override async run(): Promise<unknown> {
+    // Parsing flags replaces `this.argv`.
+    const { argv } = this;
     const result = await this.#carryOut();
-    endAsCrmsh(this.argv);
+    endAsCrmsh(argv);
     // In a file nothing runs that could come to rest.
-    const isAwaited = waitsForCluster(this.argv) && cibFileOf({}) === undefined;
+    const isAwaited = readCrmOptions(argv).has('wait') && cibFileOf({}) === undefined;
     if (isAwaited && !process.exitCode) await this.config.runCommand('tool', SETTLE);
     return result;
   }
@@ -66,16 +61,14 @@ export class Crm extends Command {
       this.log(`Holdfast ${this.config.version}, for the command lines of crmsh`);
       return undefined;
     }
-    const copy = chosenCopy(this.argv);
+    const options = readCrmOptions(this.argv);
+    const copy = options.get('cib');
     if (copy !== undefined) chooseCopy(copy);
-    const file = scriptFile(this.argv);
+    const file = options.get('file');
     if (file !== undefined && file !== '-') {
       const text = await readInput(file);
-      const isForced = this.argv
-        .slice(0, this.argv.indexOf(file))
-        .some((each) => /^(-F|--force)$/.test(each));
       if (isTyped(text) || scriptLines(text))
-        return this.#type(text, 'root', isForced ? ['--force', '--yes'] : []);
+        return this.#type(text, 'root', options.has('force') ? ['--force', '--yes'] : []);
     }
     const { id, argv } = translateCrm(this.argv);
     if (id === 'configure') return this.#configure(argv);
@@ -97,10 +90,9 @@ export class Crm extends Command {
 
   /** A script: as one change where that is possible, else line by line. */
   async #type(text: string, level: 'root' | 'configure', flags: readonly string[]): Promise<unknown> {
-    const configuration = async (): Promise<Configuration> => {
-      const [file, socket] = ['--file', '--socket'].map((name) => valueOfFlag(flags, name));
-      return (await fetchConfiguration(connectHere({ file, socket }))).configuration;
-    };
+    const configuration = async (): Promise<Configuration> =>
+      (await fetchConfiguration(connectHere((await this.parse(TypedStatement, [...flags])).flags)))
+        .configuration;
     const lines = scriptLines(text, level) ?? (await linesWithCommit(text, level, configuration));
     if (lines) return this.config.runCommand('shell', [...optionsOfShell(flags), ...lines]);
     return TypedStatement.run([...flags, `${text}\n`], this.config);

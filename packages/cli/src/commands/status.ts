@@ -1,21 +1,13 @@
-import {
-  CHECK_EXIT,
-  checkExit,
-  liveScores,
-  readCondition,
-  type StatusView,
-  showStatus,
-  waitForStatus,
-} from '@holdfast/admin';
+import { liveScores, readCondition, showStatus, waitForStatus } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
-import { HoldfastError, visibleText } from '@holdfast/model';
+import { visibleText } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
+import { reportStatus, type StatusOptions } from '../status/report-status.ts';
 
-interface StatusFlags extends ConnectionFlags, StatusView {
+interface StatusFlags extends ConnectionFlags, StatusOptions {
   readonly wait: string | undefined;
   readonly within: number;
-  readonly 'exit-code': boolean;
 }
 
 /** `holdfast status`: the cluster as the asked member knows it. */
@@ -59,20 +51,11 @@ export class Status extends HoldfastCommand {
   override async run(): Promise<StatusReport | undefined> {
     const { flags } = await this.parse(Status);
     if (flags.watch) return this.#watch(flags);
-    const checks = flags['exit-code'] || flags.simple;
-    try {
-      const status = await this.#status(flags);
-      this.sayPainted(...showStatus(status, flags));
+    const read = () => this.#status(flags);
+    return reportStatus(read, flags, this, async (lines) => {
+      this.sayPainted(...lines);
       if (flags.scores) this.say('', await liveScores(this.client(flags)));
-      if (checks) process.exitCode = checkExit(status);
-      return status;
-    } catch (error) {
-      if (!checks || !(error instanceof HoldfastError) || error.code === 'USAGE') throw error;
-      if (flags.simple) this.say(`UNKNOWN: ${error.message}`);
-      else await this.catch(error);
-      process.exitCode = CHECK_EXIT.unknown;
-      return undefined;
-    }
+    });
   }
 
   #status({ wait, within, ...flags }: StatusFlags): Promise<StatusReport> {

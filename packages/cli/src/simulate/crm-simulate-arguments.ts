@@ -1,21 +1,7 @@
 import type { SimulationRequest } from '@holdfast/admin';
+import { CommandFailure, EXIT, HelpAsked, type OptionRule, readOptions } from '@holdfast/pacemaker-tools';
 import { parseOperationSpec } from '@holdfast/simulate';
 import { CRM_SIMULATE_OPTIONS, crmSimulateHelp, HELP_OPTIONS } from './crm-simulate-options.ts';
-
-/** Mistake in a command line, in the reference's words, with its exit code. */
-export class CrmUsageError extends Error {
-  override name = 'CrmUsageError';
-  readonly exitCode: number;
-
-  constructor(message: string, exitCode: number) {
-    super(message);
-    this.exitCode = exitCode;
-  }
-}
-
-/** Wrong usage, and an output format that does not exist. */
-const EXIT_USAGE = 64;
-const EXIT_OUTPUT = 105;
 
 /** One call of `crm_simulate`: help, version, timings of a folder, or a simulation. */
 export type CrmSimulateCall =
@@ -34,7 +20,7 @@ export type CrmSimulateCall =
       readonly verbose: boolean;
     };
 
-/** Reads arguments as the reference's `crm_simulate` takes them. @throws CrmUsageError */
+/** Reads arguments as the reference's `crm_simulate` takes them. @throws CommandFailure */
 export function parseCrmSimulate(argv: readonly string[]): CrmSimulateCall {
   const values = collect(argv);
   const last = (name: string): string | undefined => values.get(name)?.at(-1);
@@ -43,7 +29,10 @@ export function parseCrmSimulate(argv: readonly string[]): CrmSimulateCall {
   if (values.has('version')) return { kind: 'version' };
   const form = last('output-as') ?? 'text';
   if (form !== 'text' && form !== 'xml' && form !== 'none')
-    throw new CrmUsageError(`Error creating output format ${form}: Unknown output format`, EXIT_OUTPUT);
+    throw new CommandFailure(
+      EXIT.noSuchObject,
+      `Error creating output format ${form}: Unknown output format`,
+    );
   const repeat = integerOption('N', last('repeat'), 1);
   const profile = last('profile');
   if (profile !== undefined) return { kind: 'profile', path: profile, repeat };
@@ -119,55 +108,25 @@ function inputOf(values: Values): SimulationRequest['input'] {
 function integerOption(short: string, text: string | undefined, fallback: number): number {
   if (text === undefined) return fallback;
   if (/^\d{1,9}$/.test(text)) return Number(text);
-  throw new CrmUsageError(`Cannot parse integer value “${text}” for -${short}`, EXIT_USAGE);
+  throw new CommandFailure(EXIT.usage, `Cannot parse integer value “${text}” for -${short}`);
 }
 
 /** Long names with their values in order; an option without value has the empty text. Other words are ignored. */
 function collect(argv: readonly string[]): Map<string, string[]> {
+  const rules = CRM_SIMULATE_OPTIONS.map(
+    ({ long, short, value }): OptionRule => ({
+      names: short ? [long, short] : [long],
+      value: value ? 'text' : 'none',
+    }),
+  );
+  for (const name of HELP_OPTIONS.keys())
+    rules.push({ names: name === 'help' ? [name, 'h'] : [name], value: 'none' });
   const values = new Map<string, string[]>();
-  const add = (name: string, value: string): void => {
-    values.set(name, [...(values.get(name) ?? []), value]);
-  };
-  const rest = [...argv];
-  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    if (word === '--') break;
-    if (word.startsWith('--')) readLong(word.slice(2), rest, add);
-    else if (word.startsWith('-') && word.length > 1) readShort(word.slice(1), rest, add);
+  try {
+    readOptions(argv, rules, (name, value) => values.set(name, [...(values.get(name) ?? []), value]));
+  } catch (error) {
+    if (!(error instanceof HelpAsked)) throw error;
+    values.set('help', ['']);
   }
   return values;
-}
-
-type Add = (name: string, value: string) => void;
-
-function readLong(text: string, rest: string[], add: Add): void {
-  const equals = text.indexOf('=');
-  const name = equals < 0 ? text : text.slice(0, equals);
-  if (HELP_OPTIONS.has(name)) {
-    add(name, '');
-    return;
-  }
-  const option = CRM_SIMULATE_OPTIONS.find(({ long }) => long === name);
-  if (option === undefined) throw new CrmUsageError(`Unknown option --${name}`, EXIT_USAGE);
-  if (option.value === undefined) add(name, '');
-  else add(name, equals < 0 ? valueFor(`--${name}`, rest) : text.slice(equals + 1));
-}
-
-/** Letters may be joined: `-sSQ`, `-xFILE`. */
-function readShort(letters: string, rest: string[], add: Add): void {
-  for (const [index, letter] of [...letters].entries()) {
-    const option = CRM_SIMULATE_OPTIONS.find(({ short }) => short === letter);
-    if (letter === 'h') add('help', '');
-    else if (option === undefined) throw new CrmUsageError(`Unknown option -${letter}`, EXIT_USAGE);
-    else if (option.value !== undefined) {
-      const attached = letters.slice(index + 1);
-      add(option.long, attached === '' ? valueFor(`-${letter}`, rest) : attached);
-      return;
-    } else add(option.long, '');
-  }
-}
-
-function valueFor(option: string, rest: string[]): string {
-  const value = rest.shift();
-  if (value === undefined) throw new CrmUsageError(`Missing argument for ${option}`, EXIT_USAGE);
-  return value;
 }

@@ -3,8 +3,9 @@ import { readSimulationInput, textFor } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { formatCib } from '@holdfast/formats';
 import { EXIT, HoldfastError } from '@holdfast/model';
+import { CommandFailure } from '@holdfast/pacemaker-tools';
 import type { SimulationOutcome } from '@holdfast/simulate';
-import { type CrmSimulateCall, CrmUsageError, parseCrmSimulate } from './crm-simulate-arguments.ts';
+import { type CrmSimulateCall, parseCrmSimulate } from './crm-simulate-arguments.ts';
 import { formatProfile, profileFolder } from './profile-folder.ts';
 import { runSimulation } from './run-simulation.ts';
 
@@ -73,8 +74,8 @@ function complain(text: string): void {
 }
 
 function tell(error: unknown): void {
-  if (error instanceof CrmUsageError) {
-    process.exitCode = error.exitCode;
+  if (error instanceof CommandFailure) {
+    process.exitCode = error.code;
     const prefix = error.message.startsWith('Error') ? '' : 'crm_simulate: ';
     complain(`${prefix}${error.message}\n`);
     return;

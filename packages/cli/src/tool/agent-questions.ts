@@ -3,27 +3,28 @@ import { join } from 'node:path';
 import { installedAgents } from '@holdfast/admin';
 import { tellLocalAgents } from '@holdfast/crmsh-pcs';
 import { formatXml, readXml, type XmlElement } from '@holdfast/formats';
-import { type CommandAnswer, type CommandCall, isXmlAsked, resultXml } from '@holdfast/pacemaker-tools';
+import {
+  AGENT_QUESTIONS,
+  type CommandAnswer,
+  type CommandCall,
+  type GivenOptions,
+  isXmlAsked,
+  resultXml,
+} from '@holdfast/pacemaker-tools';
 import { cibFileOf } from '../command/chosen-file.ts';
 import { connectHere } from '../command/connect-here.ts';
 
 const STANDARDS = ['ocf', 'lsb', 'service', 'systemd', 'stonith'];
-const QUESTIONS = [
-  'list-standards',
-  'list-ocf-providers',
-  'list-ocf-alternatives',
-  'list-agents',
-  'show-metadata',
-] as const;
 
 /** Questions of `crm_resource` about agents, and not about a cluster. Undefined: it is another one. */
-export async function answerAboutAgents(call: CommandCall): Promise<CommandAnswer | undefined> {
-  const { args } = call;
-  const asked = QUESTIONS.find((each) => args.some((word) => word.split('=')[0] === `--${each}`));
+export async function answerAboutAgents(
+  call: CommandCall,
+  given: GivenOptions,
+): Promise<CommandAnswer | undefined> {
+  const asked = AGENT_QUESTIONS.crm_resource.find((each) => given.has(each));
   if (asked === undefined) return undefined;
   const client = tellLocalAgents(connectHere(), cibFileOf({}));
-  const at = args.findIndex((word) => word.startsWith(`--${asked}`));
-  const subject = /=(.*)/s.exec(args[at] ?? '')?.[1] ?? args[at + 1] ?? '';
+  const subject = given.get(asked) ?? '';
   if (asked === 'list-standards')
     return listed(call, STANDARDS, {
       name: 'list',
@@ -68,19 +69,20 @@ function initScripts(): string[] {
 }
 
 /** Questions of `stonith_admin` about fence agents. Undefined: it is another one. */
-export async function answerAboutFenceAgents({ args }: CommandCall): Promise<CommandAnswer | undefined> {
-  const isAsked = (letter: string, word: string) =>
-    args.some((each) => each === `--${word}` || each === `-${letter}`);
+export async function answerAboutFenceAgents(
+  _call: CommandCall,
+  given: GivenOptions,
+): Promise<CommandAnswer | undefined> {
   const client = tellLocalAgents(connectHere(), cibFileOf({}));
-  if (isAsked('I', 'list-installed')) {
+  if (given.has('list-installed')) {
     const names = (await installedAgents(client)).flatMap((each) => /^stonith:(.+)/.exec(each)?.[1] ?? []);
     const count = `${names.length} fence device${names.length === 1 ? '' : 's'} found\n`;
     return { code: 0, stdout: names.map((each) => `${each}\n`).join('') + count, stderr: '' };
   }
-  if (!isAsked('M', 'metadata')) return undefined;
-  const at = args.findIndex((each) => /^(-a|--agent)/.test(each));
-  if (at < 0) return { code: 64, stdout: '', stderr: 'stonith_admin: name the agent: --agent NAME\n' };
-  const name = /^(?:-a|--agent=)(.+)/.exec(args[at] ?? '')?.[1] ?? args[at + 1] ?? '';
+  if (!given.has('metadata')) return undefined;
+  const name = given.get('agent');
+  if (name === undefined)
+    return { code: 64, stdout: '', stderr: 'stonith_admin: name the agent: --agent NAME\n' };
   const agent = `stonith:${name}`;
   const { descriptions = [] } = await client.describeAgents([agent]);
   const metadata = descriptions.find((each) => each.agent === agent)?.metadata;

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shadowFile, writeShadow } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
@@ -7,7 +7,7 @@ import {
   answerInForm,
   type CommandAnswer,
   type ConfigurationCopies,
-  isStandalone,
+  routeOf,
   runProgram,
 } from '@holdfast/pacemaker-tools';
 import { cibFileOf, type Destination } from '../command/chosen-file.ts';
@@ -40,14 +40,26 @@ export async function answerHere(
   try {
     const environment = { ...process.env };
     const call = { program, args, environment, readInput: input.read, copies: COPIES };
-    const told = await ABOUT_AGENTS[program]?.(call);
+    const { answeredBy, needsCluster, given } = routeOf(call);
+    if (typeof answeredBy === 'object') return await runProgram(call, undefined);
+    const told = await ABOUT_AGENTS[program]?.(call, given);
     if (told) return await answerInForm(call, async () => told);
+    const path = answeredBy === 'daemon' ? await daemonProgram(program, to) : undefined;
+    if (path) return await answerInForm(call, async (plain) => spawnProgram(path, plain.args));
     // Copies are made of the cluster, and given to it, whichever of them is chosen.
     if (program === 'crm_shadow') delete process.env.CIB_shadow;
-    const cluster = isStandalone(program, args) ? undefined : await connected(to, origin);
-    if (cluster === 'without leader') return await answerByDaemon(program, args, to);
-    const answer = await input.supply(() => runProgram(call, cluster));
-    return answer.byDaemon ? await answerByDaemon(program, args, to) : answer;
+    let cluster: ClientCluster | undefined;
+    try {
+      const client = needsCluster && connectHere(to, origin === undefined ? {} : { origin });
+      if (client) cluster = await ClientCluster.connect(client, cibFileOf(to) !== undefined);
+    } catch (error) {
+      // Without a leader only the daemon itself knows the configuration.
+      const isLost = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
+      const fallback = isLost && process.getuid?.() === 0 && (await daemonProgram(program, to));
+      if (fallback) return spawnProgram(fallback, args);
+      throw error;
+    }
+    return await input.supply(() => runProgram(call, cluster));
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
     return { code: error.exitCode, stdout: '', stderr: `${program}: ${error.message}\n` };
@@ -59,45 +71,23 @@ const MOST_BYTES = 64 * 1024 * 1024;
 /** Set for a command that the daemon is to answer: what it leaves to a process of its own does not come back. */
 const BY_DAEMON = 'HOLDFAST_BY_DAEMON';
 
-/** Without a leader only the daemon itself knows the configuration. */
-async function connected(
-  to: Destination,
-  origin: string | undefined,
-): Promise<ClientCluster | 'without leader'> {
-  try {
-    return await ClientCluster.connect(
-      connectHere(to, origin === undefined ? {} : { origin }),
-      cibFileOf(to) !== undefined,
-    );
-  } catch (error) {
-    const isLost = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
-    if (!isLost || process.getuid?.() !== 0 || process.env[BY_DAEMON]) throw error;
-    // Daemons before 0.6.0 do not say where their commands are.
-    if ((await connectHere(to).daemon()).commands === undefined) throw error;
-    return 'without leader';
-  }
+/** Returns the path of the script through which the local daemon answers a program, if this process may call it. */
+async function daemonProgram(program: string, to: Destination): Promise<string | undefined> {
+  if (cibFileOf(to) !== undefined || process.env[BY_DAEMON]) return undefined;
+  // Daemons before 0.6.0 do not report the directory, and a search of PATH could find Pacemaker's own program.
+  const { commands } = await connectHere(to).daemon();
+  // Only the user of the daemon can look into that directory.
+  return commands !== undefined && existsSync(join(commands, program)) ? join(commands, program) : undefined;
 }
 
-/** Calls the command that the daemon of this machine answers itself, as agents do. */
-async function answerByDaemon(
-  program: string,
-  args: readonly string[],
-  to: Destination,
-): Promise<CommandAnswer> {
-  if (cibFileOf(to) !== undefined) refuse('only a machine of a cluster runs agents, and not a file');
-  const { commands } = await connectHere(to).daemon();
-  // A name alone would be looked for in the path, where Pacemaker's own may be.
-  if (commands === undefined) refuse('the daemon of this machine has an older version: upgrade it first');
-  const { error, status, stdout, stderr } = spawnSync(join(commands, program), args, {
+function spawnProgram(path: string, args: readonly string[]): CommandAnswer {
+  const { error, status, stdout, stderr } = spawnSync(path, args, {
     encoding: 'utf8',
     stdio: ['inherit', 'pipe', 'pipe'],
     maxBuffer: MOST_BYTES,
     env: { ...process.env, [BY_DAEMON]: '1' },
   });
-  if (error) refuse(`the daemon of this machine answers this to root alone: ${error.message}`);
-  return { code: status ?? 1, stdout, stderr };
-}
-
-function refuse(problem: string): never {
+  if (!error) return { code: status ?? 1, stdout, stderr };
+  const problem = `the daemon of this machine answers this to root alone: ${error.message}`;
   throw new HoldfastError('USAGE', { problem });
 }

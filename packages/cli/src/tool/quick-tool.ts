@@ -1,5 +1,4 @@
 import { writeFileSync } from 'node:fs';
-import { isAsked } from '@holdfast/crmsh-pcs';
 import { PROGRAMS } from '@holdfast/pacemaker-tools';
 import type { Destination } from '../command/chosen-file.ts';
 import { endQuietlyWithoutReader } from '../command/end-quietly.ts';
@@ -13,7 +12,7 @@ export async function quickTool(
   [program = '', ...args]: readonly string[],
   to: Destination = {},
 ): Promise<boolean> {
-  if (!PROGRAMS.includes(program) || isAsked(program, args)) return false;
+  if (!PROGRAMS.includes(program)) return false;
   endQuietlyWithoutReader();
   const { code, stdout, stderr, apart, report } = await answerHere(program, args, to);
   if (apart) return false;

@@ -1,6 +1,7 @@
 import { takeFlags } from '@holdfast/admin';
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
+import { type GivenOptions, type OptionRule, readLeadingOptions } from '@holdfast/pacemaker-tools';
 import { shaped, shownStatus, type TranslatedCommand } from './crm-arguments.ts';
 import { LEVELS, LEVELS_IN_CONFIGURE, OF_THE_DRAFT, ROOT } from './crm-levels.ts';
 import { replacementOf } from './crm-replacements.ts';
@@ -8,40 +9,19 @@ import { helpTopic } from './help-topic.ts';
 import { splitLine } from './split-line.ts';
 import { slipOf, wholeWord } from './whole-word.ts';
 
-/**
- * Global options of crmsh; true: a value follows. Their meaning here is the default, or they do not apply, except
- * that of `-F`: changes are made without a question, and against the word of agents.
- */
-const GLOBAL_OPTIONS: ReadonlyMap<string, boolean> = new Map([
-  ['-F', false],
-  ['--force', false],
-  ['-n', false],
-  ['--no', false],
-  ['-w', false],
-  ['--wait', false],
-  ['-d', false],
-  ['--debug', false],
-  ['-D', true],
-  ['--display', true],
-  ['-o', true],
-  ['-c', true],
-  ['--cib', true],
-  ['--opt', true],
-  ['-H', true],
-  ['--history', true],
-  ['--scriptdir', true],
-  ['-R', false],
-  ['--regression-tests', false],
-]);
+/** Global options of crmsh. Only the first four have an effect; the others ask for the default or do not apply. */
+const GLOBAL_OPTIONS: readonly OptionRule[] = [
+  { names: ['force', 'F'], value: 'none' },
+  { names: ['wait', 'w'], value: 'none' },
+  { names: ['cib', 'c'], value: 'text' },
+  { names: ['file', 'f'], value: 'text' },
+  { names: ['no', 'n', 'debug', 'd', 'regression-tests', 'R'], value: 'none' },
+  { names: ['display', 'D', 'opt', 'o', 'history', 'H', 'scriptdir'], value: 'text' },
+];
 
-/** Options before the command with their values apart, as `--cib=NAME` has them joined. */
-function apart(argv: readonly string[]): readonly string[] {
-  const [first = '', ...rest] = argv;
-  const [, name = '', value = ''] = /^(--\w+)=(.*)$/s.exec(first) ?? [];
-  if (GLOBAL_OPTIONS.get(name) || name === '--file') return [name, value, ...apart(rest)];
-  const isValued = GLOBAL_OPTIONS.get(first);
-  if (isValued === undefined) return argv;
-  return isValued ? [first, ...rest.slice(0, 1), ...apart(rest.slice(1))] : [first, ...apart(rest)];
+/** Returns the global options of a crmsh command line by their long names. */
+export function readCrmOptions(argv: readonly string[]): GivenOptions {
+  return readLeadingOptions(argv, GLOBAL_OPTIONS).given;
 }
 
 /** First words behind `configure`. */
@@ -55,35 +35,16 @@ const CONFIGURE_WORDS: readonly string[] = [
  * Turns a command line of crmsh into one of ours. Levels and commands may be abbreviated where that is unambiguous.
  * @throws HoldfastError USAGE for what there is no counterpart of
  */
-export function translateCrm(written: readonly string[]): TranslatedCommand {
-  const argv = apart(written);
-  const file = scriptFile(argv);
+export function translateCrm(argv: readonly string[]): TranslatedCommand {
+  const { given, rest } = readLeadingOptions(argv, GLOBAL_OPTIONS);
+  const file = given.get('file');
   if (file !== undefined) return { id: 'configure:load', argv: ['update', file] };
-  const forced = argv
-    .slice(0, argv.length - withoutOptions(argv).length)
-    .some((each) => FORCE.includes(each));
-  const command = translateWords(withoutOptions(argv));
-  if (!forced) return command;
+  const command = translateWords(rest);
+  if (!given.has('force')) return command;
   const words = command.argv.map((each) => (each === 'commit' ? 'commit force' : each));
   return { ...command, argv: [...words, ...forceFlags(command.id)] };
 }
 
-/** The copy of the configuration that `-c NAME` chooses. */
-export function chosenCopy(written: readonly string[]): string | undefined {
-  const argv = apart(written);
-  const options = argv.slice(0, argv.length - withoutOptions(argv).length);
-  const at = options.findIndex((each) => each === '-c' || each === '--cib');
-  return at < 0 ? undefined : options[at + 1];
-}
-
-/** True where `-w` asks to wait until the cluster has done what a change makes it do. */
-export function waitsForCluster(written: readonly string[]): boolean {
-  const argv = apart(written);
-  const options = argv.slice(0, argv.length - withoutOptions(argv).length);
-  return options.some((each) => ['-w', '--wait'].includes(each));
-}
-
-const FORCE = ['-F', '--force'];
 /** Commands that change the configuration, by the beginning of their ids. */
 const CHANGES = [
   /^configure(?!:show|:verify)/,
@@ -113,7 +74,9 @@ function translateWords([first, ...rest]: readonly string[]): TranslatedCommand 
   if (first === '-h') return { id: 'help', argv: [] };
   // Preferences are those of one session: what they begin with can be shown, and set before other lines of a shell.
   if (first === 'options') return { id: 'shell', argv: [asLine([first, ...rest])] };
-  if (first === 'cibstatus') return tryingOut(rest);
+  // Simulated events belong to one session. Without arguments the session reads them from standard input.
+  if (first === 'cibstatus')
+    return inShell([first, ...rest], { after: takeFlags(rest).words.length === 0 ? ['-'] : [] });
   const outer = [...Object.keys(LEVELS), ...ROOT.keys()];
   const word = outer.some((each) => each.startsWith(first)) ? first : (slipOf(first, outer) ?? first);
   const level = match(word, Object.keys(LEVELS));
@@ -130,13 +93,11 @@ function translateWords([first, ...rest]: readonly string[]): TranslatedCommand 
   const [typed = '', ...args] = rest;
   if (typed === 'help') return { id: 'help', argv: helpTopic(args, level) };
   // A session knows what else crmsh says of copies, such as `cib new NAME empty`.
-  const copying = takeFlags(level === 'cib' ? rest.map((each) => each.replace(/^--force$/, 'force')) : []);
-  if (copying.words.length > 2 || copying.words[0] === 'import')
-    return { id: 'shell', argv: [asLine(['cib', ...copying.words]), ...copying.flags] };
-  if (level === 'node' && IN_SHELL.includes(typed) && !args.includes('--json')) {
-    const { flags, words } = takeFlags(rest);
-    return { id: 'shell', argv: [asLine(['node', ...words]), ...flags] };
-  }
+  const copying = level === 'cib' ? rest.map((each) => each.replace(/^--force$/, 'force')) : [];
+  const { words: copyWords } = takeFlags(copying);
+  if (copyWords.length > 2 || copyWords[0] === 'import') return inShell(['cib', ...copying]);
+  if (level === 'node' && IN_SHELL.includes(typed) && !args.includes('--json'))
+    return inShell(['node', ...rest]);
   const verb = level === 'configure' ? (wholeWord(typed, CONFIGURE_WORDS) ?? typed) : typed;
   const commands = LEVELS[level] ?? new Map<string, string>();
   // Every word may be a statement in `configure`.
@@ -159,16 +120,19 @@ function translateWords([first, ...rest]: readonly string[]): TranslatedCommand 
   const use = OF_THE_DRAFT.get(verb);
   // What is no command is a statement, or a text of them, as it was typed.
   if (use === undefined) return { id: 'configure', argv: [verb, ...args].slice(0, rest.length) };
-  const { flags, words } = takeFlags([verb, ...args]);
-  const commit = use === 'changes' ? ['commit'] : [];
-  return { id: 'shell', argv: ['configure', asLine(words), ...commit, ...flags] };
+  return inShell([verb, ...args], { before: ['configure'], after: use === 'changes' ? ['commit'] : [] });
 }
 
-/** Events are those of one session; without words it goes on with lines that are piped in. */
-function tryingOut(written: readonly string[]): TranslatedCommand {
-  const { flags, words } = takeFlags(written);
-  const lines = words.length === 0 ? ['cibstatus', '-'] : [asLine(['cibstatus', ...words])];
-  return { id: 'shell', argv: [...lines, ...flags] };
+/** Runs the arguments as one line of the shell, between the lines `before` and `after`. */
+function inShell(
+  argv: readonly string[],
+  {
+    before = [],
+    after = [],
+  }: { readonly before?: readonly string[]; readonly after?: readonly string[] } = {},
+): TranslatedCommand {
+  const { flags, words } = takeFlags(argv);
+  return { id: 'shell', argv: [...before, asLine(words), ...after, ...flags] };
 }
 
 /** A command of a level; names that stand for the same one do not make a word mean several. */
@@ -192,22 +156,6 @@ function quoted(word: string): string {
   if (/^[^\s"'\\]+$/.test(word)) return word;
   if (!/["\\]/.test(word)) return `"${word}"`;
   return word.includes("'") ? `"${word.replace(/["\\]/g, '\\$&')}"` : `'${word}'`;
-}
-
-/** `-f FILE` runs a script. */
-export function scriptFile(written: readonly string[]): string | undefined {
-  const argv = apart(written);
-  const index = argv.findIndex((each) => each === '-f' || each === '--file');
-  return index === 0 || (index > 0 && argv.slice(0, index).every((each) => each.startsWith('-')))
-    ? argv[index + 1]
-    : undefined;
-}
-
-function withoutOptions(argv: readonly string[]): string[] {
-  const words = [...argv];
-  for (let name = words[0]; name !== undefined && GLOBAL_OPTIONS.has(name); name = words[0])
-    words.splice(0, GLOBAL_OPTIONS.get(name) ? 2 : 1);
-  return words;
 }
 
 /** Words that ours needs before the arguments; one that ends with a colon is part of the first. */

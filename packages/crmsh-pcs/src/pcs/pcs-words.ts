@@ -1,7 +1,7 @@
-import type { AdvisedAction, ConfigurationDraft } from '@holdfast/formats';
+import type { StatusReport } from '@holdfast/client';
+import type { AdvisedAction, ConfigurationDraft, XmlElement } from '@holdfast/formats';
 import { HoldfastError, type NodeState } from '@holdfast/model';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
-import type { PcsView } from './views/view-of.ts';
 
 /** First words of pcs that have a meaning here. */
 export const PCS_LEVELS = [
@@ -50,6 +50,9 @@ export interface PcsEdit {
   /** Nothing is changed if others than those would move (`all`), or stop. @default others are not looked at */
   readonly spares?: 'all' | 'running';
 }
+
+/** Lines about the `configuration` element of a CIB, and the state of its cluster. */
+export type PcsView = (configuration: XmlElement, status: StatusReport) => string[];
 
 /** A question: a command of ours, for which pcs has a text of its own. */
 export interface PcsQuestion extends TranslatedCommand {

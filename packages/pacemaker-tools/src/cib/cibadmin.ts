@@ -7,7 +7,8 @@ import { cibDocument, findElement } from './cib-document.ts';
 import { editCib, readGiven } from './cib-edit.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['query', 'Q'], value: 'none' },
   { names: ['create', 'C'], value: 'none' },
   { names: ['modify', 'M'], value: 'none' },

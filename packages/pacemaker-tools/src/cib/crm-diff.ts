@@ -4,7 +4,8 @@ import { type OptionRule, readOptions } from '../read-options.ts';
 import { applyPatch } from './apply-patch.ts';
 import { makePatch, patchText } from './make-patch.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['original', 'o'], value: 'text' },
   { names: ['original-string', 'O'], value: 'text' },
   { names: ['new', 'n'], value: 'text' },
@@ -26,7 +27,6 @@ export async function crmDiff(call: CommandCall): Promise<CommandAnswer> {
     try {
       return readXml(text ?? inputOf(call, file ?? ''));
     } catch (error) {
-      if (file !== undefined && !call.readInput) throw error;
       const told = `Could not parse the ${which} XML fragment: ${(error as Error).message}`;
       throw new CommandFailure(EXIT.data, told);
     }

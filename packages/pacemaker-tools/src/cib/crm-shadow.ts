@@ -6,7 +6,6 @@ import {
   type CommandCall,
   CommandFailure,
   type ConfigurationCopies,
-  copiesOf,
   EXIT,
   say,
 } from '../command-call.ts';
@@ -15,7 +14,8 @@ import { cibDocument, findElement } from './cib-document.ts';
 import { editCib } from './cib-edit.ts';
 import { emptyCib } from './cibadmin.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['which', 'w'], value: 'none' },
   { names: ['display', 'p'], value: 'none' },
   { names: ['diff', 'd'], value: 'none' },
@@ -45,7 +45,8 @@ const UNSET = `Please remember to unset the CIB_shadow variable by pasting the f
  */
 export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
-  const copies = copiesOf(call);
+  const { copies } = call;
+  if (!copies) throw new CommandFailure(EXIT.software, 'the daemon reads no files');
   const command = lastOf(given, [...QUERIES, ...COMMANDS]);
   if (command === undefined) throw new CommandFailure(EXIT.usage, 'Must specify a query or command option');
   if (command === 'which' || command === 'display' || command === 'diff' || command === 'file') {

@@ -12,7 +12,8 @@ import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, inputOf } f
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { cibDocument } from './cib-document.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['live-check', 'L'], value: 'none' },
   { names: ['xml-file', 'x'], value: 'text' },
   { names: ['xml-pipe', 'p'], value: 'none' },
@@ -33,8 +34,6 @@ export async function crmVerify(call: CommandCall, cluster?: Cluster): Promise<C
   const text = await sourceOf(call, given, cluster);
   const { errors, warnings } = findingsIn(text);
   const file = given.get('save-xml');
-  // A process of the caller writes the file.
-  if (file !== undefined && !call.readInput) return { code: EXIT.ok, stdout: '', stderr: '', apart: true };
   const isVerbose = given.has('verbose');
   const told = [
     ...errors.map((each) => `error: ${each}\n`),
@@ -45,20 +44,6 @@ export async function crmVerify(call: CommandCall, cluster?: Cluster): Promise<C
   const answer = { code: errors.length > 0 ? EXIT.config : EXIT.ok, stdout: '', stderr: told.join('') };
   if (file === undefined) return answer;
   return { ...answer, stdout: documentOf(text), report: { file, everySeconds: 0, pidFile: '' } };
-}
-
-/** True if the call is about the cluster, and not about a text that it names. */
-export function isLiveCheck(args: readonly string[]): boolean {
-  let isLive = false;
-  try {
-    readOptions(args, RULES, (name) => {
-      isLive ||= name === 'live-check';
-    });
-  } catch {
-    // The program itself tells about it.
-    return false;
-  }
-  return isLive;
 }
 
 async function sourceOf(

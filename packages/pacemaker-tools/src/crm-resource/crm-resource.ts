@@ -4,7 +4,6 @@ import { isXmlAsked } from '../answer-form.ts';
 import { editCib } from '../cib/cib-edit.ts';
 import { ask, type Cluster, nodeName } from '../cluster.ts';
 import {
-  answerApart,
   type CommandAnswer,
   type CommandCall,
   CommandFailure,
@@ -24,7 +23,8 @@ import { changeValues, showValue } from './resource-values.ts';
 import { constraintLines, instanceNames, resourceList, resourceXmlText } from './resource-views.ts';
 import { QUESTIONS_IN_XML, questionXml } from './resource-xml.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['resource', 'r'], value: 'text' },
   { names: ['node', 'N', 'H', 'host-uname'], value: 'text' },
   { names: ['locate', 'W'], value: 'none' },
@@ -78,16 +78,6 @@ const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** Answered by the command line. */
-const APART = [
-  'why',
-  'restart',
-  'list-standards',
-  'list-ocf-providers',
-  'list-ocf-alternatives',
-  'list-agents',
-  'show-metadata',
-] as const;
 const COMMANDS = [
   'locate',
   'ban',
@@ -110,7 +100,8 @@ const COMMANDS = [
   'wait',
   'digests',
   ...RUN_OPTIONS,
-  ...APART,
+  'why',
+  'restart',
 ] as const;
 
 /** `crm_resource`: where something runs, moves and bans, single values, forgetting failures. */
@@ -120,7 +111,7 @@ export async function crmResource(call: CommandCall, cluster: Cluster): Promise<
     name === 'option' && void Object.assign(parameters, parameterOf(value));
   const words: string[] = [];
   const given = withQuiet(readOptions(call.args, RULES, note, words));
-  const command = lastOf(given, COMMANDS) ?? 'list';
+  const command = resourceCommand(given);
   if (command === 'digests') for (const each of words) Object.assign(parameters, parameterOf(each));
   else if (words.length > 0)
     throw new CommandFailure(EXIT.usage, `These words belong to no option: ${words.join(' ')}`);
@@ -128,9 +119,14 @@ export async function crmResource(call: CommandCall, cluster: Cluster): Promise<
   const asked = { given, command, parameters };
   const isOwnDocument = isRun(command) || OWN_DOCUMENTS.includes(command);
   if (form === 'text' || (form === 'xml' && isOwnDocument)) return carryOut(call, cluster, asked);
-  if (form !== 'xml' || isApart(command))
+  if (form !== 'xml' || command === 'restart')
     throw new CommandFailure(EXIT.usage, `--${command} is answered in text, not as ${form}`);
   return inDocument(call, cluster, asked);
+}
+
+/** Returns the command that the options select. If there are several, the last one counts. */
+export function resourceCommand(given: GivenOptions): (typeof COMMANDS)[number] {
+  return lastOf(withQuiet(given), COMMANDS) ?? 'list';
 }
 
 /** A call of the command, as its options say it. */
@@ -175,11 +171,9 @@ async function carryOut(
     const resource = id === undefined ? undefined : find(cluster, id);
     return say(resultXml(call, await reasonsXml(cluster, { node: namedOf(given, cluster).node, resource })));
   }
-  if (command === 'why' && id === undefined)
-    return say(await reasonLines(cluster, namedOf(given, cluster).node));
-  if (command === 'restart' && id === undefined)
-    throw new CommandFailure(EXIT.usage, 'Must supply a resource id with -r');
-  if (isApart(command)) return answerApart();
+  // With a resource, a command of the CLI answers these two instead.
+  if (command === 'why') return say(await reasonLines(cluster, namedOf(given, cluster).node));
+  if (command === 'restart') throw new CommandFailure(EXIT.usage, 'Must supply a resource id with -r');
   if (['class', 'provider', 'agent'].some((each) => given.has(each)) && !isRun(command))
     throw new CommandFailure(EXIT.usage, '--class, --agent, and --provider can only be used with --validate');
   switch (command) {
@@ -251,10 +245,6 @@ function withQuiet(given: GivenOptions): GivenOptions {
   if (!given.has('query-xml') || !COMMANDS.some((each) => each !== 'query-xml' && given.has(each)))
     return given;
   return new Map([...given, ['quiet', ''] as const].filter(([name]) => name !== 'query-xml'));
-}
-
-function isApart(command: string): command is (typeof APART)[number] {
-  return (APART as readonly string[]).includes(command);
 }
 
 function isRun(command: string): command is RunOption {

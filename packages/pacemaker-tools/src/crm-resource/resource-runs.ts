@@ -2,14 +2,8 @@ import { type XmlOutput, xml } from '@holdfast/formats';
 import { OP_STATUS, ocfCodeText, operationStatusText, parseDurationMs, type Resource } from '@holdfast/model';
 import { attributesByHand, unpackCluster } from '@holdfast/policy-engine';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
-import type { Cluster } from '../cluster.ts';
-import {
-  answerByDaemon,
-  type CommandAnswer,
-  type CommandCall,
-  CommandFailure,
-  EXIT,
-} from '../command-call.ts';
+import { type Cluster, refuseAgentRun } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT } from '../command-call.ts';
 import { informationNow } from '../last-known.ts';
 import { errorTexts } from '../programs/error-texts.ts';
 import type { GivenOptions } from '../read-options.ts';
@@ -58,7 +52,7 @@ export async function runResource(
     const problem = `Sorry, the ${option} option doesn't support ${kind} resources`;
     return failed(call, given, { code: EXIT.unimplemented, stderr: `${problem}\n` });
   }
-  if (!cluster.runAgent) return answerByDaemon();
+  if (!cluster.runAgent) return refuseAgentRun(cluster);
   if (RAISING.includes(option) && !given.has('force')) await demandSafety(cluster, option, resource);
   const state = unpackCluster(await informationNow(cluster, await cluster.status()));
   const about = { resource: inner.id, node: cluster.self, task: ACTIONS[option] };
@@ -75,7 +69,7 @@ export async function validateAgent(
   cluster: Cluster,
   { given, parameters }: { given: GivenOptions; parameters: Readonly<Record<string, string>> },
 ): Promise<CommandAnswer> {
-  if (!cluster.runAgent) return answerByDaemon();
+  if (!cluster.runAgent) return refuseAgentRun(cluster);
   const provider = given.get('provider');
   const agent = { class: given.get('class') ?? '', type: given.get('agent') ?? '' };
   const wanted: Wanted = {
@@ -134,7 +128,7 @@ async function run(
     timeoutMs,
     attributes: { ...attributes, CRM_meta_timeout: String(timeoutMs) },
   });
-  return result ? answerOf(call, given, wanted, result) : answerByDaemon();
+  return result ? answerOf(call, given, wanted, result) : refuseAgentRun(cluster);
 }
 
 function answerOf(

@@ -1,15 +1,8 @@
 import { canFence, type FenceDevice, fenceDevices } from '@holdfast/fencing';
 import { parseDurationMs } from '@holdfast/model';
 import type { FenceResult } from '@holdfast/ports';
-import type { Cluster } from '../cluster.ts';
-import {
-  answerByDaemon,
-  type CommandAnswer,
-  type CommandCall,
-  CommandFailure,
-  EXIT,
-  say,
-} from '../command-call.ts';
+import { type Cluster, refuseAgentRun } from '../cluster.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
 import type { GivenOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import type { FenceQuestion } from './fence-questions.ts';
@@ -121,7 +114,7 @@ async function validate(
 }
 
 async function ask(cluster: Cluster, question: FenceQuestion): Promise<FenceResult> {
-  return cluster.askFenceAgent ? cluster.askFenceAgent(question) : answerByDaemon();
+  return cluster.askFenceAgent ? cluster.askFenceAgent(question) : refuseAgentRun(cluster);
 }
 
 /** One a line, with further names after commas. */

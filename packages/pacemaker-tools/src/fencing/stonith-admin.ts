@@ -2,21 +2,15 @@ import { userInfo } from 'node:os';
 import { parseDurationMs } from '@holdfast/model';
 import type { FenceReport } from '@holdfast/protocol';
 import { ask, type Cluster, nodeName, nodeNumber } from '../cluster.ts';
-import {
-  answerApart,
-  type CommandAnswer,
-  type CommandCall,
-  CommandFailure,
-  EXIT,
-  say,
-} from '../command-call.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
 import { fenceXml } from '../crm-mon/crm-mon-xml.ts';
 import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { timeText } from '../time-text.ts';
 import { answerAboutDevices, DEVICE_QUESTIONS } from './fence-device-questions.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['reboot', 'B'], value: 'text' },
   { names: ['fence', 'F', 'off'], value: 'text' },
   { names: ['history', 'H'], value: 'text' },
@@ -51,9 +45,6 @@ const RULES: readonly OptionRule[] = [
 
 const STATUS = { pending: 'pending', done: 'success', failed: 'failed' } as const;
 
-/** Answered by the command line. */
-const ABOUT_AGENTS = ['list-installed', 'metadata'] as const;
-
 const DEVICE =
   'fence devices are resources here: "crm configure primitive NAME stonith:AGENT params ..." makes one';
 const LEVEL = 'levels are a part of the configuration: "crm configure fencing_topology ..." sets them';
@@ -73,7 +64,6 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
   });
   const question = lastOf(given, DEVICE_QUESTIONS);
   if (question) return answerAboutDevices(call, cluster, { question, given, parameters });
-  if (lastOf(given, ABOUT_AGENTS)) return answerApart();
   const definition = lastOf(given, Object.keys(DEFINITIONS) as (keyof typeof DEFINITIONS)[]);
   if (definition) throw new CommandFailure(EXIT.unimplemented, DEFINITIONS[definition]);
   const command = lastOf(given, ['reboot', 'fence', 'history', 'confirm', 'last']);

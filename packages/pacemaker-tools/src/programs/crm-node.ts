@@ -1,15 +1,9 @@
 import { type Cluster, nodeNumber } from '../cluster.ts';
-import {
-  answerApart,
-  type CommandAnswer,
-  type CommandCall,
-  CommandFailure,
-  EXIT,
-  say,
-} from '../command-call.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['cluster-id', 'i'], value: 'none' },
   { names: ['list', 'l'], value: 'none' },
   { names: ['name', 'n'], value: 'none' },
@@ -22,11 +16,22 @@ const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
+/** The options that select what the program does. If there are several, the last one counts. */
+export const NODE_COMMANDS = [
+  'cluster-id',
+  'list',
+  'name',
+  'partition',
+  'quorum',
+  'name-for-id',
+  'remove',
+] as const;
+
 /** `crm_node`: who the members are. */
 export async function crmNode(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
   const nodes = cluster.nodes().map((node) => ({ ...node, id: nodeNumber(cluster, node.name) }));
-  switch (lastOf(given, ['cluster-id', 'list', 'name', 'partition', 'quorum', 'name-for-id', 'remove'])) {
+  switch (lastOf(given, NODE_COMMANDS)) {
     case 'name':
       return say(`${cluster.self}\n`);
     case 'cluster-id':
@@ -44,8 +49,6 @@ export async function crmNode(call: CommandCall, cluster: Cluster): Promise<Comm
       if (node) return say(`${node.name}\n`);
       throw new CommandFailure(EXIT.noSuchHost, 'Node is not known to cluster');
     }
-    case 'remove':
-      return answerApart();
     default:
       throw new CommandFailure(EXIT.usage, 'one of -i, -l, -n, -p, -q, -N is needed');
   }

@@ -2,19 +2,13 @@ import { parseCib } from '@holdfast/formats';
 import type { DateExpression, Rule } from '@holdfast/model';
 import { datePosition, parseTime, ReferenceIndex } from '@holdfast/policy-engine';
 import type { Cluster } from '../cluster.ts';
-import {
-  type CommandAnswer,
-  type CommandCall,
-  CommandFailure,
-  demandZone,
-  EXIT,
-  inputOf,
-} from '../command-call.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, inputOf } from '../command-call.ts';
 import { type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { localOffsetSeconds } from '../time-text.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['check', 'c'], value: 'none' },
   { names: ['xml-text', 'X'], value: 'text' },
   { names: ['date', 'd'], value: 'text' },
@@ -44,7 +38,6 @@ export async function crmRule(call: CommandCall, cluster: Cluster): Promise<Comm
   });
   if (!given.has('check')) throw new CommandFailure(EXIT.usage, 'No mode operation given');
   if (ids.length === 0) throw new CommandFailure(EXIT.usage, '--check requires use of --rule=');
-  demandZone(call);
   const date = given.get('date');
   const utcOffsetSeconds = localOffsetSeconds();
   const now = Math.floor(Date.now() / 1000);

@@ -6,11 +6,12 @@ import {
   parseTime,
   writtenOffset,
 } from '@holdfast/policy-engine';
-import { type CommandAnswer, type CommandCall, CommandFailure, demandZone, EXIT } from '../command-call.ts';
+import { type CommandAnswer, type CommandCall, CommandFailure, EXIT } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { localOffsetSeconds } from '../time-text.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['now', 'n'], value: 'none' },
   { names: ['date', 'd'], value: 'text' },
   { names: ['period', 'p'], value: 'text' },
@@ -36,7 +37,6 @@ interface WrittenTime {
 /** `iso8601`: reads dates, periods and durations, and writes them in other forms. */
 export async function iso8601(call: CommandCall): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
-  demandZone(call);
   const lines: string[] = [];
   const now = { epoch: Math.floor(Date.now() / 1000), offset: localOffsetSeconds() };
   const date = given.get('date');

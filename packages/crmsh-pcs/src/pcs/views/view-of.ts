@@ -1,6 +1,4 @@
-import type { StatusReport } from '@holdfast/client';
-import type { XmlElement } from '@holdfast/formats';
-import { misused, type PcsWords, SHOWS } from '../pcs-words.ts';
+import { misused, type PcsView, type PcsWords, SHOWS } from '../pcs-words.ts';
 import { commandsView } from './command-view.ts';
 import { CONSTRAINT_KINDS, constraintsView, referencesView } from './constraint-view.ts';
 import { locationsByNode } from './location-nodes-view.ts';
@@ -18,9 +16,6 @@ import {
 import { propertiesView, type ShownDefaults } from './property-view.ts';
 import { resourcesView } from './resource-view.ts';
 import { nodeStatesView, wholeView } from './whole-view.ts';
-
-/** Lines about the `configuration` element of a CIB, and the state of its cluster. */
-export type PcsView = (configuration: XmlElement, status: StatusReport) => string[];
 
 const SHOWS_RESOURCES = ['config', 'show'];
 
