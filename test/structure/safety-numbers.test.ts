@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageNames, ROOT, sourceFiles } from './source-files.ts';
@@ -37,4 +37,13 @@ test('every rule and invariant that is cited is defined in docs/safety.md', () =
     [...new Set(cited(text))].filter((number) => !defined.has(number)).map((number) => `${path}: ${number}`),
   );
   expect(unknown).toEqual([]);
+});
+
+test('docs/safety.md names an existing directory for every rule', () => {
+  const page = readFileSync(join(ROOT, PAGE), 'utf8');
+  const rules = [...page.matchAll(/^\*\*(\d+)\./gm)].map(([, rule]) => rule);
+  const rows = [...page.matchAll(/^\| (\d[\d, ]*) \| .* \| `(.*)` \|$/gm)];
+  expect(rows.flatMap(([, numbers = '']) => numbers.split(', ')).sort()).toEqual(rules.sort());
+  const directories = rows.flatMap(([, , names = '']) => names.split('`, `'));
+  expect(directories.filter((name) => !existsSync(join(ROOT, 'packages', name)))).toEqual([]);
 });
