@@ -96,6 +96,21 @@ describe('commands that agents call answer as the reference does', () => {
     expect(local).toEqual({ code: 0, stdout: 'Date: 2020-01-01 10:00:00 +05:30\n', stderr: '' });
   });
 
+  test('the CLI lets the daemon run an agent and writes the output file itself', async () => {
+    const file = join(folder, 'validated.txt');
+    const validate = 'crm_resource --validate --class ocf --provider nobody --agent nothing';
+    const direct = await call(`${validate} --output-as=xml`);
+    expect(direct.stdout).toContain('<resource-agent-action action="validate"');
+    const redirected = await call(`${validate} --output-as=xml --output-to=${file}; cat ${file}`);
+    expect(redirected.stdout).toBe(direct.stdout);
+  });
+
+  test('crm_mon lists every member and the leader in XML', async () => {
+    const { stdout } = await call('crm_mon -1X');
+    expect(stdout.match(/<node name="\w+" id="\d+" online="true"/g)).toHaveLength(3);
+    expect(stdout.match(/is_dc="true"/g)).toHaveLength(1);
+  });
+
   test('a ticket that is granted on one member is known to all', async () => {
     expect(await call('crm_ticket -t siteA --grant --force')).toEqual({ code: 0, stdout: '', stderr: '' });
     const other = join(cluster.record.members[1]!.directory, 'state/commands/crm_ticket');
