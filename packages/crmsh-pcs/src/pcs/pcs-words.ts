@@ -1,8 +1,7 @@
-import type { AdvisedAction, ConfigurationDraft } from '@holdfast/formats';
+import type { StatusReport } from '@holdfast/client';
+import type { AdvisedAction, ConfigurationDraft, XmlElement } from '@holdfast/formats';
 import { HoldfastError, type NodeState } from '@holdfast/model';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
-import type { ResourceList } from './pcs-status.ts';
-import type { PcsView } from './views/view-of.ts';
 
 /** First words of pcs that have a meaning here. */
 export const PCS_LEVELS = [
@@ -52,6 +51,9 @@ export interface PcsEdit {
   readonly spares?: 'all' | 'running';
 }
 
+/** Lines about the `configuration` element of a CIB, and the state of its cluster. */
+export type PcsView = (configuration: XmlElement, status: StatusReport) => string[];
+
 /** A question: a command of ours, for which pcs has a text of its own. */
 export interface PcsQuestion extends TranslatedCommand {
   readonly view?: PcsView;
@@ -66,7 +68,12 @@ export interface PcsCall {
   readonly program: string;
   readonly args: readonly string[];
   /** Resources are listed without a title. */
-  readonly list?: ResourceList;
+  readonly list?: {
+    /** Printed instead of an empty list. If it is absent, an empty list is an error. */
+    readonly empty?: string;
+    /** Fencing levels are printed below the list. */
+    readonly hasLevels: boolean;
+  };
   /** Lines above the text. */
   readonly before?: PcsView;
   /** A title, with the text indented below it. */
