@@ -20,8 +20,16 @@ function clone(values: Record<string, string>): Clone {
   };
 }
 
+const byNode = [
+  { nodes: ['n1', 'n2'], why: 'no more instances fit on the node' },
+  { nodes: ['n3'], why: expect.stringContaining('banned by not-n3') },
+];
+
 test.each([
-  ['true', [{ resource: 'web:2', reason: expect.stringContaining('n3: banned by not-n3') }]],
+  [
+    'true',
+    [{ resource: 'web:2', reason: expect.stringContaining('n3: banned by not-n3'), reasonParts: { byNode } }],
+  ],
   ['false', undefined],
 ])('an instance without a place is missing where globally-unique is %s', (unique, missing) => {
   const world = new SmallWorld();
