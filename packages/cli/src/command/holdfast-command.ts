@@ -102,7 +102,7 @@ function withValueLast(argv: readonly string[]): string[] {
 
 /** Said by oclif of a flag that the command does not have, with a screen of help behind which that is lost. */
 function wrongFlag(error: Error & { readonly flags?: readonly string[] }, command: typeof Command) {
-  const [typed] = /^Nonexistent flag/.test(error.message) ? (error.flags ?? []) : [];
+  const [typed] = error.flags ?? [];
   if (typed === undefined) return undefined;
   const names = Object.entries({ ...command.baseFlags, ...command.flags }).flatMap(([name, flag]) => {
     return flag.hidden ? [] : [`--${name}`, ...(flag.char ? [`-${flag.char}`] : [])];
