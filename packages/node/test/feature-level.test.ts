@@ -52,6 +52,19 @@ describe('S14: versions N and N+1 in one cluster', () => {
     expect(world.refused).toBe(0);
   });
 
+  test('the status has no warning details while a node runs 0.9.0, whose access control cannot hide them', () => {
+    const hasDetails = (nodeLevels: readonly number[]) => {
+      const world = mixed([2, 2, 2]);
+      world.encode = (_, envelope) => envelope;
+      for (const [at, name] of NAMES.entries()) install(world, name, nodeLevels[at] ?? 0);
+      world.run(20_000);
+      expect(levels(world)).toEqual(NAMES.map(() => Math.min(...nodeLevels)));
+      return NAMES.map((name) => world.host(name).node?.status()?.warningDetails !== undefined);
+    };
+    expect(hasDetails([7, 7, 6])).toEqual([false, false, false]);
+    expect(hasDetails([7, 7, 7])).toEqual([true, true, true]);
+  });
+
   test('an upgrade, one node at a time: nothing newer is produced before the last one speaks it', () => {
     const world = mixed([1, 1, 1]);
     for (const name of ['n3', 'n2']) {

@@ -22,6 +22,8 @@ import { resourceReports } from './resource-reports.ts';
 import type { StatusView } from './status-view.ts';
 import { fencingWarnings, isStoppingAll, isVotePresent, tieFencings, voteWarnings } from './vote-warnings.ts';
 
+const WARNING_DETAILS_LEVEL = 7;
+
 /** Status of the cluster as this member can tell it: as leader everything, else what the log and its own ears tell. */
 export function statusReport(context: StatusView, leadership: LeaderView | undefined): StatusReport {
   const { options, replica } = context;
@@ -84,7 +86,11 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
     ]),
     ...(forecast && databases ? { forecast: withDatabaseLosses(forecast, databases) } : {}),
   };
-  return leadership ? leadership.troubles.stamp(report, context.wallMs) : report;
+  if (!leadership) return report;
+  // A 0.9.0 daemon would pass the details on to users who may not read the warnings.
+  const { warningDetails: _, ...withoutDetails } = report;
+  const visible = replica.state.featureLevel < WARNING_DETAILS_LEVEL ? withoutDetails : report;
+  return leadership.troubles.stamp(visible, context.wallMs);
 }
 
 function nodeReport(context: StatusView, name: string, standing: NodeStanding | undefined): NodeReport {
