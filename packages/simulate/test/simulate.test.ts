@@ -94,6 +94,18 @@ describe('a simulation', () => {
     );
   });
 
+  it('prints an attribute whose value ends in a colon in the plain layout', () => {
+    const input = parseCib(`<cib validate-with="pacemaker-4.0" have-quorum="1" dc-uuid="n1">
+      <configuration><crm_config/><nodes><node id="n1" uname="n1"><instance_attributes id="a">
+        <nvpair id="a-p" name="prefix" value="2001:db8:1::"/>
+      </instance_attributes></node></nodes><resources><group id="empty"/></resources><constraints/></configuration>
+      <status>${state('n1')}</status></cib>`);
+    const report = { ...PLAIN, run: false, simulate: false, attributes: true, fancy: false };
+    expect(formatReport(simulate(input, engine), {}, report)).toBe(
+      `[ n1 ]\n\n\n${'prefix'.padEnd(32)}\t: 2001:db8:1::\n`,
+    );
+  });
+
   it('can be told as XML in the reference schema', () => {
     const xml = formatReportXml(simulation, { ...PLAIN, scores: true }, 'crm_simulate -S -s');
     expect(xml).toContain('<pacemaker-result api-version="2.25" request="crm_simulate -S -s">');

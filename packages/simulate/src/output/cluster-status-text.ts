@@ -2,7 +2,14 @@ import { type ClusterState, parseRole, type ResourceInstance, Role } from '@hold
 import { nodeListLines } from './node-list.ts';
 import { resourceLines } from './resource-list.ts';
 import { attributeLines, failedOperationLines, historyLines } from './status-details-text.ts';
-import { formatLines, type StatusContext, statusLine } from './status-line.ts';
+import {
+  formatHeading,
+  formatItems,
+  formatLines,
+  type StatusContext,
+  type StatusLine,
+  statusLine,
+} from './status-line.ts';
 
 /** Prints a cluster status as `crm_simulate` does: nodes, all resources, and optionally attributes and failures. */
 export function formatClusterStatus(
@@ -19,7 +26,16 @@ export function formatClusterStatus(
   if (attributes.length > 0) sections.push(statusLine('Node Attributes:', attributes));
   if (show.failCounts) sections.push(statusLine('Migration Summary:', historyLines(context, 'failcounts')));
   if (failures.length > 0) sections.push(statusLine('Failed Resource Actions:', failures));
-  return `${title}:\n${sections.map((section) => formatLines([section])).join('\n')}`;
+  const { plain = false } = context;
+  const texts = sections.map((section) =>
+    plain ? formatItems(section.children.flatMap(itemsOf), plain) : formatLines([section]),
+  );
+  return formatHeading(title, plain) + texts.join('\n');
+}
+
+/** Flattens a line, omitting headings. A group, clone or bundle is a heading even if it is empty. */
+function itemsOf({ text, children, resource }: StatusLine): string[] {
+  return children.length > 0 || resource?.isPrimitive === false ? children.flatMap(itemsOf) : [text];
 }
 
 /** The notice that Pacemaker prints while the whole cluster is in maintenance mode. */

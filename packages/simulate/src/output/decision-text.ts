@@ -1,19 +1,20 @@
 import type { Decision } from '@holdfast/policy-engine';
+import { formatHeading, formatItems } from './status-line.ts';
 
 /** The transition summary: a line per decision, the columns aligned. */
-export function formatDecisions(decisions: readonly Decision[]): string {
+export function formatDecisions(decisions: readonly Decision[], plain = false): string {
   const details = decisions.map((decision) => (isFencing(decision) ? '' : placeText(decision)));
   const nameWidth = widthFor(decisions.filter((each) => !isFencing(each)).map(({ subject }) => subject));
   const placeWidth = Math.max(5, ...details.map((detail) => detail.length));
   const lines = decisions.map((decision, index) => {
     const { verb, subject, reason, blocked } = decision;
-    if (isFencing(decision)) return `  * ${verb} ${subject}${reason === undefined ? '' : ` '${reason}'`}`;
+    if (isFencing(decision)) return `${verb} ${subject}${reason === undefined ? '' : ` '${reason}'`}`;
     const place = (details[index] ?? '').padStart(placeWidth);
     const because = reason === undefined ? '' : `  due to ${reason}`;
     const end = blocked ? (reason === undefined ? '  blocked' : ' (blocked)') : '';
-    return `  * ${verb.padEnd(10)} ${subject.padEnd(nameWidth + 3)}( ${place} )${because}${end}`;
+    return `${verb.padEnd(10)} ${subject.padEnd(nameWidth + 3)}( ${place} )${because}${end}`;
   });
-  return `Transition Summary:\n${lines.map((line) => `${line}\n`).join('')}`;
+  return formatHeading('Transition Summary', plain) + formatItems(lines, plain);
 }
 
 /** As in the reference, for scripts that cut lines: a name that does not fit makes room for two letters more. */

@@ -23,7 +23,7 @@ export function nodeListLines(context: StatusContext): StatusLine[] {
     else if (!node.isGuest) lists[node.isRemote ? 'RemoteOFFLINE' : 'OFFLINE'].push(node.name);
   }
   for (const [name, nodes] of Object.entries(lists)) {
-    if (nodes.length > 0) lines.push(statusLine(`${name}: [ ${nodes.join(' ')} ]`));
+    if (nodes.length > 0) lines.push(statusLine(`${context.plain ? '' : `${name}: `}[ ${nodes.join(' ')} ]`));
   }
   return lines;
 }

@@ -9,6 +9,8 @@ export interface StatusContext {
   readonly copies?: boolean;
   /** The line of a resource omits the nodes on which it runs. @default false */
   readonly omitNodes?: boolean;
+  /** Text has no headings, bullets, indentation or labels of node lists. @default false */
+  readonly plain?: boolean;
   /** Returns the id to print for a node. @default text has no ids, and XML has the configured ones */
   readonly nodeId?: ((node: NodeInstance) => string) | undefined;
   /** Formats seconds since the epoch. @default UTC */
@@ -48,4 +50,14 @@ export function formatLines(
 /** Prints a section with its title as a heading, as `crm_mon` does. */
 export function formatSection({ text, children }: StatusLine): string {
   return `${text}\n${formatLines(children)}`;
+}
+
+/** Prints a heading of a simulation report. The plain layout has none. */
+export function formatHeading(title: string, plain: boolean): string {
+  return plain ? '' : `${title}:\n`;
+}
+
+/** Prints items of a simulation report, one per line. The plain layout has no bullets. */
+export function formatItems(items: readonly string[], plain: boolean): string {
+  return items.map((item) => `${plain ? '' : '  * '}${item}\n`).join('');
 }

@@ -3,11 +3,11 @@ import { formatScoreLine } from '../output/index.ts';
 
 export interface PlacementOptions {
   readonly scores: boolean;
-  readonly utilization: boolean;
+  readonly utilization?: boolean;
 }
 
 /** Scores, and what resources take of the capacities of their nodes, in the order of the placement. */
-export function formatPlacement(result: PolicyResult, { scores, utilization }: PlacementOptions): string {
+export function placementLines(result: PolicyResult, { scores, utilization }: PlacementOptions): string[] {
   const lines: string[] = [];
   if (utilization)
     for (const node of result.state.nodes) lines.push(capacityText('Original', node, node.utilization));
@@ -18,7 +18,7 @@ export function formatPlacement(result: PolicyResult, { scores, utilization }: P
   }
   if (utilization)
     for (const node of result.state.nodes) lines.push(capacityText('Remaining', node, node.capacityLeft));
-  return lines.map((line) => `${line}\n`).join('');
+  return lines;
 }
 
 function capacityText(label: string, node: NodeInstance, capacity: ReadonlyMap<string, number>): string {

@@ -7,10 +7,10 @@ import {
   formatDecisions,
   MAINTENANCE_NOTICE,
 } from '../output/index.ts';
+import { formatHeading, formatItems } from '../output/status-line.ts';
 import { type ExecutedAction, formatExecuted } from '../playback/execute-action.ts';
 import type { SimulateOptions, Simulation } from '../simulate.ts';
-import { formatPlacement } from './placement-text.ts';
-import { withoutLayout } from './plain-text.ts';
+import { placementLines } from './placement-text.ts';
 
 /** Settings of a report. */
 export interface ReportOptions {
@@ -48,24 +48,25 @@ export function formatReport(
   report: ReportOptions,
 ): string {
   const placement = report.scores || report.utilization === true;
-  if (report.quiet) return placement ? `${placementText(simulation, report)}\n` : '';
+  const lines = placement ? placementLines(simulation.result, report) : [];
+  if (report.quiet) return placement ? `${formatItems(lines, true)}\n` : '';
+  const plain = !(report.fancy ?? !placement);
   const time = timeLines(simulation, options);
-  const parts = [...statusParts(simulation, report, time)];
+  const parts = statusParts(simulation, report, time, plain);
   if (placement) {
     const title = report.utilization
       ? report.scores
         ? 'Assignment Scores and Utilization Information'
         : 'Utilization Information'
       : 'Assignment Scores';
-    parts.push(`\n${title}:\n`, placementText(simulation, report).replace(/^(?=.)/gm, '  * '));
+    parts.push('\n', formatHeading(title, plain), formatItems(lines, plain));
   }
-  if (report.run || report.simulate) parts.push(...transitionParts(simulation, report, time));
-  const text = parts.join('');
-  return (report.fancy ?? !placement) ? text : withoutLayout(text);
+  if (report.run || report.simulate) parts.push(...transitionParts(simulation, report, time, plain));
+  return parts.join('');
 }
 
 /** The cluster as it was, and what was changed about it. */
-function statusParts(simulation: Simulation, report: ReportOptions, time: string): string[] {
+function statusParts(simulation: Simulation, report: ReportOptions, time: string, plain: boolean): string[] {
   const { current } = simulation;
   const parts = [
     schemaLine(simulation),
@@ -74,38 +75,40 @@ function statusParts(simulation: Simulation, report: ReportOptions, time: string
   ];
   const counts = formatBlockedCounts(current);
   if (counts !== undefined) parts.push(`${counts}\n\n`);
-  parts.push(formatClusterStatus({ state: current, pending: true }, 'Current cluster status', report));
+  parts.push(formatClusterStatus({ state: current, pending: true, plain }, 'Current cluster status', report));
   if (report.modifications.length > 0) {
-    const lines = report.modifications.map((change) => `  * ${formatModification(change)}\n`).join('');
-    parts.push(`\nPerforming Requested Modifications:\n${lines}${time}`);
+    const lines = formatItems(report.modifications.map(formatModification), plain);
+    parts.push('\n', formatHeading('Performing Requested Modifications', plain), lines, time);
   }
   return parts;
 }
 
-function transitionParts(simulation: Simulation, report: ReportOptions, time: string): string[] {
+function transitionParts(
+  simulation: Simulation,
+  report: ReportOptions,
+  time: string,
+  plain: boolean,
+): string[] {
   const { result, playback, revised } = simulation;
-  const parts = [`\n${formatDecisions(result.decisions)}`];
+  const parts = [`\n${formatDecisions(result.decisions, plain)}`];
   if (!report.simulate) return parts;
-  parts.push(`\nExecuting Cluster Transition:\n${playback.executed.map(executedText).join('')}`);
+  const executed = playback.executed.map((action) => executedText(action, plain)).join('');
+  parts.push('\n', formatHeading('Executing Cluster Transition', plain), executed);
   if (playback.outcome === 'incomplete') parts.push(...INVALID_TRANSITION.map((line) => `${line}\n`));
   parts.push(
     time,
-    `\n${formatClusterStatus({ state: revised, pending: false }, 'Revised Cluster Status', report)}`,
+    `\n${formatClusterStatus({ state: revised, pending: false, plain }, 'Revised Cluster Status', report)}`,
   );
   return parts;
 }
 
 /** A line, and what was pretended about it. */
-function executedText(action: ExecutedAction): string {
-  const line = `  * ${formatExecuted(action)}\n`;
+function executedText(action: ExecutedAction, plain: boolean): string {
+  const line = formatItems([formatExecuted(action)], plain);
   const { pretended } = action;
   if (pretended === undefined) return line;
-  const injected = pretended.modifications.map((change) => `  * ${formatModification(change)}\n`);
-  return `${line}Pretending action ${pretended.actionId} failed with rc=${pretended.rcCode}\n${injected.join('')}`;
-}
-
-function placementText({ result }: Simulation, report: ReportOptions): string {
-  return formatPlacement(result, { scores: report.scores, utilization: report.utilization ?? false });
+  const injected = formatItems(pretended.modifications.map(formatModification), plain);
+  return `${line}Pretending action ${pretended.actionId} failed with rc=${pretended.rcCode}\n${injected}`;
 }
 
 function timeLines({ input }: Simulation, options: SimulateOptions): string {
