@@ -66,7 +66,7 @@ function inside(element: XmlElement): XmlElement[] {
   return [element, ...childrenOf(element, ...KINDS).flatMap(inside)];
 }
 
-function resourceLines(element: XmlElement): string[] {
+export function resourceLines(element: XmlElement): string[] {
   const { name, attributes, children } = element;
   const { id, description } = attributes;
   const head =

@@ -3,21 +3,19 @@ import type { XmlElement } from '@holdfast/formats';
 import { CONSTRAINT_KINDS, constraintsView } from './constraint-view.ts';
 import { alertsView, defaultsView, levelLines, tagsView } from './object-views.ts';
 import { propertiesView } from './property-view.ts';
-import { resourcesView } from './resource-view.ts';
+import { resourceLines, resourcesView, selectedResources } from './resource-view.ts';
 import { indented, type ViewOptions } from './view-parts.ts';
 
 const FULL: ViewOptions = { full: true, all: false, ageless: false };
 
 /** `config`: everything that is configured. */
 export function wholeView(configuration: XmlElement, { cluster, nodes }: StatusReport): string[] {
-  const devices =
-    resourcesView(configuration, [], 'stonith').join('\n').split('\n\nFencing Levels:')[0] ?? '';
   const blocks = [
     [`Cluster Name: ${cluster.name}`, 'Pacemaker Nodes:', ` ${nodes.map(({ name }) => name).join(' ')}`],
     ['Resources:', ...indented(resourcesView(configuration, [], 'resource'))],
     [
       'Stonith Devices:',
-      ...indented(devices === '' ? [] : devices.split('\n')),
+      ...indented(selectedResources(configuration, [], 'stonith').flatMap(resourceLines)),
       'Fencing Levels:',
       ...indented(levelLines(configuration)),
     ],
