@@ -1,6 +1,7 @@
 /** @holdfast/protocol: what crosses a process boundary. See README.md. */
 
 export { errorResponse, httpStatus } from './api-error.ts';
+export type * from './author.ts';
 export type * from './claim.ts';
 export * from './cluster-event.ts';
 export * from './cluster-identity.ts';
@@ -18,4 +19,5 @@ export * from './page-token.ts';
 export * from './peer/index.ts';
 export type * from './site-ticket.ts';
 export * from './status-report.ts';
+export * from './status-warning.ts';
 export * from './store-trial.ts';

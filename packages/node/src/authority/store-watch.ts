@@ -1,7 +1,9 @@
 import { findVoter } from '@holdfast/consensus';
 import { privateAttribute } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
 import type { TransientAttributes } from '../member/transient-attributes.ts';
 import type { NodeContext } from '../node-context.ts';
+import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { TimedPart } from '../timed-part.ts';
 import { LOOK_MS, TROUBLE_MS } from './witness-objects.ts';
 
@@ -9,7 +11,6 @@ import { LOOK_MS, TROUBLE_MS } from './witness-objects.ts';
 const STORE_ATTRIBUTE = privateAttribute('witness-object');
 const REACHED = 'reached';
 const VANISHED = 'it was deleted from the store, and is being replaced';
-const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Each of two voters looks now and then at the witness object, and tells the others whether the store answers. A tie
@@ -26,8 +27,8 @@ export class StoreWatch implements TimedPart {
   }
 
   advance(): void {
-    const { replica, witnessObjects, wonObjects, nowMs } = this.#context;
-    wonObjects.advance(this.#context);
+    const { replica, witnessObjects, wonObjects, outbox, nowMs } = this.#context;
+    wonObjects.advance(replica, witnessObjects, outbox, nowMs);
     const { members } = replica.consensus.members;
     const { object } = members;
     this.#againAtMs = NEVER;
@@ -47,12 +48,12 @@ export class StoreWatch implements TimedPart {
 }
 
 /** Why a voter does not reach the store, by its own word; undefined: it does, or has not said yet. */
-export function storeTroubleOf({ replica }: NodeContext, voter: string): string | undefined {
-  const said = replica.state.attributes.of(voter)[STORE_ATTRIBUTE];
+export function storeTroubleOf({ attributes }: ReplicatedState, voter: string): string | undefined {
+  const said = attributes.of(voter)[STORE_ATTRIBUTE];
   return said === REACHED ? undefined : said;
 }
 
 /** True if a voter has said that it reaches the store. */
-export function reachesStore({ replica }: NodeContext, voter: string): boolean {
-  return replica.state.attributes.of(voter)[STORE_ATTRIBUTE] === REACHED;
+export function reachesStore({ attributes }: ReplicatedState, voter: string): boolean {
+  return attributes.of(voter)[STORE_ATTRIBUTE] === REACHED;
 }
