@@ -9,7 +9,7 @@ import { formatCib, parseCib } from '@holdfast/formats';
 import * as policy from '@holdfast/policy-engine';
 import { simulateDocument } from '@holdfast/simulate';
 globalThis.holdfast = { formatCib, parseCib, policy };
-globalThis.simulateText = (text) => JSON.stringify(simulateDocument(text, policy));
+globalThis.simulateText = (text) => JSON.stringify(simulateDocument(text));
 `;
 
 /** One script without imports. Fails if anything of Node is needed. */

@@ -3,7 +3,6 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { formatCib } from '@holdfast/formats';
-import * as policy from '@holdfast/policy-engine';
 import { simulateDocument } from '@holdfast/simulate';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { generateCluster } from '../conformance/scheduler/fuzz/generate-cluster.ts';
@@ -48,7 +47,7 @@ describe('the policy engine in a browser', () => {
       const documents = Array.from({ length: SEEDS }, (_unused, index) =>
         formatCib(generateCluster(index + 1)),
       );
-      const here = documents.map((text) => JSON.stringify(simulateDocument(text, policy))).join('\n');
+      const here = documents.map((text) => JSON.stringify(simulateDocument(text))).join('\n');
       const files: Record<string, [type: string, body: string]> = {
         '/': ['text/html', PAGE],
         '/bundle.js': ['text/javascript', bundle],

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { metadataXml } from '@holdfast/agent-sdk';
 import { checkAgents, type DescribedAgent, knownAgents, readConfiguration } from '@holdfast/formats';
 import { type Configuration, namedAgents, primitivesOf, validateConfiguration } from '@holdfast/model';
-import { computeTransition, unpackCluster } from '@holdfast/policy-engine';
 import { injectEvents, lossesIn, settle, simulate } from '@holdfast/simulate';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { collectValues, machinesText } from '../../admin/src/example/collect-values.ts';
@@ -165,11 +164,9 @@ test('an address waits until a machine whose check failed passes again', async (
   const now = failedAt + 60;
   const header = { ...all.header, 'execution-date': String(now) };
   const { information } = injectEvents({ ...failed.information, header }, { nodesDown: ['n2'] }, now);
-  const { playback } = simulate(
-    information,
-    { computeTransition, unpackCluster },
-    { failures: [{ resource: 'check', task: 'start', intervalMs: 0, node: 'n1', rcCode: 1 }] },
-  );
+  const { playback } = simulate(information, {
+    failures: [{ resource: 'check', task: 'start', intervalMs: 0, node: 'n1', rcCode: 1 }],
+  });
   const done = playback.executed.filter(({ resource = '' }) => resource.startsWith('check'));
   expect(done.map(({ task, resource, failed: isFailed }) => [task, resource, isFailed])).toEqual([
     ['clear_failcount', 'check', false],

@@ -6,7 +6,7 @@ import {
   type LocationConstraint,
   privateAttribute,
 } from '@holdfast/model';
-import { computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
+import { computeTransition } from '@holdfast/policy-engine';
 import type { StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
@@ -219,7 +219,7 @@ describe('a promotable resource', () => {
 
   test('gets new parameters with one restart, also when its agent changes a score with each promotion', () => {
     const world = new SmallWorld();
-    world.policy = (input) => policyAnswer(computeTransition(input, RUNNING_CLUSTER));
+    world.policy = (input) => policyAnswer(computeTransition(input));
     bootCluster(world, NAMES);
     const withParameter = (value: string): Clone => {
       const pairs = [{ id: 'db-at', name: 'at', value }];

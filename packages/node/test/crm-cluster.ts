@@ -1,6 +1,6 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import { changeToJson, diffConfigurations } from '@holdfast/model';
-import { computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
+import { computeTransition } from '@holdfast/policy-engine';
 import type { ApiRequest, ResourceReport, StatusReport } from '@holdfast/protocol';
 import { expect } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
@@ -16,7 +16,7 @@ export class CrmCluster extends SmallWorld {
 
   constructor(text: string) {
     super();
-    this.policy = (input) => policyAnswer(computeTransition(input, RUNNING_CLUSTER));
+    this.policy = (input) => policyAnswer(computeTransition(input));
     bootCluster(this, NODES);
     this.load(`${NODES.map((name) => `node ${name}`).join('\n')}\n${text}`);
     this.run(2000);

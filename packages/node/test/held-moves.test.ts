@@ -1,4 +1,4 @@
-import { computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
+import { computeTransition } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
@@ -17,7 +17,7 @@ function reasonsOf(world: SmallWorld): Record<string, string | null> {
 
 test('a service that runs well is stopped for balance only once the lost machine is fenced', () => {
   const world = new SmallWorld();
-  world.policy = (input) => policyAnswer(computeTransition(input, RUNNING_CLUSTER));
+  world.policy = (input) => policyAnswer(computeTransition(input));
   bootCluster(world, ['n1', 'n2', 'n3']);
   const pairs = [{ id: 'fe', name: 'fencing-enabled', value: 'true' }];
   const resources = [...SERVICES.map(primitive), fenceDevice()];

@@ -5,7 +5,7 @@ import {
   type Primitive,
   type Resource,
 } from '@holdfast/model';
-import { computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
+import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
@@ -31,7 +31,7 @@ const ON_N3: LocationConstraint = {
 function cluster(): SmallWorld {
   const world = new SmallWorld();
   world.byParameter = true;
-  world.policy = (input) => policyAnswer(computeTransition(input, RUNNING_CLUSTER));
+  world.policy = (input) => policyAnswer(computeTransition(input));
   bootCluster(world, ['n1', 'n2', 'n3']);
   world.configure('n1', { resources: [fenceDevice()] });
   world.run(5000);

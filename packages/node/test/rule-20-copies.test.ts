@@ -1,5 +1,5 @@
 import { changeToJson, type Primitive } from '@holdfast/model';
-import { computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
+import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
@@ -29,7 +29,7 @@ function putDisguised(at: string) {
 function cluster(): SmallWorld {
   const world = new SmallWorld();
   world.byParameter = true;
-  world.policy = (input) => policyAnswer(computeTransition(input, RUNNING_CLUSTER));
+  world.policy = (input) => policyAnswer(computeTransition(input));
   bootCluster(world, NAMES);
   return world;
 }

@@ -1,4 +1,4 @@
-import { computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
+import { computeTransition } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
@@ -23,7 +23,7 @@ test('after the power of all has failed, who boots last is not fenced for it', (
 
 test('after the power of all has failed, machines that do few things at once start all of their services', () => {
   const world = new SmallWorld();
-  world.policy = (input) => policyAnswer(computeTransition(input, RUNNING_CLUSTER));
+  world.policy = (input) => policyAnswer(computeTransition(input));
   const names = ['n1', 'n2', 'n3'];
   bootCluster(world, names);
   const services = Array.from({ length: 24 }, (_, number) => `s${number}`);

@@ -45,27 +45,8 @@ function computeOnce(
   const state = unpackCluster(input, options);
   for (const resource of state.allResources) if (unmoved.has(resource.id)) resource.allowMigrate = false;
   state.recordScores = options.scores ?? true;
-  state.comparesDemotions = options.comparesDemotions ?? false;
-  state.placesBundlesOnce = options.placesBundlesOnce ?? false;
-  state.keepsHalfPromoted = options.keepsHalfPromoted ?? false;
-  state.demotesToMove = options.demotesToMove ?? false;
-  state.instancesStay = options.instancesStay ?? false;
-  state.activeFirst = options.activeFirst ?? false;
-  state.sparesRoom = options.sparesRoom ?? false;
-  state.sparesVainRestarts = options.sparesVainRestarts ?? false;
-  state.leavesWhole = options.leavesWhole ?? false;
-  state.awaitsConnections = options.awaitsConnections ?? false;
-  state.stopsContainers = options.stopsContainers ?? false;
-  state.monitorsInPlace = options.monitorsInPlace ?? false;
-  state.sparesVainNotices = options.sparesVainNotices ?? false;
-  state.sparesUnfencing = options.sparesUnfencing ?? false;
-  state.decidesAsDone = options.decidesAsDone ?? false;
-  state.closesReplicas = options.closesReplicas ?? false;
-  state.promotesWithHost = options.promotesWithHost ?? false;
-  state.ownParameters = options.ownParameters ?? false;
   applyHealth(state);
-  const { namesOfCloned = false, attributesOfTagged = false } = options;
-  unpackConstraints(state, { namesOfCloned, attributesOfTagged });
+  unpackConstraints(state);
   // A ticket that is missing may freeze what needs it; all that follows is about what comes next.
   const instances = instanceStates(state);
   const nodes = nodeStandings(state);
@@ -73,20 +54,17 @@ function computeOnce(
   applyNodeCriteria(state);
   createInternalConstraints(state);
   handleConfigurationChanges(state);
-  const atEase = options.holdMoves ? copiesAtEase(state) : undefined;
+  // Pacemaker stops a healthy resource for a move even while its start still waits for fencing.
+  const atEase = state.pacemakerCompatible ? undefined : copiesAtEase(state);
   assignResources(state);
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
-  applyOrderings(state, { withholdUnsure: options.withholdUnsure ?? false });
+  applyOrderings(state);
   const decisions = summarise(state);
   createNotifications(state);
   updateMaintenanceModes(state);
   completeActions(state);
-  const built = buildGraph(state, {
-    parametersOf: (resource, node) => resourceParameters(state, resource, node),
-    awaitStarts: options.awaitStarts ?? false,
-    rememberCopies: options.rememberCopies ?? false,
-  });
+  const built = buildGraph(state, (resource, node) => resourceParameters(state, resource, node));
   const graph = atEase ? holdMoves(built, atEase) : built;
   return new ComputedTransition({ input, options, state, graph, decisions, instances, nodes });
 }

@@ -20,7 +20,6 @@ export function readCluster(input: ClusterInformation, options: ComputeOptions =
   const constraints = input.configuration.constraints.filter(({ kind }) => kind === 'ticket');
   const asked = { ...input, configuration: { ...input.configuration, constraints } };
   const state = unpackCluster(asked, { definitions: input.configuration, ...options });
-  const { namesOfCloned = false, attributesOfTagged = false } = options;
-  unpackConstraints(state, { namesOfCloned, attributesOfTagged });
+  unpackConstraints(state);
   return { instances: instanceStates(state), nodes: nodeStandings(state) };
 }

@@ -17,7 +17,7 @@ function cib(resources: string, constraints: string, status = ''): string {
 function compute(text: string): policy.PolicyResult {
   const result = policy.computeTransition(parseCib(text));
   // Nothing may be undefined behaviour: the texts can be made, too.
-  expect(simulateDocument(text, policy).summary).toContain('Revised Cluster Status');
+  expect(simulateDocument(text).summary).toContain('Revised Cluster Status');
   return result;
 }
 

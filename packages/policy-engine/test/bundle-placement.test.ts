@@ -1,8 +1,9 @@
 import type { Bundle, Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
 import { colocation, location } from './constraints.ts';
 import { bundle } from './containers.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive, started } from './small-cluster.ts';
 
 /** A bundle whose replicas have addresses of their own. */
@@ -11,7 +12,7 @@ function web(child: Primitive, container: Record<string, string>): Bundle {
   return { ...bundle('web', child, container), network: { attributes, portMappings: [] } };
 }
 
-function places(input: ReturnType<typeof cluster>, ids: readonly string[], options: ComputeOptions = {}) {
+function places(input: ReturnType<typeof cluster>, ids: readonly string[], options = PACEMAKER) {
   const { allResources } = computeTransition(input, options).state;
   return ids.map((each) => allResources.find(({ id }) => id === each)?.assignedTo?.name);
 }
@@ -46,7 +47,7 @@ test('a container takes room once in a running cluster, and once more with its b
     constraints: [colocation('a', 'web', 'INFINITY')],
     options: { 'placement-strategy': 'utilization' },
   });
-  expect(places(input, ['web-podman-0', 'a'], RUNNING_CLUSTER)).toEqual(['n1', 'n1']);
+  expect(places(input, ['web-podman-0', 'a'], HOLDFAST)).toEqual(['n1', 'n1']);
   expect(places(input, ['web-podman-0', 'a'])).toEqual(['n2', 'n2']);
 });
 
@@ -71,5 +72,5 @@ test('node health brings other resources into a replica, but not in a running cl
     options: { 'node-health-strategy': 'progressive', 'node-health-base': '5' },
   });
   expect(places(input, ['a', 'app:0'])).toEqual(['web-0', 'web-0']);
-  expect(places(input, ['a', 'app:0'], RUNNING_CLUSTER)).toEqual(['n1', 'web-0']);
+  expect(places(input, ['a', 'app:0'], HOLDFAST)).toEqual(['n1', 'web-0']);
 });

@@ -1,8 +1,9 @@
 import type { Bundle, Clone, Constraint, NodeState } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
 import { Role } from '../src/state/role.ts';
 import { bundle } from './containers.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive, type SmallNode, started } from './small-cluster.ts';
 
 type Input = ReturnType<typeof cluster>;
@@ -58,7 +59,7 @@ const EARLIER = ['9', '1'] as const;
 const LATER = ['1', '9'] as const;
 
 /** Places where something is promoted: nodes of the cluster, or replicas. */
-function promotedAt(input: Input, options: ComputeOptions = {}): string[] {
+function promotedAt(input: Input, options = PACEMAKER): string[] {
   return computeTransition(input, options)
     .state.allResources.filter(({ isPrimitive, nextRole }) => isPrimitive && nextRole === Role.promoted)
     .map(({ id, assignedTo }) => `${id} ${assignedTo?.name}`)
@@ -100,7 +101,7 @@ describe('colocation of promoted roles', () => {
       const scores = { 'db-app': own, s: EARLIER };
       const constraints = [promotedWith('db', 'c', score)];
       const input = up([promotable('db')], scores, { constraints, resources: [promotable('db'), s] });
-      expect(promotedAt(input, RUNNING_CLUSTER)).toEqual([`db-app:${at} db-${at}`, 's:0 n1']);
+      expect(promotedAt(input, HOLDFAST)).toEqual([`db-app:${at} db-${at}`, 's:0 n1']);
       // The reference finds no partner inside the replica: what must have one is not promoted, else its wish counts.
       const alone = score === 'INFINITY' ? [] : [`db-app:${1 - at} db-${1 - at}`];
       expect(promotedAt(input)).toEqual([...alone, 's:0 n1']);

@@ -1,9 +1,9 @@
 import type { Bundle, Clone, Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { type ComputeOptions, computeTransition } from '../src/index.ts';
 import { mergeSort } from '../src/steps/merge-sort.ts';
 import { bundle } from './containers.ts';
-import { inputsOf } from './planned.ts';
+import { HOLDFAST, inputsOf, PACEMAKER } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 const webs = (replicas: number): Bundle =>
@@ -219,7 +219,7 @@ describe('what goes in circles', () => {
     const nodes = [{ name: 'n1', histories: { a: started('a') } }];
     const resources = [webs(1), inLoop, primitive('p')];
     const input = cluster({ nodes, resources, constraints });
-    const { decisions } = computeTransition(input, RUNNING_CLUSTER);
+    const { decisions } = computeTransition(input, HOLDFAST);
     expect(decisions.filter(({ verb }) => verb === 'Stop')).toEqual([]);
   });
 
@@ -229,9 +229,9 @@ describe('what goes in circles', () => {
     const input = cluster({ nodes: [{ name: 'n1' }], resources: [web, primitive('p')], constraints });
     const started = (options: ComputeOptions) =>
       computeTransition(input, options).decisions.map(({ subject }) => subject);
-    expect(started({})).toEqual(['web-podman-0', 'web-podman-1', 'p']);
+    expect(started(PACEMAKER)).toEqual(['web-podman-0', 'web-podman-1', 'p']);
     // One container on each host is what the bundle asks for.
-    expect(started(RUNNING_CLUSTER)).toEqual(['web-podman-0', 'p']);
+    expect(started(HOLDFAST)).toEqual(['web-podman-0', 'p']);
   });
 
   test('colocations: an active container keeps its node if it cannot follow what follows it', () => {
@@ -248,7 +248,7 @@ describe('what goes in circles', () => {
     const constraints = [together('p', 'web', 'INFINITY'), together('web', 'p', '10'), there];
     const nodes = [{ name: 'n1', histories: { 'web-podman-0': started('web-podman-0') } }, { name: 'n2' }];
     const input = cluster({ nodes, resources: [web, primitive('p')], constraints });
-    const { decisions } = computeTransition(input);
+    const { decisions } = computeTransition(input, PACEMAKER);
     expect(decisions.map(({ verb, subject, toNode }) => [verb, subject, toNode])).toEqual([
       ['Restart', 'web-podman-0', 'n1'],
     ]);

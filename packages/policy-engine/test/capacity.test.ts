@@ -1,8 +1,9 @@
 import type { Bundle, Clone, Constraint, Group, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
 import { colocation } from './constraints.ts';
 import { bundle } from './containers.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
 
 const needing = (id: string, cpu: string, meta: Record<string, string> = {}): Primitive =>
@@ -16,10 +17,7 @@ const node = (name: string, cpu: string, up: readonly string[] = [], down: reado
   ]),
 });
 
-function places(
-  input: ReturnType<typeof cluster>,
-  options: ComputeOptions = {},
-): Record<string, string | undefined> {
+function places(input: ReturnType<typeof cluster>, options = PACEMAKER): Record<string, string | undefined> {
   const { state } = computeTransition(input, options);
   return Object.fromEntries(state.allResources.map((each) => [each.id, each.assignedTo?.name]));
 }
@@ -83,7 +81,7 @@ describe('capacity', () => {
     const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
     const input = cluster({ nodes: [node('n1', '4', ['a']), node('n2', '9')], resources: [pair], options });
     expect(places(input)).toMatchObject({ a: 'n2', b: 'n2' });
-    expect(places(input, RUNNING_CLUSTER)).toMatchObject({ a: 'n1', b: undefined });
+    expect(places(input, HOLDFAST)).toMatchObject({ a: 'n1', b: undefined });
   });
 
   test('an instance stands for its clone: no other one counts for what must be with the clone', () => {
@@ -103,12 +101,12 @@ describe('capacity', () => {
 
   test('two that must be apart do not take turns on the last node of a running cluster', () => {
     const constraints = [colocation('a', 'b', '-INFINITY'), colocation('b', 'a', '-INFINITY')];
-    const place = (active: string, idle: string, more = {}) => {
+    const place = (active: string, idle: string, more = PACEMAKER) => {
       const input = cluster({ nodes: [node('n1', '9', [active], [idle])], resources, constraints, options });
       const { state } = computeTransition(input, more);
       return state.allResources.filter(({ assignedTo }) => assignedTo).map(({ id }) => id);
     };
-    expect([place('a', 'b', RUNNING_CLUSTER), place('b', 'a', RUNNING_CLUSTER)]).toEqual([['a'], ['b']]);
+    expect([place('a', 'b', HOLDFAST), place('b', 'a', HOLDFAST)]).toEqual([['a'], ['b']]);
     expect([place('a', 'b'), place('b', 'a')]).toEqual([['b'], ['a']]);
   });
 

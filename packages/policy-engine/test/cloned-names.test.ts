@@ -1,6 +1,7 @@
 import type { Constraint, OperationRecord } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, primitive, stopped, up } from './small-cluster.ts';
 
 const AWAY: Constraint = {
@@ -14,7 +15,10 @@ const AWAY: Constraint = {
 };
 
 /** Nodes on which instances of a clone start, if a constraint by the name of what is inside bans n1. */
-function starts(histories: Record<string, readonly OperationRecord[]>, options = {}): (string | undefined)[] {
+function starts(
+  histories: Record<string, readonly OperationRecord[]>,
+  options = PACEMAKER,
+): (string | undefined)[] {
   const input = cluster({
     nodes: [
       { name: 'n1', histories },
@@ -36,7 +40,7 @@ describe('the name of what is cloned in a constraint', () => {
   });
 
   test('stands for the clone from the beginning in a running cluster', () => {
-    expect(starts({}, RUNNING_CLUSTER)).toEqual(['n2']);
+    expect(starts({}, HOLDFAST)).toEqual(['n2']);
   });
 
   test('keeps the clone away from itself in a set, so that it takes to nodes it dislikes; not in a running cluster', () => {
@@ -55,9 +59,9 @@ describe('the name of what is cloned in a constraint', () => {
       resources: [{ kind: 'clone', id: 'webs', meta: [], params: [], child: primitive('web') }],
       constraints: [apart, disliked],
     });
-    const score = (options = {}) =>
+    const score = (options = PACEMAKER) =>
       computeTransition(input, options).state.allResources.find(({ id }) => id === 'webs')?.allowed.scores[0];
     expect(score()).toBe(0);
-    expect(score(RUNNING_CLUSTER)).toBe(-30);
+    expect(score(HOLDFAST)).toBe(-30);
   });
 });

@@ -1,8 +1,9 @@
 import type { Constraint, Group } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
 import { location } from './constraints.ts';
 import { bundle, clone } from './containers.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import {
   attributes,
   cluster,
@@ -24,7 +25,7 @@ const group: Group = {
   members: [primitive('s'), primitive('t')],
 };
 
-function placeOf(input: Input, id: string, options: ComputeOptions = {}): string | undefined {
+function placeOf(input: Input, id: string, options = PACEMAKER): string | undefined {
   return computeTransition(input, options).state.allResources.find((each) => each.id === id)?.assignedTo
     ?.name;
 }
@@ -215,5 +216,5 @@ test('of several resources placed with a bundle a running cluster hears each, th
   const resources = [web, primitive('x'), primitive('y')];
   const input = cluster({ nodes: [{ name: 'n1' }, { name: 'n2' }], resources, constraints });
   expect(placeOf(input, 'web-podman-0')).toBe('n1');
-  expect(placeOf(input, 'web-podman-0', RUNNING_CLUSTER)).toBe('n2');
+  expect(placeOf(input, 'web-podman-0', HOLDFAST)).toBe('n2');
 });

@@ -1,6 +1,7 @@
 import type { Clone, Constraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
+import { PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
 
 test('colocations among resources of equal rank are looked at by the names of the resources', () => {
@@ -86,6 +87,7 @@ test('orders name clones: of what is inside they are ignored with a warning', ()
     const resources = [child, primitive('b'), primitive('d')];
     const { graph, warnings } = computeTransition(
       cluster({ nodes: [{ name: 'n1' }], resources, constraints }),
+      PACEMAKER,
     );
     const keys = new Map(graph.synapses.map(({ action }) => [action.id, action.operationKey]));
     const starts = graph.synapses.filter(({ action }) => /^[bd]_start_0/.test(action.operationKey ?? ''));

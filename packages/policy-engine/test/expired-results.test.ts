@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { computeTransition, RUNNING_CLUSTER, unpackCluster } from '../src/index.ts';
+import { computeTransition, unpackCluster } from '../src/index.ts';
 import { location } from './constraints.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 type Result = ReturnType<typeof operation>;
@@ -40,7 +41,7 @@ describe('what has expired', () => {
 });
 
 test('a failure that blocks stays after the failure timeout; with instances that differ only in a running cluster', () => {
-  const stops = (unique: string, options = {}): string[] => {
+  const stops = (unique: string, options = PACEMAKER): string[] => {
     const name = unique === 'true' ? 'a:0' : 'a';
     const failed = {
       ...operation(name, 'monitor', 2, 1, 0),
@@ -70,7 +71,7 @@ test('a failure that blocks stays after the failure timeout; with instances that
   };
   expect(stops('false')).toEqual([]);
   expect(stops('true')).toEqual(['Stop a:0']);
-  expect(stops('true', RUNNING_CLUSTER)).toEqual([]);
+  expect(stops('true', HOLDFAST)).toEqual([]);
 });
 
 test('a failure that blocks does not keep an earlier one from being over, except in a running cluster', () => {
@@ -93,14 +94,14 @@ test('a failure that blocks does not keep an earlier one from being over, except
     'fail-count-a#monitor_10000': '1',
   };
   const histories = { a: [stop, { ...monitor, intervalMs: 10_000 }, found] };
-  const cleared = (options = {}): boolean => {
+  const cleared = (options = PACEMAKER): boolean => {
     const resources = [primitive('a', { 'failure-timeout': '10s' }, { operations: [blocking] })];
     const input = cluster({ nodes: [{ name: 'n1', histories, attributes: counts }], resources });
     const { synapses } = computeTransition(input, options).graph;
     return synapses.some(({ action }) => action.operationKey === 'a_clear_failcount_0');
   };
   expect(cleared()).toBe(true);
-  expect(cleared(RUNNING_CLUSTER)).toBe(false);
+  expect(cleared(HOLDFAST)).toBe(false);
 });
 
 test('a monitor whose failure is over runs again also where the resource leaves, but not in a running cluster', () => {
@@ -114,7 +115,7 @@ test('a monitor whose failure is over runs again also where the resource leaves,
   const history = (last: Result) => ({ a: [...started('a'), last] });
   const operations = [{ name: 'monitor', attributes: { interval: '10s' }, params: [], meta: [] }];
   const resources = [primitive('a', { 'failure-timeout': '10s' }, { operations })];
-  const monitors = (input: Parameters<typeof cluster>[0], options = {}): string[] =>
+  const monitors = (input: Parameters<typeof cluster>[0], options = PACEMAKER): string[] =>
     computeTransition(cluster(input), options)
       .graph.synapses.filter(({ action }) => action.operationKey === 'a_monitor_10000')
       .map(({ action }) => action.onNode ?? '')
@@ -127,7 +128,7 @@ test('a monitor whose failure is over runs again also where the resource leaves,
     constraints,
   };
   expect(monitors(moving)).toEqual(['n1', 'n2']);
-  expect(monitors(moving, RUNNING_CLUSTER)).toEqual(['n2']);
+  expect(monitors(moving, HOLDFAST)).toEqual(['n2']);
   // Active in two places, and nothing can be done about it: the first history that has the monitor gets it.
   const nodes = [
     { name: 'n1', histories: history(good) },
@@ -135,7 +136,7 @@ test('a monitor whose failure is over runs again also where the resource leaves,
   ];
   const twice = { nodes, resources, options: { 'fencing-enabled': 'true' } };
   expect(monitors(twice)).toEqual(['n1']);
-  expect(monitors(twice, RUNNING_CLUSTER)).toEqual([]);
+  expect(monitors(twice, HOLDFAST)).toEqual([]);
 });
 
 test('a resource that was found stopped afterwards has no failure left to react to', () => {

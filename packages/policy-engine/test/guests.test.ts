@@ -1,8 +1,9 @@
 import type { Clone, Constraint, NodeState, OperationRecord, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { formatScores } from '../../simulate/src/output/scores-text.ts';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { type ComputeOptions, computeTransition } from '../src/index.ts';
 import { bundle } from './containers.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import {
   attributes,
   cluster,
@@ -356,8 +357,8 @@ test('remote nodes that were never seen are no common place in a running cluster
     const { state } = computeTransition(input, options);
     return ['a', 'b'].map((id) => state.allResources.find((each) => each.id === id)?.assignedTo?.name);
   };
-  expect(places({})).toEqual(['r1', 'r2']);
-  expect(places(RUNNING_CLUSTER)).toEqual(['r1', 'r1']);
+  expect(places(PACEMAKER)).toEqual(['r1', 'r2']);
+  expect(places(HOLDFAST)).toEqual(['r1', 'r1']);
 });
 
 test('a resource whose attributes live on the host of its guest is on that host to what is placed with it', () => {

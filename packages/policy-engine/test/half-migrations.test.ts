@@ -1,13 +1,13 @@
 import type { OperationRecord } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
-import { RUNNING_CLUSTER } from '../src/result.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, operation, primitive, type SmallNode, started, stopped } from './small-cluster.ts';
 
 /** Decisions about a resource of which n2 has handed over to n1, which has not taken over yet. */
 function decided(
   multipleActive: string,
-  options = {},
+  options = PACEMAKER,
   others: SmallNode[] = [],
   preference = '100',
 ): string[] {
@@ -39,16 +39,16 @@ describe('a live migration half done', () => {
   });
 
   test('goes on in a running cluster', () => {
-    const asUsual = decided('stop_start', RUNNING_CLUSTER);
+    const asUsual = decided('stop_start', HOLDFAST);
     expect(asUsual).not.toEqual([]);
-    expect(decided('block', RUNNING_CLUSTER)).toEqual(asUsual);
-    expect(decided('stop_only', RUNNING_CLUSTER)).toEqual(asUsual);
+    expect(decided('block', HOLDFAST)).toEqual(asUsual);
+    expect(decided('stop_only', HOLDFAST)).toEqual(asUsual);
   });
 
   test('is given up if a third node has the resource, too', () => {
     const third = [{ name: 'n3', histories: { a: started('a') } }];
     expect(decided('stop_start').filter((key) => key.includes('migrate'))).toEqual(['a_migrate_from_0 n1']);
-    for (const options of [{}, RUNNING_CLUSTER]) {
+    for (const options of [PACEMAKER, HOLDFAST]) {
       const actions = decided('stop_start', options, third);
       expect(actions.filter((key) => key.includes('stop'))).toEqual([
         'a_stop_0 n1',
@@ -61,7 +61,7 @@ describe('a live migration half done', () => {
 
   test('that was given up leaves the resource where it came from, unless another node is better', () => {
     const third = [{ name: 'n3', histories: { a: started('a') } }];
-    for (const options of [{}, RUNNING_CLUSTER]) {
+    for (const options of [PACEMAKER, HOLDFAST]) {
       expect(decided('stop_start', options, third, '0')).toContain('a_start_0 n2');
       expect(decided('stop_start', options, third, '1')).toContain('a_start_0 n1');
     }

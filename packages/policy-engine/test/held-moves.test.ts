@@ -1,8 +1,9 @@
 import type { Constraint, OperationRecord, Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
 import { colocation, location, order } from './constraints.ts';
 import { group } from './containers.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import {
   attributes,
   cluster,
@@ -14,7 +15,6 @@ import {
 } from './small-cluster.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
-const HELD: ComputeOptions = { holdMoves: true };
 const { provider: _none, ...FENCE } = primitive('fence', {}, { class: 'stonith', type: 'fence_test' });
 
 interface Scene {
@@ -30,7 +30,7 @@ interface Scene {
  * Stops on machines that are there, each with its inputs. The lost m1 ran `a` and `b`, and m3 nothing: the plan moves
  * some of what m2 runs there.
  */
-function stops(scene: Scene, options = HELD, task = 'stop'): Record<string, string[]> {
+function stops(scene: Scene, options = HOLDFAST, task = 'stop'): Record<string, string[]> {
   const probed = Object.fromEntries(NAMES.map((id) => [id, stopped(id)]));
   const onM2 = { c: started('c'), d: started('d'), e: started('e'), ...scene.onM2 };
   const input = cluster({
@@ -69,7 +69,7 @@ const changed = (id: string): OperationRecord[] =>
 describe('while a lost machine is not fenced', () => {
   test('what would move for balance only goes on; the reference stops it at once', () => {
     expect(stops({})).toEqual({ c: ['stonith-m1-reboot'], e: ['stonith-m1-reboot'] });
-    expect(stops({}, {})).toEqual({ c: [], e: [] });
+    expect(stops({}, PACEMAKER)).toEqual({ c: [], e: [] });
   });
 
   test.each<[string, Scene]>([
@@ -111,8 +111,8 @@ describe('while a lost machine is not fenced', () => {
     const resources = [primitive('a'), primitive('b'), primitive('c'), clone, primitive('e')];
     const scene = { resources, constraints: [order('c', 'd-clone')] };
     expect(goOn(scene)).toEqual({ c: true, d: true });
-    expect(stops(scene, HELD, 'pre_notify_stop').d).toContain('stonith-m1-reboot');
-    expect(stops(scene, {}, 'pre_notify_stop').d).not.toContain('stonith-m1-reboot');
+    expect(stops(scene, HOLDFAST, 'pre_notify_stop').d).toContain('stonith-m1-reboot');
+    expect(stops(scene, PACEMAKER, 'pre_notify_stop').d).not.toContain('stonith-m1-reboot');
   });
 
   test('what must be together goes on together, and what must be apart is parted', () => {

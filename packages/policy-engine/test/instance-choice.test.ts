@@ -7,16 +7,17 @@ import type {
   Primitive,
 } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
 import { colocation, location } from './constraints.ts';
 import { clone } from './containers.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 function cloneOf(child: Primitive | Group, meta: Record<string, string> = {}): Clone {
   return clone(`${child.id}-clone`, child, meta);
 }
 
-function decisions(input: ClusterInformation, options: ComputeOptions = {}): string[] {
+function decisions(input: ClusterInformation, options = PACEMAKER): string[] {
   return computeTransition(input, options).decisions.map(({ verb, subject, toNode, fromNode }) =>
     [verb, subject, toNode ?? fromNode].join(' '),
   );
@@ -104,7 +105,7 @@ describe('instances of a clone', () => {
     const members = [primitive('a'), primitive('b')];
     const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
     const resources = [cloneOf(pair, { 'clone-max': '1' })];
-    const place = (online: boolean, options = {}) => {
+    const place = (online: boolean, options = PACEMAKER) => {
       const nodes = [
         { name: 'n1', histories },
         { name: 'n2', online, histories, attributes: { maintenance: 'true' } },
@@ -118,7 +119,7 @@ describe('instances of a clone', () => {
     };
     expect(place(true)).toEqual([]);
     expect(place(false)).toEqual(['Stop a:0 n1', 'Stop b:0 n1']);
-    expect(place(false, RUNNING_CLUSTER)).toEqual([]);
+    expect(place(false, HOLDFAST)).toEqual([]);
   });
 
   test('one on a node whose own score is negative has no right to stay there before the others are placed', () => {
@@ -153,7 +154,7 @@ describe('instances of a clone', () => {
       { name: 'n2', online: false },
     ];
     const input = cluster({ nodes, resources: [cloneOf(primitive('web'))] });
-    expect(decisions(input, RUNNING_CLUSTER)).toEqual([]);
+    expect(decisions(input, HOLDFAST)).toEqual([]);
     expect(decisions(input)).toEqual(['Start web:1 n1']);
   });
 
@@ -176,7 +177,7 @@ describe('instances of a clone', () => {
     const store = cloneOf(primitive('store'), { 'clone-max': '2' });
     const resources = [store, cloneOf(primitive('web'), { interleave: 'true' })];
     const input = cluster({ nodes, resources, constraints: [apart] });
-    expect(decisions(input, RUNNING_CLUSTER)).toEqual([]);
+    expect(decisions(input, HOLDFAST)).toEqual([]);
     // The reference starts one beside a copy of the store.
     expect(decisions(input)).toEqual(['Start web:1 n2']);
   });
@@ -204,7 +205,7 @@ describe('instances of a clone', () => {
     });
     const nodes = configuration.nodes.map((node) => ({ ...node, score: '-30' }));
     const input = { ...rest, configuration: { ...configuration, nodes } };
-    expect(decisions(input, RUNNING_CLUSTER)).toEqual([]);
+    expect(decisions(input, HOLDFAST)).toEqual([]);
     expect(decisions(input)).toEqual(['Move web:0 n2', 'Move web:1 n1']);
   });
 
@@ -322,14 +323,14 @@ test('what a group must stay away from does not take its later members from a fi
 test('in a clone of mixed agents a member keeps its name, so that nothing stops for it in a running cluster', () => {
   const members = [primitive('a'), primitive('b', {}, { class: 'lsb' })];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
-  const place = (meta: Record<string, string>, options: ComputeOptions = {}) => {
+  const place = (meta: Record<string, string>, options = PACEMAKER) => {
     const nodes = [{ name: 'n1', histories: { a: started('a') } }, { name: 'n2' }];
     return decisions(cluster({ nodes, resources: [cloneOf(pair, meta)] }), options).filter((each) =>
       each.includes(' a'),
     );
   };
   const several = { 'clone-node-max': '2' };
-  expect(place(several, RUNNING_CLUSTER)).toEqual(['Start a:1 n2']);
+  expect(place(several, HOLDFAST)).toEqual(['Start a:1 n2']);
   // The reference tells the members of one instance apart, and takes what runs for another resource.
   expect(place(several)).toEqual(['Start a:0 n1', 'Start a:1 n2', 'Stop a n1']);
   expect(place({ 'globally-unique': 'true' })).toEqual(['Start a:1 n2']);
@@ -409,7 +410,7 @@ test('a group promoted in part is demoted without quorum, and in a running clust
     options: { 'no-quorum-policy': 'demote' },
     quorum: false,
   });
-  expect(decisions(input, RUNNING_CLUSTER)).toEqual(['Demote a:0 n1']);
+  expect(decisions(input, HOLDFAST)).toEqual(['Demote a:0 n1']);
   expect(decisions(input)).toEqual(['Demote a:0 n1', 'Stop b:0 n1']);
 });
 

@@ -1,6 +1,7 @@
 import type { Bundle, Clone, Constraint, OperationDefinition, OperationRecord } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { type ComputeOptions, computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 const AS_STOPPED: OperationDefinition = {
@@ -53,10 +54,10 @@ test('an instance that is promoted before and after migrates alive, but not in a
     ],
     resources: [clone],
   });
-  expect(planned(input)).toContain('a_migrate_to_0 n1');
-  expect(planned(input)).toContain('a_promote_0 n2');
-  expect(planned(input, RUNNING_CLUSTER)).not.toContain('a_migrate_to_0 n1');
-  expect(planned(input, RUNNING_CLUSTER)).toContain('a_demote_0 n1');
+  expect(planned(input, PACEMAKER)).toContain('a_migrate_to_0 n1');
+  expect(planned(input, PACEMAKER)).toContain('a_promote_0 n2');
+  expect(planned(input, HOLDFAST)).not.toContain('a_migrate_to_0 n1');
+  expect(planned(input, HOLDFAST)).toContain('a_demote_0 n1');
 });
 
 test('what a lost node was handing over is not monitored as stopped at the target while nobody manages it', () => {
@@ -97,7 +98,7 @@ test('in a running cluster nothing leaves for a guest whose connection cannot be
         // So that nothing can have the connection.
         options: { 'symmetric-cluster': 'false' },
       }),
-      RUNNING_CLUSTER,
+      HOLDFAST,
     ).filter((key) => key.startsWith('a_'));
   for (const allowMigrate of ['true', 'false'])
     expect(moves(allowMigrate, stopped('g'))).toEqual(['a_stop_0 n1']);
@@ -124,9 +125,9 @@ test('containers of bundles do not migrate alive in a running cluster', () => {
     resources: node.resources.map((each) => ({ ...each, provider: 'heartbeat', type: 'podman' })),
   }));
   const input = { ...rest, status: { ...status, nodes } };
-  expect(planned(input)).toContain('b-podman-0_migrate_to_0 n1');
-  expect(planned(input, RUNNING_CLUSTER)).not.toContain('b-podman-0_migrate_to_0 n1');
-  expect(planned(input, RUNNING_CLUSTER)).toContain('b-podman-0_start_0 n2');
+  expect(planned(input, PACEMAKER)).toContain('b-podman-0_migrate_to_0 n1');
+  expect(planned(input, HOLDFAST)).not.toContain('b-podman-0_migrate_to_0 n1');
+  expect(planned(input, HOLDFAST)).toContain('b-podman-0_start_0 n2');
 });
 
 test('what came from elsewhere is monitored as stopped at the source while nobody manages it', () => {

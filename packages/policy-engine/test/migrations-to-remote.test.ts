@@ -1,6 +1,7 @@
 import type { NodeState, Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { type ComputeOptions, computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 const REMOTE = { class: 'ocf', provider: 'pacemaker', type: 'remote' };
@@ -53,16 +54,16 @@ function plan(from: 'n1' | 'far', host: Primitive, options?: ComputeOptions): Ma
 }
 
 test('a live migration to a remote node that is connected anew begins after that in a running cluster only', () => {
-  const reference = plan('n1', primitive('far', {}, REMOTE));
+  const reference = plan('n1', primitive('far', {}, REMOTE), PACEMAKER);
   expect([...reference.keys()]).not.toContain('a_migrate_to_0');
   expect(reference.get('far_stop_0')).toContain('a_migrate_from_0');
-  const ours = plan('n1', primitive('far', {}, REMOTE), RUNNING_CLUSTER);
+  const ours = plan('n1', primitive('far', {}, REMOTE), HOLDFAST);
   expect(ours.get('a_migrate_to_0')).toContain('far_start_0');
   expect(ours.get('a_migrate_from_0')).toContain('a_migrate_to_0');
 });
 
 test('what leaves a guest whose connection ends migrates alive before that', () => {
-  for (const options of [{}, RUNNING_CLUSTER]) {
+  for (const options of [PACEMAKER, HOLDFAST]) {
     const actions = plan('far', primitive('vm', { 'remote-node': 'far' }), options);
     expect(actions.get('far_stop_0')).toEqual(expect.arrayContaining(['a_migrate_to_0', 'a_stop_0']));
     expect(actions.get('a_stop_0')).toContain('a_migrate_from_0');

@@ -1,7 +1,7 @@
 import type { Group } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { clone } from './containers.ts';
-import { plannedActions } from './planned.ts';
+import { PACEMAKER, plannedActions } from './planned.ts';
 import { cluster, primitive, started, stopped } from './small-cluster.ts';
 
 test('a member that is told apart keeps its own name where an instance of another number was found stopped', () => {
@@ -15,6 +15,6 @@ test('a member that is told apart keeps its own name where an instance of anothe
     ],
     resources: [clone('c', pair, { 'globally-unique': 'true', 'clone-max': '2' })],
   });
-  const second = plannedActions(input).find(({ operationKey }) => operationKey === 'a:1_start_0');
+  const second = plannedActions(input, PACEMAKER).find(({ operationKey }) => operationKey === 'a:1_start_0');
   expect(second?.resource).toMatchObject({ id: 'a:1' });
 });

@@ -1,8 +1,8 @@
 import type { Clone, ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
 import { clone } from './containers.ts';
-import { plannedActions } from './planned.ts';
+import { HOLDFAST, PACEMAKER, plannedActions } from './planned.ts';
 import { attributes, cluster, primitive, started, stopped, up } from './small-cluster.ts';
 
 /** A clone with notifications is up on n1 and can start on n2. */
@@ -110,10 +110,10 @@ test('a start that cannot be is announced for a cloned group, but not in a runni
   const resources = [c, primitive('b', { 'target-role': 'Stopped' })];
   const order = { kind: 'order' as const, id: 'o', first: 'b', ['then']: 'c', sets: [] };
   const given = cluster({ nodes: [{ name: 'n1' }], resources, constraints: [order] });
-  const announced = (options = {}): boolean =>
+  const announced = (options = PACEMAKER): boolean =>
     computeTransition(given, options).graph.synapses.some(
       ({ action }) => action.operationKey === 'c_pre_notify_start_0',
     );
   expect(announced()).toBe(true);
-  expect(announced(RUNNING_CLUSTER)).toBe(false);
+  expect(announced(HOLDFAST)).toBe(false);
 });

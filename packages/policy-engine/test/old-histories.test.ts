@@ -1,8 +1,9 @@
 import type { OperationRecord } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
 import { parameterDigest } from '../src/steps/parameter-digest.ts';
 import { sortOperations } from '../src/unpack/sort-operations.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, operation, primitive, started } from './small-cluster.ts';
 
 test('a result whose text is malformed is not compared with one that has no call number', () => {
@@ -35,7 +36,7 @@ describe('a value that an operation has of its own', () => {
   ].map(attributes);
   const monitor = { id: 'm', name: 'monitor', attributes: { interval: '10s' }, params: own ?? [], meta: [] };
   const ran = (login: string): OperationRecord => monitored({ login, verbose: '2' });
-  const isRepeated = (login: string, options = {}): boolean => {
+  const isRepeated = (login: string, options = PACEMAKER): boolean => {
     const input = cluster({
       nodes: [{ name: 'n1', histories: { a: [...started('a').slice(0, 1), ran(login)] } }],
       resources: [primitive('a', {}, { params: params ?? [], operations: [monitor] })],
@@ -48,10 +49,7 @@ describe('a value that an operation has of its own', () => {
   });
 
   test('is what it ran with in a running cluster, so that nothing is done anew without end', () => {
-    expect([isRepeated('admin', RUNNING_CLUSTER), isRepeated('guest', RUNNING_CLUSTER)]).toEqual([
-      true,
-      false,
-    ]);
+    expect([isRepeated('admin', HOLDFAST), isRepeated('guest', HOLDFAST)]).toEqual([true, false]);
   });
 });
 

@@ -1,6 +1,7 @@
 import type { Clone, Constraint, Group } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive } from './small-cluster.ts';
 
 const meta = (values: Record<string, string>) => attributes({ interleave: 'true', ...values });
@@ -40,11 +41,11 @@ test('without a partner to be with, a cloned group loses one member by the refer
     { name: 'n1', attributes: { 'master-m1': '10' } },
     { name: 'n2', attributes: { 'master-m1': '5' } },
   ];
-  const onSecond = (options: ComputeOptions = {}) =>
+  const onSecond = (options = PACEMAKER) =>
     computeTransition(
       cluster({ nodes, resources: [only, pairs], constraints: [together] }),
       options,
     ).decisions.flatMap(({ verb, subject, toNode }) => (toNode === 'n2' ? [`${verb} ${subject}`] : []));
   expect(onSecond()).toEqual(['Start m2:0']);
-  expect(onSecond(RUNNING_CLUSTER)).toEqual([]);
+  expect(onSecond(HOLDFAST)).toEqual([]);
 });

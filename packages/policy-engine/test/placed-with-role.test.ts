@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { colocation, location } from './constraints.ts';
 import { bundle, clone } from './containers.ts';
+import { PACEMAKER } from './planned.ts';
 import { cluster, primitive, up } from './small-cluster.ts';
 
 describe('what is placed with a role', () => {
@@ -111,7 +112,7 @@ test('a copy inside a container that has no place waits for it, although its clo
       ...['n1', 'b-0', 'b-1'].map((node) => location('c', node, '10')),
     ],
   });
-  const { decisions } = computeTransition(input);
+  const { decisions } = computeTransition(input, PACEMAKER);
   const own = decisions.filter(({ subject }) => subject.startsWith('a:'));
   expect(own.map(({ verb, toNode }) => `${verb} ${toNode}`)).toEqual([
     'Start b-0',

@@ -1,6 +1,9 @@
 import type { ClusterInformation, GraphAction } from '@holdfast/model';
 import { type ComputeOptions, computeTransition } from '../src/index.ts';
 
+export const HOLDFAST: ComputeOptions = { pacemakerCompatible: false };
+export const PACEMAKER: ComputeOptions = { pacemakerCompatible: true };
+
 /** Parts of the next plan, as tests look at them: its decisions as `VERB SUBJECT`. */
 export function decided(input: ClusterInformation, options?: ComputeOptions): string[] {
   return computeTransition(input, options).decisions.map(({ verb, subject }) => `${verb} ${subject}`);

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { formatScores } from '../../simulate/src/output/scores-text.ts';
 import { computeTransition } from '../src/index.ts';
 import { clone } from './containers.ts';
+import { PACEMAKER } from './planned.ts';
 import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 function promotable(child: Primitive | Group, meta: Record<string, string> = {}): Clone {
@@ -334,7 +335,10 @@ test('a member that was merely started is said to become unpromoted when it is r
   const histories = { s: [...started('s'), operation('s', 'promote', 3)], t: failed };
   const members = [primitive('s'), primitive('t')];
   const c = promotable({ kind: 'group', id: 'g', meta: [], params: [], members });
-  const { decisions } = computeTransition(cluster({ nodes: [{ name: 'n1', histories }], resources: [c] }));
+  const { decisions } = computeTransition(
+    cluster({ nodes: [{ name: 'n1', histories }], resources: [c] }),
+    PACEMAKER,
+  );
   expect(decisions).toContainEqual(
     expect.objectContaining({ subject: 't:0', fromRole: 'Started', toRole: 'Unpromoted' }),
   );

@@ -1,8 +1,9 @@
 import type { Constraint, OperationDefinition, Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
 import { order } from './constraints.ts';
 import { group } from './containers.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 function decisions(input: ReturnType<typeof cluster>): string[] {
@@ -123,12 +124,12 @@ test('of something active in two places the stop is said to be blocked if the ot
     { name: 'n2', online: false, histories: { a: [unclear] } },
   ];
   const input = cluster({ nodes, resources: [primitive('a')], options: { 'shutdown-lock': 'true' } });
-  const stops = (options = {}) =>
+  const stops = (options = PACEMAKER) =>
     computeTransition(input, options).decisions.map(({ verb, fromNode, blocked }) => ({
       verb,
       fromNode,
       blocked,
     }));
   expect(stops()).toEqual([{ verb: 'Stop', fromNode: 'n1', blocked: true }]);
-  expect(stops(RUNNING_CLUSTER)).toEqual([{ verb: 'Stop', fromNode: 'n1', blocked: false }]);
+  expect(stops(HOLDFAST)).toEqual([{ verb: 'Stop', fromNode: 'n1', blocked: false }]);
 });

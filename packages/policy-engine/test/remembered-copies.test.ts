@@ -1,7 +1,7 @@
 import type { ClusterInformation, GraphAction, ResourceHistory } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { parameterDigest, RUNNING_CLUSTER } from '../src/index.ts';
-import { plannedActions } from './planned.ts';
+import { parameterDigest } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER, plannedActions } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 function operations(all: Record<string, Record<string, string>>) {
@@ -14,7 +14,7 @@ function operations(all: Record<string, Record<string, string>>) {
   }));
 }
 
-function actions(input: ClusterInformation, options = RUNNING_CLUSTER): GraphAction[] {
+function actions(input: ClusterInformation, options = HOLDFAST): GraphAction[] {
   return plannedActions(input, options);
 }
 
@@ -46,7 +46,7 @@ describe('what members are to remember of a copy', () => {
   });
 
   test('is no part of the plan of the reference', () => {
-    for (const action of actions(input, {})) {
+    for (const action of actions(input, PACEMAKER)) {
       expect(action.copyOptions).toBeUndefined();
       expect(action.ownParameters).toBeUndefined();
     }

@@ -1,7 +1,8 @@
 import type { Clone, Constraint, Group } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { type ComputeOptions, computeTransition } from '../src/index.ts';
 import { colocation, location } from './constraints.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
 
 const row: Group = {
@@ -68,7 +69,7 @@ describe('a group that is not collocated', () => {
     // Fencing without a device: nothing is managed.
     const options = { 'fencing-enabled': 'true' };
     const decide = (collocated: string) =>
-      computeTransition(cluster({ nodes, resources: [instances(collocated)], options })).decisions;
+      computeTransition(cluster({ nodes, resources: [instances(collocated)], options }), PACEMAKER).decisions;
     expect(decide('false')).toEqual([]);
     expect(decide('true')).toEqual([expect.objectContaining({ verb: 'Stop', subject: 'm1:1' })]);
   });
@@ -90,8 +91,8 @@ describe('a group that is not collocated', () => {
       computeTransition(cluster({ nodes, resources: [clone] }), options).decisions.map(
         ({ subject }) => subject,
       );
-    expect(decided({})).toEqual(['m1:1', 'm2:1']);
-    expect(decided(RUNNING_CLUSTER)).toEqual([]);
+    expect(decided(PACEMAKER)).toEqual(['m1:1', 'm2:1']);
+    expect(decided(HOLDFAST)).toEqual([]);
   });
 
   test('is on no node, as an instance of a clone, for what must be with it', () => {
@@ -110,7 +111,8 @@ describe('a group that is not collocated', () => {
         resources,
         constraints: [colocation('x', 'c', 'INFINITY'), ...constraints],
       });
-      return computeTransition(input).state.allResources.find(({ id }) => id === 'x')?.assignedTo?.name;
+      return computeTransition(input, PACEMAKER).state.allResources.find(({ id }) => id === 'x')?.assignedTo
+        ?.name;
     };
     expect(place([])).toBeUndefined();
     expect(place([location('c', 'ash', '-INFINITY')])).toBe('birch');

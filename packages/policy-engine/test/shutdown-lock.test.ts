@@ -1,6 +1,7 @@
 import type { Clone, ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { type ComputeOptions, computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, idle, operation, primitive, started, stopped, up } from './small-cluster.ts';
 
 const placed = (input: ClusterInformation): string | undefined =>
@@ -81,8 +82,8 @@ test('a lost copy stops no other one where fencing is off, also if it is require
   const input = cluster({ nodes, resources, options: { 'shutdown-lock': 'true' } });
   const keys = (options?: ComputeOptions) =>
     computeTransition(input, options).graph.synapses.map(({ action }) => action.operationKey);
-  expect(keys(RUNNING_CLUSTER)).not.toContain('a_stop_0');
-  expect(keys()).toContain('a_stop_0');
+  expect(keys(HOLDFAST)).not.toContain('a_stop_0');
+  expect(keys(PACEMAKER)).toContain('a_stop_0');
 });
 
 test('an instance on a lost node is one for each node, also if an unknown remote node is found later', () => {

@@ -1,6 +1,7 @@
 import type { Constraint, Resource } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { type ComputeOptions, computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 const SITE: Resource = {
@@ -37,9 +38,9 @@ function inputsOfWeb(options: ComputeOptions): string[] {
 }
 
 test('what depends on a start that is in progress waits for its end, where that is asked for', () => {
-  expect(inputsOfWeb({ awaitStarts: true })).toEqual(['address_start_0']);
+  expect(inputsOfWeb(HOLDFAST)).toEqual(['address_start_0']);
 });
 
 test('the graph of the reference has no such input', () => {
-  expect(inputsOfWeb({})).toEqual([]);
+  expect(inputsOfWeb(PACEMAKER)).toEqual([]);
 });

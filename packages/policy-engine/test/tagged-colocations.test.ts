@@ -1,6 +1,7 @@
 import type { Constraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive } from './small-cluster.ts';
 
 test('a colocation by a node attribute is one of a tag, too, in a running cluster', () => {
@@ -18,7 +19,7 @@ test('a colocation by a node attribute is one of a tag, too, in a running cluste
     resources: [primitive('disk'), primitive('app')],
     constraints: [prefers('disk', 'n1'), prefers('app', 'n2')],
   });
-  const place = (withResource: string, options = {}): string | undefined => {
+  const place = (withResource: string, options = PACEMAKER): string | undefined => {
     const site: Constraint = {
       kind: 'colocation',
       id: 'site',
@@ -41,7 +42,7 @@ test('a colocation by a node attribute is one of a tag, too, in a running cluste
     return state.allResources.find(({ id }) => id === 'app')?.assignedTo?.name;
   };
   expect(place('disk')).toBe('n2');
-  expect(place('storage', RUNNING_CLUSTER)).toBe('n2');
+  expect(place('storage', HOLDFAST)).toBe('n2');
   // The reference forgets the attribute.
   expect(place('storage')).toBe('n1');
 });

@@ -1,6 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 type Nodes = Parameters<typeof cluster>[0]['nodes'];
@@ -98,7 +99,7 @@ describe('a fence device with other parameters', () => {
     }));
     return { ...input, status: { ...input.status, nodes: known } } as ClusterInformation;
   };
-  const fenced = (nodes: Nodes, running = {}): string[] => {
+  const fenced = (nodes: Nodes, running = PACEMAKER): string[] => {
     const { decisions } = computeTransition(deviceCluster(nodes), running);
     return decisions.filter(({ verb }) => verb === 'Fence (on)').map(({ subject }) => subject);
   };
@@ -110,7 +111,7 @@ describe('a fence device with other parameters', () => {
       { name: 'n2', attributes: unfenced, histories: { fence: stopped('fence') } },
     ];
     expect(fenced(nodes)).toEqual(['n2']);
-    expect(fenced(nodes, RUNNING_CLUSTER)).toEqual([]);
+    expect(fenced(nodes, HOLDFAST)).toEqual([]);
   });
 
   test('has nodes unfenced without a word, except in a running cluster', () => {
@@ -121,7 +122,7 @@ describe('a fence device with other parameters', () => {
     const { graph } = computeTransition(deviceCluster(nodes));
     expect(graph.synapses.map(({ action }) => action.operation)).toContain('stonith');
     expect(fenced(nodes)).toEqual([]);
-    expect(fenced(nodes, RUNNING_CLUSTER)).toEqual(['n1']);
+    expect(fenced(nodes, HOLDFAST)).toEqual(['n1']);
   });
 });
 

@@ -1,6 +1,7 @@
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, operation, primitive, started } from './small-cluster.ts';
 
 const AFTER_BASE: Constraint = {
@@ -60,8 +61,8 @@ test('what is not managed is monitored anew as if it restarted in one place, but
     { name: 'n2', histories },
   ];
   const input = cluster({ nodes, resources: [primitive('a', meta, { operations: [monitor] })] });
-  const monitored = (options = {}) =>
+  const monitored = (options = PACEMAKER) =>
     computeTransition(input, options).graph.synapses.map(({ action }) => action.operationKey);
   expect(monitored()).toEqual(['a_monitor_10000']);
-  expect(monitored(RUNNING_CLUSTER)).toEqual([]);
+  expect(monitored(HOLDFAST)).toEqual([]);
 });

@@ -1,12 +1,13 @@
 import type { Clone, ClusterInformation, Constraint, Resource, ResourceHistory } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '../src/index.ts';
+import { type ComputeOptions, computeTransition } from '../src/index.ts';
+import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 type Operations = ResourceHistory['operations'];
 
 /** A group of which the first member is not managed. What is decided about it. */
-function decisions(data: Operations, address: Operations, options = RUNNING_CLUSTER): string[] {
+function decisions(data: Operations, address: Operations, options = HOLDFAST): string[] {
   const input = cluster({
     nodes: [{ name: 'n1', histories: { data, address } }],
     resources: [
@@ -38,7 +39,7 @@ describe('what needs a failed resource that is not managed', () => {
   });
 
   test('starts in the plan of the reference', () => {
-    expect(decisions(UNSURE, STOPPED, {})).toEqual(['Start address']);
+    expect(decisions(UNSURE, STOPPED, PACEMAKER)).toEqual(['Start address']);
   });
 
   test('starts where the resource is well', () => {
@@ -49,7 +50,7 @@ describe('what needs a failed resource that is not managed', () => {
   test('is not recovered, if it has failed itself', () => {
     const failed = [...started('address'), operation('address', 'monitor', 3, 1, 0)];
     expect(decisions(UNSURE, failed)).toEqual(['Stop address']);
-    expect(decisions(UNSURE, failed, {})).toEqual(['Recover address']);
+    expect(decisions(UNSURE, failed, PACEMAKER)).toEqual(['Recover address']);
     expect(decisions(started('data'), failed)).toEqual(['Recover address']);
   });
 
@@ -96,29 +97,23 @@ describe('what needs a group of which a member stays blocked', () => {
 
   // Seed 103824 of the simulator found it.
   test('does not start in a running cluster: it would wait for something that is not in the graph', () => {
-    expect(inMaintenance(stopped('app'), RUNNING_CLUSTER)).toEqual([
-      'Start data (blocked)',
-      'Start app (blocked)',
-    ]);
+    expect(inMaintenance(stopped('app'), HOLDFAST)).toEqual(['Start data (blocked)', 'Start app (blocked)']);
   });
 
   test('starts in the plan of the reference', () => {
-    expect(inMaintenance(stopped('app'), {})).toEqual(['Start data (blocked)', 'Start app']);
+    expect(inMaintenance(stopped('app'), PACEMAKER)).toEqual(['Start data (blocked)', 'Start app']);
   });
 
   // Seed 123558 of the simulator found it: the restart began beside the member that was stopped.
   test('is stopped where it runs, and stays so until the group can be whole', () => {
-    expect(inMaintenance(started('app'), RUNNING_CLUSTER)).toEqual(['Start data (blocked)', 'Stop app']);
-    expect(inMaintenance(started('app'), {})).toEqual(['Start data (blocked)', 'Restart app']);
+    expect(inMaintenance(started('app'), HOLDFAST)).toEqual(['Start data (blocked)', 'Stop app']);
+    expect(inMaintenance(started('app'), PACEMAKER)).toEqual(['Start data (blocked)', 'Restart app']);
   });
 
   test('does not restart in each transition as a clone either', () => {
     const apps: Clone = { kind: 'clone', id: 'apps', meta: [], params: [], child: primitive('app') };
-    expect(inMaintenance(started('app'), RUNNING_CLUSTER, apps)).toEqual([
-      'Start data (blocked)',
-      'Stop app:0',
-    ]);
-    expect(inMaintenance(started('app'), {}, apps)).toEqual(['Start data (blocked)', 'Restart app:0']);
+    expect(inMaintenance(started('app'), HOLDFAST, apps)).toEqual(['Start data (blocked)', 'Stop app:0']);
+    expect(inMaintenance(started('app'), PACEMAKER, apps)).toEqual(['Start data (blocked)', 'Restart app:0']);
   });
 });
 
@@ -136,7 +131,7 @@ test.each(['start', 'stop'])(
     const options = { 'shutdown-lock': 'true' };
     const resources = [primitive('old', { 'target-role': 'Stopped' }), primitive('app')];
     const input = cluster({ nodes, resources, constraints, options });
-    expect(decided(input, RUNNING_CLUSTER)).toEqual(['Stop old (blocked)']);
-    expect(decided(input, {})).toEqual(['Stop old (blocked)', 'Restart app']);
+    expect(decided(input, HOLDFAST)).toEqual(['Stop old (blocked)']);
+    expect(decided(input, PACEMAKER)).toEqual(['Stop old (blocked)', 'Restart app']);
   },
 );

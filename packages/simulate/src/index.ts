@@ -22,7 +22,6 @@ export { formatReport, type ReportOptions } from './report/simulation-report.ts'
 export { formatReportXml } from './report/simulation-xml.ts';
 export {
   formatSimulation,
-  type PolicyFunctions,
   type SimulateOptions,
   type Simulation,
   type SimulationTexts,

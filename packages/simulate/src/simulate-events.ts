@@ -1,5 +1,4 @@
 import { type ClusterInformation, HoldfastError } from '@holdfast/model';
-import { computeTransition, unpackCluster } from '@holdfast/policy-engine';
 import { type InjectedEvents, injectEvents } from './events/inject-events.ts';
 import { parseOperationSpec } from './events/operation-spec.ts';
 import type { PlannedFailure } from './playback/execute-action.ts';
@@ -14,6 +13,8 @@ export interface SimulationQuestion extends Omit<ReportOptions, 'modifications'>
   readonly events: InjectedEvents;
   /** Operations that fail during playback: `RSC_TASK_INTERVALMS@NODE=RC`. */
   readonly failures: readonly string[];
+  /** Decide as Pacemaker does, not as a Holdfast cluster does. @default false */
+  readonly pacemakerCompatible?: boolean;
 }
 
 /** Outcome of imagined events. */
@@ -40,13 +41,13 @@ export function simulateEvents(
     ...(question.now === undefined ? {} : { now: question.now }),
     fallbackSeconds: nowSeconds,
     failures: question.failures.map(readFailure),
+    pacemakerCompatible: question.pacemakerCompatible ?? false,
   };
-  const engine = { computeTransition, unpackCluster };
-  const before = simulate(input, engine, options);
+  const before = simulate(input, options);
   const injected = injectEvents(input, question.events, before.nowSeconds);
   const { modifications } = injected;
   const changed = modifications.length > 0;
-  const after = changed ? simulate(injected.information, engine, options) : before;
+  const after = changed ? simulate(injected.information, options) : before;
   // The report begins with the cluster as it was before the events.
   const simulation = changed ? { ...after, current: before.current } : before;
   const report: ReportOptions = { ...question, modifications };

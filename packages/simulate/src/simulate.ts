@@ -1,17 +1,12 @@
 import { formatActionGraph, parseCib } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
-import type { ClusterState, ComputeOptions, PolicyResult } from '@holdfast/policy-engine';
+import { type ClusterState, type PolicyResult, unpackCluster } from '@holdfast/policy-engine';
 import { effectiveTime } from './effective-time.ts';
 import { formatDot, formatScores } from './output/index.ts';
+import { computeLasting } from './plan/lasting-moves.ts';
 import type { PlannedFailure } from './playback/execute-action.ts';
 import { type PlaybackResult, playGraph } from './playback/play-graph.ts';
 import { formatReport } from './report/simulation-report.ts';
-
-/** The engine's two entries. */
-export interface PolicyFunctions {
-  unpackCluster(input: ClusterInformation, options?: ComputeOptions): ClusterState;
-  computeTransition(input: ClusterInformation, options?: ComputeOptions): PolicyResult;
-}
 
 /** The time at which a simulation takes place, and what fails in it. */
 export interface SimulateOptions {
@@ -21,6 +16,8 @@ export interface SimulateOptions {
   readonly fallbackSeconds?: number;
   /** Operations that fail during playback. */
   readonly failures?: readonly PlannedFailure[];
+  /** Decide as Pacemaker does, not as a Holdfast cluster does. @default false */
+  readonly pacemakerCompatible?: boolean;
 }
 
 /** Everything one simulation found out. */
@@ -35,16 +32,13 @@ export interface Simulation {
 }
 
 /** Decides, plays the decisions back, and reads the outcome. Pure: the same input gives the same outcome. */
-export function simulate(
-  input: ClusterInformation,
-  engine: PolicyFunctions,
-  options: SimulateOptions = {},
-): Simulation {
+export function simulate(input: ClusterInformation, options: SimulateOptions = {}): Simulation {
   const nowSeconds = effectiveTime(input, options);
-  const current = engine.unpackCluster(input, { nowSeconds });
-  const result = engine.computeTransition(input, { nowSeconds });
+  const asked = { nowSeconds, pacemakerCompatible: options.pacemakerCompatible ?? false };
+  const current = unpackCluster(input, asked);
+  const result = computeLasting(input, asked);
   const playback = playGraph(result.graph, input, { nowSeconds, failures: options.failures ?? [] });
-  const revised = engine.unpackCluster(playback.information, { nowSeconds });
+  const revised = unpackCluster(playback.information, asked);
   return { input, nowSeconds, current, result, playback, revised };
 }
 
@@ -71,8 +65,7 @@ export function formatSimulation(simulation: Simulation, options: SimulateOption
 /** Reads a CIB document, simulates and prints it. @throws HoldfastError if the document cannot be read */
 export function simulateDocument(
   document: string | Uint8Array,
-  engine: PolicyFunctions,
   options: SimulateOptions = {},
 ): SimulationTexts {
-  return formatSimulation(simulate(parseCib(document), engine, options), options);
+  return formatSimulation(simulate(parseCib(document), options), options);
 }

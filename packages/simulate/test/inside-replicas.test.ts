@@ -1,10 +1,7 @@
 import type { Bundle } from '@holdfast/model';
-import * as policy from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
 import { cluster, primitive } from '../../policy-engine/test/small-cluster.ts';
-import { type PolicyFunctions, simulate } from '../src/index.ts';
-
-const engine = policy as unknown as PolicyFunctions;
+import { simulate } from '../src/index.ts';
 
 test('what runs in a replica with an address of its own is left alone', () => {
   const bundle: Bundle = {
@@ -17,7 +14,7 @@ test('what runs in a replica with an address of its own is left alone', () => {
     storage: [],
     child: primitive('app'),
   };
-  const first = simulate(cluster({ nodes: [{ name: 'n1' }], resources: [bundle] }), engine);
+  const first = simulate(cluster({ nodes: [{ name: 'n1' }], resources: [bundle] }));
   expect(first.result.decisions.map(({ subject }) => subject)).toContain('app:0');
-  expect(simulate(first.playback.information, engine).result.decisions).toEqual([]);
+  expect(simulate(first.playback.information).result.decisions).toEqual([]);
 });

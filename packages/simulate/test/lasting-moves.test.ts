@@ -1,6 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
-import { computeTransition, type PolicyResult, RUNNING_CLUSTER } from '@holdfast/policy-engine';
+import { computeTransition, type PolicyResult } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
 import { computeLasting, type InjectedEvents, injectEvents, playGraph } from '../src/index.ts';
 
@@ -43,7 +43,7 @@ const SHORT = [
   'property stonith-enabled=false placement-strategy=balanced',
 ];
 
-const plain = (input: ClusterInformation) => computeTransition(input, RUNNING_CLUSTER);
+const plain = (input: ClusterInformation) => computeTransition(input);
 
 // Generated cluster 91017096: each of the two was placed on the other's node, with every plan.
 test('services do not change places for ever where capacity is short', () => {

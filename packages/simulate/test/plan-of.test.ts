@@ -1,6 +1,5 @@
 import { readConfiguration } from '@holdfast/formats';
 import { type ClusterInformation, removedMark } from '@holdfast/model';
-import { computeTransition, unpackCluster } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
 import { injectEvents, lossesIn, planLines, planOf, simulate } from '../src/index.ts';
 
@@ -18,8 +17,7 @@ function running(...statements: readonly string[]): ClusterInformation {
     status: { nodes: [], tickets: [] },
   };
   let { information } = injectEvents(input, { nodesUp: NODES }, NOW);
-  for (let round = 0; round < 4; round++)
-    information = simulate(information, { computeTransition, unpackCluster }).playback.information;
+  for (let round = 0; round < 4; round++) information = simulate(information).playback.information;
   return information;
 }
 

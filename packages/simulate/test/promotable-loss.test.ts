@@ -1,6 +1,5 @@
 import { readConfiguration } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
-import { computeTransition, unpackCluster } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
 import { injectEvents, lossesIn, planLines, planOf, simulate } from '../src/index.ts';
 
@@ -34,8 +33,7 @@ function running(
     return { ...node, transientAttributes: [{ id: `t-${node.name}`, rules: [], pairs }] };
   });
   information = { ...information, status: { ...information.status, nodes } };
-  for (let round = 0; round < 6; round++)
-    information = simulate(information, { computeTransition, unpackCluster }).playback.information;
+  for (let round = 0; round < 6; round++) information = simulate(information).playback.information;
   return information;
 }
 

@@ -1,5 +1,4 @@
 import { parseCib } from '@holdfast/formats';
-import { computeTransition, unpackCluster } from '@holdfast/policy-engine';
 import { describe, expect, it } from 'vitest';
 import {
   formatAllActionsDot,
@@ -13,8 +12,6 @@ import {
   simulate,
   simulationToJson,
 } from '../src/index.ts';
-
-const engine = { computeTransition, unpackCluster };
 
 const state = (id: string) =>
   `<node_state id="${id}" uname="${id}" in_ccm="true" crmd="online" join="member" expected="member"/>`;
@@ -33,7 +30,7 @@ const cluster =
 const PLAIN = { run: true, simulate: true, quiet: false, scores: false, modifications: [] };
 
 describe('a simulation', () => {
-  const simulation = simulate(cluster, engine);
+  const simulation = simulate(cluster);
 
   it('probes, starts and monitors a resource on its preferred node', () => {
     const text = formatReport(
@@ -48,7 +45,7 @@ describe('a simulation', () => {
   });
 
   it('has nothing left to decide afterwards', () => {
-    const again = simulate(simulation.playback.information, engine);
+    const again = simulate(simulation.playback.information);
     expect(again.result.decisions).toEqual([]);
   });
 
@@ -59,13 +56,13 @@ describe('a simulation', () => {
       1,
     );
     expect([modifications.map(formatModification), errors]).toEqual([['Taking node n1 offline'], []]);
-    const after = simulate(information, engine);
+    const after = simulate(information);
     expect(after.result.decisions).toMatchObject([{ verb: 'Start', subject: 'web', toNode: 'n2' }]);
   });
 
   it('ends at an operation that is made to fail, and the failure counts', () => {
     const failure = { resource: 'web', task: 'start', intervalMs: 0, node: 'n1', rcCode: 1 };
-    const failing = simulate(cluster, engine, { failures: [failure] });
+    const failing = simulate(cluster, { failures: [failure] });
     expect(failing.playback.outcome).toBe('failed');
     expect(failing.playback.lines.at(-1)).toBe('Resource action: web             start on n1');
     expect(failing.revised.resources[0]?.failed).toBe(true);
@@ -104,7 +101,7 @@ describe('a simulation', () => {
   });
 
   it('can be drawn with what is not needed', () => {
-    const again = simulate(simulation.playback.information, engine);
+    const again = simulate(simulation.playback.information);
     expect(formatDot(again.result.graph)).not.toContain('web_start_0');
     expect(formatAllActionsDot(again.result.graph, again.result.state)).toContain(
       '"web_start_0 n1" [ style=dashed color="blue" fontcolor="black"]',
@@ -115,7 +112,7 @@ describe('a simulation', () => {
     const events = { operations: ['web_monitor_10000@n1=7', 'nonsense'] };
     const { information, errors } = injectEvents(simulation.playback.information, events, 1_700_000_100);
     expect(errors).toEqual(['Invalid operation spec: nonsense.  Only found 1 fields']);
-    const decisions = simulate(information, engine).result.decisions;
+    const decisions = simulate(information).result.decisions;
     expect(decisions).toMatchObject([{ verb: 'Recover', subject: 'web' }]);
   });
 
@@ -123,7 +120,7 @@ describe('a simulation', () => {
     const { graph } = simulation.result;
     expect(formatSvg(graph)).toContain('web_start_0 on n1');
     expect(formatDot(graph)).toContain('"web_start_0 n1"');
-    expect(JSON.stringify(simulationToJson(simulate(cluster, engine)))).toBe(
+    expect(JSON.stringify(simulationToJson(simulate(cluster)))).toBe(
       JSON.stringify(simulationToJson(simulation)),
     );
   });

@@ -12,14 +12,14 @@ const STEP = Number(process.env['HOLDFAST_BATCH_STEP'] ?? 6);
 for (const folder of CASE_FOLDERS) {
   const cases = listCases(folder);
   describe.skipIf(cases === undefined)(`a batch of ${folder}`, () => {
-    it('writes the bytes that the levels are judged by', { timeout: 300_000 }, () => {
+    it('writes the same bytes as a simulation of each case', { timeout: 300_000 }, () => {
       const out = mkdtempSync(join(tmpdir(), 'holdfast-batch-'));
       const result = runBatch({ folder: join(caseFolderPath(folder), 'xml'), out, nowSeconds: 0 });
       expect(result.failed).toEqual([]);
       expect(readdirSync(out)).toHaveLength(4 * (cases ?? []).length);
       const read = (name: string, kind: string): string => readFileSync(join(out, `${name}.${kind}`), 'utf8');
       for (const test of (cases ?? []).filter((_unused, index) => index % STEP === 0)) {
-        const { summary, graph, scores } = runCase(test);
+        const { summary, graph, scores } = runCase(test, false);
         expect(
           [read(test.name, 'summary'), read(test.name, 'exp'), read(test.name, 'scores')],
           test.name,

@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseCib } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
-import * as policy from '@holdfast/policy-engine';
 import { formatSimulation, simulate } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
 import { listCases, readInput } from './case-files.ts';
@@ -26,7 +25,11 @@ function reversed<T>(value: T): T {
 }
 
 function texts(information: ClusterInformation): string {
-  return JSON.stringify(formatSimulation(simulate(information, policy)));
+  return JSON.stringify(
+    [false, true].map((pacemakerCompatible) =>
+      formatSimulation(simulate(information, { pacemakerCompatible })),
+    ),
+  );
 }
 
 /** The digests of all outputs, as computed by a process of its own in a given environment. */

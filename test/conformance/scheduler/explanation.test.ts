@@ -9,12 +9,16 @@ import { CASE_FOLDERS, listCases, readInput, type SchedulerCase } from './case-f
 const STEP = Number(process.env['HOLDFAST_EXPLANATION_STEP'] ?? 5);
 
 /** Scores that are not what their contributions add up to, or not what was printed as allocation score. */
-function wrongScores(test: SchedulerCase): string[] {
+function wrongScores(test: SchedulerCase, pacemakerCompatible: boolean): string[] {
   const input = parseCib(readInput(test));
   const at = test.args.indexOf('-t');
   const now = at >= 0 ? test.args[at + 1] : undefined;
   const nowSeconds = effectiveTime(input, now === undefined ? {} : { now });
-  const { scores, explanation } = computeTransition(input, { nowSeconds, explain: true });
+  const { scores, explanation } = computeTransition(input, {
+    nowSeconds,
+    explain: true,
+    pacemakerCompatible,
+  });
   const printed = new Map<string, number>();
   for (const { phase, resource, node, score } of scores)
     if (phase === 'pcmk__primitive_assign') printed.set(`${resource} on ${node}`, score);
@@ -36,9 +40,13 @@ function wrongScores(test: SchedulerCase): string[] {
 for (const folder of CASE_FOLDERS) {
   const cases = listCases(folder);
   describe.skipIf(cases === undefined)(`explanations of ${folder}`, () => {
-    it('name contributions that add up to the allocation scores', { timeout: 200_000 }, () => {
-      const some = (cases ?? []).filter((_unused, index) => index % STEP === 0);
-      expect(some.flatMap(wrongScores)).toEqual([]);
-    });
+    it.for([false, true])(
+      'name contributions that add up to the allocation scores (pacemakerCompatible: %s)',
+      { timeout: 200_000 },
+      (pacemakerCompatible) => {
+        const some = (cases ?? []).filter((_unused, index) => index % STEP === 0);
+        expect(some.flatMap((test) => wrongScores(test, pacemakerCompatible))).toEqual([]);
+      },
+    );
   });
 }

@@ -1,8 +1,12 @@
 import { parseCib } from '@holdfast/formats';
 import type { ActionGraph } from '@holdfast/model';
-import { computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
-import { expect, it } from 'vitest';
+import { computeTransition } from '@holdfast/policy-engine';
+import { expect, it, vi } from 'vitest';
+import { holdMoves } from '../../../packages/policy-engine/src/graph/held-moves.ts';
 import { CASE_FOLDERS, listCases, readInput } from './case-files.ts';
+
+// The spy gives the test the graph as it was before the moves were held.
+vi.mock('../../../packages/policy-engine/src/graph/held-moves.ts', { spy: true });
 
 const cases = CASE_FOLDERS.flatMap((folder) => listCases(folder) ?? []);
 
@@ -28,11 +32,10 @@ it.skipIf(cases.length === 0)(
   () => {
     const held: string[] = [];
     for (const each of cases) {
-      const cluster = parseCib(readInput(each));
-      const options = { ...RUNNING_CLUSTER, explain: false };
-      const plain = computeTransition(cluster, { ...options, holdMoves: false }).graph;
+      const { graph } = computeTransition(parseCib(readInput(each)), { scores: false });
+      const [plain] = vi.mocked(holdMoves).mock.lastCall ?? expect.unreachable();
+      vi.mocked(holdMoves).mockClear();
       if (!plain.synapses.some(({ action }) => action.operation === 'stonith')) continue;
-      const { graph } = computeTransition(cluster, options);
       expect(doneOf(graph, true), each.name).toEqual(doneOf(plain, true));
       const done = new Set(doneOf(graph, false));
       held.push(...doneOf(plain, false).filter((action) => !done.has(action)));

@@ -1,5 +1,4 @@
 import { parseCib } from '@holdfast/formats';
-import * as policy from '@holdfast/policy-engine';
 import { type Simulation, simulate } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
 import { CASE_FOLDERS, listCases, readExpected, readInput, type SchedulerCase } from './case-files.ts';
@@ -12,10 +11,17 @@ import { ownViolations } from './reference-violations.ts';
 
 const SEEDS = Number(process.env['HOLDFAST_PROPERTY_COUNT'] ?? 300);
 
-function simulateCase(test: SchedulerCase): Simulation {
+/**
+ * The orders of g0773 form a loop through a template. Pacemaker ignores that order because a cloned resource uses the
+ * template. Holdfast applies it, so the transition cannot run and the resources stay where the input has them.
+ */
+const ORDER_LOOP =
+  'g0773: mandatory colocations hold in the revised status: colocation-2: top on dom0-01, domU-test01 on dom0-02';
+
+function simulateCase(test: SchedulerCase, pacemakerCompatible: boolean): Simulation {
   const at = test.args.indexOf('-t');
   const now = at >= 0 ? test.args[at + 1] : undefined;
-  return simulate(parseCib(readInput(test)), policy, now === undefined ? {} : { now });
+  return simulate(parseCib(readInput(test)), { pacemakerCompatible, ...(now === undefined ? {} : { now }) });
 }
 
 /** Violations, unless the reference's graph (as text) has them as well. */
@@ -33,30 +39,36 @@ function violations(simulation: Simulation, subject: string, graph: () => string
 for (const folder of CASE_FOLDERS) {
   const cases = listCases(folder);
   describe.skipIf(cases === undefined)(`properties of the transitions of ${folder}`, () => {
-    it('hold for every input, or the reference violates them with the same actions', {
-      timeout: 300_000,
-    }, () => {
-      const violated = (cases ?? []).flatMap((test) =>
-        violations(simulateCase(test), test.name, () => readExpected(test).graph),
-      );
-      expect(violated).toEqual([]);
-    });
+    it.for([false, true])(
+      'hold for every input, or the reference violates them with the same actions (pacemakerCompatible: %s)',
+      { timeout: 300_000 },
+      (pacemakerCompatible) => {
+        const violated = (cases ?? []).flatMap((test) =>
+          violations(simulateCase(test, pacemakerCompatible), test.name, () => readExpected(test).graph),
+        );
+        expect(violated).toEqual(
+          folder === 'scheduler-generated' && !pacemakerCompatible ? [ORDER_LOOP] : [],
+        );
+      },
+    );
   });
 }
 
 describe('properties of the transitions of generated clusters', () => {
-  it('hold for every seed, or the reference violates them with the same actions', {
-    timeout: 300_000,
-  }, () => {
-    // Without the reference it cannot be told whose a violation is.
-    const reference = missingReference() ? undefined : new ReferenceSimulator();
-    const violated: string[] = [];
-    for (let seed = 1; seed <= SEEDS; seed++) {
-      const cluster = withoutDropped(generateCluster(seed));
-      const graph = (): string | undefined => reference?.run(documentOf(cluster))?.graph;
-      violated.push(...violations(simulate(cluster, policy), `seed ${seed}`, graph));
-    }
-    reference?.dispose();
-    expect(violated).toEqual([]);
-  });
+  it.for([false, true])(
+    'hold for every seed, or the reference violates them with the same actions (pacemakerCompatible: %s)',
+    { timeout: 300_000 },
+    (pacemakerCompatible) => {
+      // Without the reference it cannot be told whose a violation is.
+      const reference = missingReference() ? undefined : new ReferenceSimulator();
+      const violated: string[] = [];
+      for (let seed = 1; seed <= SEEDS; seed++) {
+        const cluster = withoutDropped(generateCluster(seed));
+        const graph = (): string | undefined => reference?.run(documentOf(cluster))?.graph;
+        violated.push(...violations(simulate(cluster, { pacemakerCompatible }), `seed ${seed}`, graph));
+      }
+      reference?.dispose();
+      expect(violated).toEqual([]);
+    },
+  );
 });

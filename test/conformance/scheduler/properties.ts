@@ -1,6 +1,6 @@
 import type { Synapse } from '@holdfast/model';
-import { computeTransition, type NodeInstance, type ResourceInstance, Role } from '@holdfast/policy-engine';
-import { playGraph, type Simulation } from '@holdfast/simulate';
+import { type NodeInstance, type ResourceInstance, Role } from '@holdfast/policy-engine';
+import { computeLasting, playGraph, type Simulation } from '@holdfast/simulate';
 
 /** Property that every simulated transition must have, whatever the cluster is like. */
 export interface Property {
@@ -101,11 +101,12 @@ function mandatoryColocations(simulation: Simulation): string[] {
 const MOST_RUNS = 6;
 
 /** Actions left after everything was done; run after run, until there are none, or they stay the same. */
-export function leftovers({ playback, nowSeconds }: Simulation): string[][] {
+export function leftovers({ playback, nowSeconds, current }: Simulation): string[][] {
   const runs: string[][] = [];
+  const { pacemakerCompatible } = current;
   let { information, outcome } = playback;
   while (outcome === 'complete' && runs.length < MOST_RUNS) {
-    const { graph } = computeTransition(information, { nowSeconds, scores: false });
+    const { graph } = computeLasting(information, { nowSeconds, scores: false, pacemakerCompatible });
     const left = graph.synapses.filter(({ action }) => action.kind !== 'pseudo').map(key);
     const same = left.join() === runs.at(-1)?.join();
     runs.push(left);

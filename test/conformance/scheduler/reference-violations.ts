@@ -19,7 +19,10 @@ import type { Property } from './properties.ts';
 export function violationsOfReference(property: Property, ours: Simulation, graph: ActionGraph): string[] {
   const { nowSeconds, input } = ours;
   const playback = playGraph(graph, input, { nowSeconds, failures: [] });
-  const revised = unpackCluster(playback.information, { nowSeconds });
+  const revised = unpackCluster(playback.information, {
+    nowSeconds,
+    pacemakerCompatible: ours.current.pacemakerCompatible,
+  });
   return property.check({ ...ours, result: { ...ours.result, graph }, playback, revised });
 }
 

@@ -1,5 +1,4 @@
-import * as policy from '@holdfast/policy-engine';
-import { type PolicyFunctions, simulateDocument } from '@holdfast/simulate';
+import { type SimulateOptions, simulateDocument } from '@holdfast/simulate';
 import {
   type CaseFolder,
   type CaseOutput,
@@ -19,17 +18,19 @@ export interface CaseResult {
   readonly error?: string;
 }
 
-const engine = policy as unknown as PolicyFunctions;
-
 /** "Now" of inputs without a date of their own: the reference took the wall clock when the answers were printed. */
 const PRINTED_AT_SECONDS = Date.UTC(2026, 6, 15) / 1000;
 
-/** Runs one case through the engine. */
-export function runCase(test: SchedulerCase): CaseOutput {
+/** The options that set the time at which a case was recorded. */
+export function timeOf(test: SchedulerCase): SimulateOptions {
   const at = test.args.indexOf('-t');
   const now = at >= 0 ? test.args[at + 1] : undefined;
-  const time = now === undefined ? { fallbackSeconds: PRINTED_AT_SECONDS } : { now };
-  return simulateDocument(readInput(test), engine, time);
+  return now === undefined ? { fallbackSeconds: PRINTED_AT_SECONDS } : { now };
+}
+
+/** Runs one case through the engine, by default in the mode that must reproduce the recorded answer. */
+export function runCase(test: SchedulerCase, pacemakerCompatible = true): CaseOutput {
+  return simulateDocument(readInput(test), { ...timeOf(test), pacemakerCompatible });
 }
 
 export function judgeCase(test: SchedulerCase, withFeatures = true): CaseResult {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { type ClusterInformation, primitivesOf } from '@holdfast/model';
-import { computeTransition, Role, RUNNING_CLUSTER, readCluster } from '@holdfast/policy-engine';
+import { computeTransition, Role, readCluster } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
 import { describe, expect, it } from 'vitest';
 import { formatResources } from '../../../packages/admin/src/status/format-resources.ts';
@@ -22,7 +22,7 @@ describe('the status report of generated clusters', () => {
   it('says of every copy what the policy engine decides upon', () => {
     for (const seed of SEEDS) {
       const cluster = generateCluster(seed);
-      const { state, instances } = computeTransition(cluster, RUNNING_CLUSTER);
+      const { state, instances } = computeTransition(cluster);
       const reports = reportsFor(cluster, byResource(instances));
       const told = reports.flatMap(({ copies = [], id }) => copies.map(({ node }) => `${id} ${node}`));
       const acted = state.allResources

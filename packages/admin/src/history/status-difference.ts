@@ -1,5 +1,5 @@
 import type { ClusterInformation } from '@holdfast/model';
-import { RUNNING_CLUSTER, readCluster } from '@holdfast/policy-engine';
+import { readCluster } from '@holdfast/policy-engine';
 
 /** Differences between two states of a cluster: nodes that came or went, and where resources were. */
 export function statusDifference(before: ClusterInformation, after: ClusterInformation): string[] {
@@ -13,7 +13,7 @@ export function statusDifference(before: ClusterInformation, after: ClusterInfor
 /** Each node and resource with its state in words. */
 function factsOf(information: ClusterInformation): ReadonlyMap<string, string> {
   const facts = new Map<string, string>();
-  const { instances, nodes } = readCluster(information, RUNNING_CLUSTER);
+  const { instances, nodes } = readCluster(information);
   const present = new Set(information.status.nodes.filter(isOnline).map(({ name }) => name));
   for (const { name, standby, maintenance } of nodes) {
     const standing = `${standby ? ', standby' : ''}${maintenance ? ', maintenance' : ''}`;

@@ -5,7 +5,6 @@ import {
   describeSource,
   FAILURE_SOURCES,
   type ResourceExplanation,
-  RUNNING_CLUSTER,
 } from '@holdfast/policy-engine';
 import { explainState, isRunning, nodesOf, reportsOf } from './resource-state.ts';
 
@@ -22,7 +21,7 @@ export interface WhyQuestion {
  * sees the cluster now, each reason once.
  */
 export function whyNow({ id, status, now }: WhyQuestion): string[] {
-  const { explanation } = computeTransition(now, RUNNING_CLUSTER);
+  const { explanation } = computeTransition(now, { explain: true, scores: false });
   const names = new Set(reportsOf(status, id).map((each) => each.id));
   const parts = explanation.filter(
     ({ resource }) => names.has(resource) || names.has(resource.replace(/:\d+$/, '')),

@@ -41,7 +41,7 @@ async function simulate(
 ): Promise<void> {
   const { request, form, outputPath, inPlace, verbose } = call;
   const { information } = await readSimulationInput(request.input, connect);
-  const outcome = runSimulation(information, request, nowSeconds);
+  const outcome = runSimulation(information, { ...request, pacemakerCompatible: true }, nowSeconds);
   if (inPlace && request.input.kind === 'file' && request.input.path !== '-')
     writeFileSync(request.input.path, formatCib(outcome.simulation.playback.information));
   const text = textOf(argv, form, outcome);

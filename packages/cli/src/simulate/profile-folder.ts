@@ -18,7 +18,8 @@ export function profileFolder(folder: string, repeat: number, nowSeconds: number
     try {
       const input = parseCib(readTextFile(path), { source: path });
       const startedMs = performance.now();
-      for (let run = 0; run < repeat; run++) computeTransition(input, { nowSeconds });
+      for (let run = 0; run < repeat; run++)
+        computeTransition(input, { nowSeconds, pacemakerCompatible: true });
       return [{ path, seconds: (performance.now() - startedMs) / 1000 }];
     } catch (error) {
       const problem = error instanceof Error ? error.message : String(error);

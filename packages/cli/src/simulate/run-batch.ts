@@ -2,7 +2,6 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { basename, join } from 'node:path';
 import { readTextFile } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import { computeTransition, unpackCluster } from '@holdfast/policy-engine';
 import { simulateDocument } from '@holdfast/simulate';
 import { parseCrmSimulate } from './crm-simulate-arguments.ts';
 
@@ -31,11 +30,10 @@ export function runBatch({ folder, out, nowSeconds }: BatchOptions): BatchResult
       const call = parseCrmSimulate(args);
       const now = call.kind === 'simulate' ? call.request.now : undefined;
       const document = readTextFile(join(folder, `${name}.xml`));
-      const texts = simulateDocument(
-        document,
-        { computeTransition, unpackCluster },
-        { fallbackSeconds: nowSeconds, ...(now === undefined ? {} : { now }) },
-      );
+      const texts = simulateDocument(document, {
+        fallbackSeconds: nowSeconds,
+        ...(now === undefined ? {} : { now }),
+      });
       writeFileSync(join(out, `${name}.summary`), texts.summary);
       writeFileSync(join(out, `${name}.exp`), texts.graph);
       writeFileSync(join(out, `${name}.scores`), texts.scores);

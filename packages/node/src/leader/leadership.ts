@@ -1,5 +1,5 @@
 import type { Configuration } from '@holdfast/model';
-import { RUNNING_CLUSTER, readCluster } from '@holdfast/policy-engine';
+import { readCluster } from '@holdfast/policy-engine';
 import { assert } from '@holdfast/ports';
 import type { FenceAnswer, Hello, LeaveWish, MemberReport, StatusReport } from '@holdfast/protocol';
 import type { LeaseDesk } from '../authority/lease-desk.ts';
@@ -91,7 +91,7 @@ export class Leadership {
     this.#trials = new DeviceTrials(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>
-        readCluster(planner.view(), RUNNING_CLUSTER).instances.some(
+        readCluster(planner.view()).instances.some(
           // What was left running on a node without its daemon may have lost power since.
           (each) =>
             usesTicket(each, ticket) &&

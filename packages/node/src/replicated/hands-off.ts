@@ -1,5 +1,5 @@
 import type { ClusterInformation, NodeState, Resource } from '@holdfast/model';
-import { RUNNING_CLUSTER, unpackCluster } from '@holdfast/policy-engine';
+import { unpackCluster } from '@holdfast/policy-engine';
 import { holdingSubject } from './configuration-facts.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
@@ -106,7 +106,7 @@ export class HandsOff {
       configuration: { ...configuration, nodes, resources, constraints: [] },
       status: { nodes: names.map((name) => this.#nodeState(name)), tickets: [] },
     };
-    const unpacked = unpackCluster(input, { ...RUNNING_CLUSTER, definitions: configuration, nowSeconds });
+    const unpacked = unpackCluster(input, { definitions: configuration, nowSeconds });
     const managed = managedById(unpacked.resources, new Map());
     return {
       maintenanceMode: unpacked.options.maintenanceMode,

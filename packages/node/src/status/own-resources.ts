@@ -1,5 +1,5 @@
 import type { ClusterInformation } from '@holdfast/model';
-import { computeTransition, RUNNING_CLUSTER, readCluster } from '@holdfast/policy-engine';
+import { computeTransition, readCluster } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
 import { fenceBans } from '../fence-bans.ts';
 import { clusterView } from '../leader/engine-input/cluster-view.ts';
@@ -20,7 +20,7 @@ export function ownResources(context: NodeContext, desk: OperationDesk): Resourc
   const { facts } = context.replica;
   const view = ownView(context, desk);
   const ids = new Set([...desk.slots.all()].map(({ id }) => holdingSubject(id).resource));
-  const asked = { ...RUNNING_CLUSTER, definitions: view.configuration };
+  const asked = { definitions: view.configuration };
   const reports = reportResources({
     primitives: facts.primitives,
     bundles: view.configuration.resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
@@ -45,7 +45,7 @@ export function ownFenceBans(context: NodeContext, desk: OperationDesk): FenceBa
   const part = partOf(view, new Set(context.fenceSetup.devices.map(({ id }) => id)));
   const constraints = view.configuration.constraints.filter(({ kind }) => kind === 'location');
   const input = { ...part, configuration: { ...part.configuration, constraints } };
-  return fenceBans(computeTransition(input, { ...RUNNING_CLUSTER, definitions: view.configuration }).state);
+  return fenceBans(computeTransition(input, { scores: false, definitions: view.configuration }).state);
 }
 
 /** Input that a leader would give the policy engine if only this member had told it about itself. */

@@ -4,7 +4,6 @@ import {
   type ClusterReading,
   type InstanceState,
   type NodeStanding,
-  RUNNING_CLUSTER,
   readCluster,
 } from '@holdfast/policy-engine';
 import type { MemberBoard } from '../leader/members/member-board.ts';
@@ -82,8 +81,7 @@ export class ResourceReading {
     if (isLarge && !plan && ageMs < WITHOUT_PLAN_MS) return this.#read;
     this.#readFor = readFor;
     this.#readAtMs = nowMs;
-    this.#read =
-      isLarge && plan ? this.#since(plan) : foundBy(readCluster(this.#planner.view(), RUNNING_CLUSTER));
+    this.#read = isLarge && plan ? this.#since(plan) : foundBy(readCluster(this.#planner.view()));
     return this.#read;
   }
 
@@ -100,7 +98,7 @@ export class ResourceReading {
       const ids = new Set(changed.map((id) => holdingSubject(id).resource));
       const board = this.#board.about((id) => ids.has(holdingSubject(id).resource));
       const view = this.#planner.view(undefined, { members: state.members, board });
-      const asked = { ...RUNNING_CLUSTER, definitions: view.configuration };
+      const asked = { definitions: view.configuration };
       for (const id of ids) news.told.delete(id);
       for (const [id, instances] of byResource(readCluster(partOf(view, ids), asked).instances))
         news.told.set(id, instances);

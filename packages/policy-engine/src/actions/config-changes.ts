@@ -122,8 +122,9 @@ function keepKnownToRun({ expiredRecurring }: ClusterState, active: readonly Ope
 }
 
 /** Members before version 0.4 do not say what a copy ran with when they demoted it. */
-function isComparedDemotion({ comparesDemotions }: ClusterState, record: OperationRecord): boolean {
-  return comparesDemotions && record.operation === 'demote' && record.opDigest !== undefined;
+function isComparedDemotion({ pacemakerCompatible }: ClusterState, record: OperationRecord): boolean {
+  // Pacemaker ignores a parameter change after a demotion; Holdfast restarts the instance.
+  return !pacemakerCompatible && record.operation === 'demote' && record.opDigest !== undefined;
 }
 
 function handleRecord(
@@ -218,10 +219,7 @@ function definitionChanged(
   }
 }
 
-/**
- * Nodes unfenced with the old definition of a device are unfenced again. If the one where the device is cannot be, the
- * reference has it done to all others.
- */
+/** Nodes unfenced with the old definition of a device are unfenced again. */
 function unfenceForDevice(
   state: ClusterState,
   resource: ResourceInstance,
@@ -229,14 +227,12 @@ function unfenceForDevice(
   reason: string,
 ): void {
   if (!resource.fenceDevice) return;
-  const nodes = canBeUnfenced(node) || state.sparesUnfencing ? [node] : state.nodes;
+  // If the device's node cannot be unfenced, Pacemaker unfences all other nodes in every transition.
+  const nodes = canBeUnfenced(node) || !state.pacemakerCompatible ? [node] : state.nodes;
   for (const each of nodes) unfenceNode(state, each, reason);
 }
 
-/**
- * Has a recurring operation run again, if the resource stays there. One whose failure is forgotten the reference runs
- * again in any case, and where the first history has it.
- */
+/** Has a recurring operation run again, if the resource stays there. */
 function reschedule(
   state: ClusterState,
   resource: ResourceInstance,
@@ -246,7 +242,8 @@ function reschedule(
   const { operation: task, intervalMs } = record;
   unfenceForDevice(state, resource, node, 'Device parameters changed (reschedule)');
   const key = operationKey(resource.id, task, intervalMs);
-  if (state.expiredRecurring.has(record) && !state.monitorsInPlace) {
+  // Pacemaker reruns a monitor whose failure has expired even on a node where the resource is stopping.
+  if (state.expiredRecurring.has(record) && state.pacemakerCompatible) {
     const [known] = resource.actionsByKey.get(key) ?? [];
     createAction(state, { resource, key, task, node: known?.node ?? node, optional: false, intervalMs });
     return;

@@ -11,13 +11,14 @@ import { createAction, startAction, stopAction } from '../steps/create-action.ts
  * promoted ones too.
  */
 export function canMigrate(
-  { stopsContainers }: ClusterState,
+  { pacemakerCompatible }: ClusterState,
   resource: ResourceInstance,
   current: NodeInstance,
 ): boolean {
   if (!resource.allowMigrate || !resource.managed || resource.failed) return false;
   if (resource.startPending || resource.runningOn.length === 0) return false;
-  return !current.unclean && !(stopsContainers && resource.top(true).isBundle);
+  // Pacemaker live-migrates the containers of a bundle, although their agents do not support it.
+  return !current.unclean && (pacemakerCompatible || !resource.top(true).isBundle);
 }
 
 /** A migration of which the target is up but the source was not stopped: stop there. */

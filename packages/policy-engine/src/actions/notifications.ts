@@ -141,7 +141,8 @@ function notifyInstances(state: ClusterState, clone: ResourceInstance, notificat
       if (mark !== undefined) mark.flags &= ~ActionFlag.optional;
     }
   }
-  if (clone.parent?.isBundle || state.sparesVainNotices) dropImpossible(clone, notification);
+  // Outside bundles, Pacemaker also sends notifications for starts and stops that cannot run.
+  if (clone.parent?.isBundle || !state.pacemakerCompatible) dropImpossible(clone, notification);
   const environment = describe(state, clone, lists);
   const visit = (resource: ResourceInstance): void => {
     if (resource.isPrimitive) notifyInstance(state, resource, notification, lists, environment);
@@ -161,10 +162,7 @@ function isWanted(resource: ResourceInstance, task: NotifiedTask): boolean {
   );
 }
 
-/**
- * Nobody is told of what turned out to be impossible. To the reference that is so in bundles only: elsewhere it
- * announces what then does not come.
- */
+/** Drops the notifications for actions that turned out to be unrunnable. */
 function dropImpossible(clone: ResourceInstance, notification: Notification): void {
   for (const mark of [notification.pre, notification.preDone, notification.post, notification.postDone]) {
     const about = findAction(clone, { task: mark?.metaNow.get('notify_key_operation') ?? '' });

@@ -39,8 +39,8 @@ export function createPrimitiveActions(state: ClusterState, resource: ResourceIn
       if ((start.flags & ActionFlag.optional) === 0) needStop = true;
     }
   }
-  // An unmanaged resource is neither stopped nor started, so nothing that depends on it restarts for it.
-  if (!resource.managed && state.sparesVainRestarts) needStop = false;
+  // Pacemaker restarts the dependents of an unmanaged resource, although the resource itself never stops.
+  if (!resource.managed && !state.pacemakerCompatible) needStop = false;
   scheduleRestart(state, resource, current, needStop, needPromote);
   scheduleRoleChange(state, resource);
   createRecurringActions(state, resource);
@@ -66,7 +66,8 @@ function planMove(
     assigned !== undefined &&
     current !== assigned &&
     resource.nextRole >= Role.started;
-  const isHeld = state.demotesToMove && resource.nextRole === Role.promoted;
+  // Pacemaker live-migrates a promoted instance; Holdfast demotes it first, so that only one instance writes.
+  const isHeld = !state.pacemakerCompatible && resource.nextRole === Role.promoted;
   let allowMigrate = moving && !isHeld && canMigrate(state, resource, current);
   let needStop = moving;
   const { partialMigrationSource: source, partialMigrationTarget: target } = resource;

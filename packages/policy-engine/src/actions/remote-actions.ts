@@ -28,7 +28,8 @@ export function orderRemoteActions(state: ClusterState): void {
     if (connection === undefined) continue;
     if (action.is(ActionFlag.pseudo)) {
       // Should a live migration turn out to be impossible, its mark becomes a start like any other.
-      if (action.task === 'start' && state.awaitsConnections)
+      // Unlike Pacemaker, Holdfast makes that start wait for the connection to the node.
+      if (action.task === 'start' && !state.pacemakerCompatible)
         afterStart(state, connection, action, OrderFlag.ifThenExecuted);
       continue;
     }
@@ -102,10 +103,11 @@ function connectionState(node: NodeInstance): ConnectionState {
 
 /**
  * True for a half of a live migration that uses the connection there is, and so has to be over before that stops or
- * moves itself. The reference takes also the node that something comes to for one that is connected.
+ * moves itself.
  */
-function usesPresentConnection({ awaitsConnections }: ClusterState, { task }: Action): boolean {
-  return task === 'migrate_to' || (task === 'migrate_from' && !awaitsConnections);
+function usesPresentConnection({ pacemakerCompatible }: ClusterState, { task }: Action): boolean {
+  // Pacemaker assumes that the target node is already connected; Holdfast waits for the connection.
+  return task === 'migrate_to' || (task === 'migrate_from' && pacemakerCompatible);
 }
 
 function orderOnRemote(state: ClusterState, connection: ResourceInstance, action: Action): void {

@@ -15,16 +15,15 @@ import { assignPrimitive } from './primitive.ts';
 
 /**
  * Assigns a bundle: first the containers, like instances of a clone, so that the hosts are known; then address
- * and connection of each replica; then what is inside, each instance to its own replica. What a container is placed
- * with may lead back here: then the reference places the other ones first, and later looks again at those without a
- * node.
+ * and connection of each replica; then what is inside, each instance to its own replica.
  */
 export function assignBundle(state: ClusterState, bundle: ResourceInstance, stopIfFail: boolean): undefined {
   const data = bundle.bundle;
-  if (data === undefined || (bundle.assigning && state.placesBundlesOnce)) return undefined;
+  // In a colocation loop Pacemaker assigns the bundle again, so that its containers can swap nodes forever.
+  if (data === undefined || (bundle.assigning && !state.pacemakerCompatible)) return undefined;
   recordScores(state, bundle, 'pcmk__bundle_assign');
   const isPlaced = data.replicas.every(({ container }) => container?.assigned !== false);
-  if (bundle.assigned && (isPlaced || state.placesBundlesOnce)) return undefined;
+  if (bundle.assigned && (isPlaced || !state.pacemakerCompatible)) return undefined;
   bundle.assigning = true;
   const containers = mergeSort(instancesOf(bundle), instanceComparison(state));
   assignInstances(state, bundle, containers, {

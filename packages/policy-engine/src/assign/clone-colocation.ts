@@ -60,13 +60,11 @@ export function applyWithClone(
   for (const instance of clone.children) applyColocation(state, dependent, instance, colocation);
 }
 
-/**
- * Takes away the node of an instance that has no partner there and must. Of a group the reference does so to the first
- * member alone, and what is not ordered after that runs on without it.
- */
-export function takeAway({ leavesWhole }: ClusterState, instance: ResourceInstance): void {
+/** Takes away the node of an instance that has no partner there and must. */
+export function takeAway({ pacemakerCompatible }: ClusterState, instance: ResourceInstance): void {
   const [first] = instance.children;
-  const leaving = leavesWhole || first === undefined ? instance : first;
+  // Pacemaker unassigns only the first member of a group, so that unordered members keep running.
+  const leaving = !pacemakerCompatible || first === undefined ? instance : first;
   assignTo(leaving, undefined, { force: true, stopIfFail: true });
 }
 
@@ -76,13 +74,13 @@ export function isBlocked(instance: ResourceInstance): boolean {
 }
 
 function interleaves(
-  { instancesStay }: ClusterState,
+  { pacemakerCompatible }: ClusterState,
   dependent: ResourceInstance,
   clone: ResourceInstance,
   colocation: Colocation,
 ): boolean {
-  // An instance that avoided its partner alone would go where it finds the next one.
-  if (instancesStay && colocation.score < 0) return false;
+  // Pacemaker interleaves anti-colocations too, so that an instance avoids one partner and moves to the next.
+  if (!pacemakerCompatible && colocation.score < 0) return false;
   const top = colocation.dependent;
   if (!top.isCollective || top === dependent || !top.interleave) return false;
   return maxPerNode(top) === maxPerNode(clone);

@@ -37,17 +37,17 @@ function addParents(resource: ResourceInstance, list: Colocation[]): void {
   }
 }
 
-/**
- * The colocations of a whole that count for a part of it. If that has some of its own, the reference hears the first
- * one of the whole as often as there are.
- */
+/** The colocations of a whole that count for a part of it. */
 function heard(
-  { hearsEach }: ResourceInstance,
+  { pacemakerCompatible }: ResourceInstance,
   ofWhole: readonly Colocation[],
   ofPart: readonly Colocation[],
 ): readonly Colocation[] {
   const [first] = ofWhole;
-  return hearsEach || ofPart.length === 0 || first === undefined ? ofWhole : ofWhole.map(() => first);
+  // If the part has colocations of its own, Pacemaker repeats the parent's first one instead of using each.
+  return !pacemakerCompatible || ofPart.length === 0 || first === undefined
+    ? ofWhole
+    : ofWhole.map(() => first);
 }
 
 function followsUnmanaged({ children }: ResourceInstance, member: ResourceInstance): boolean {

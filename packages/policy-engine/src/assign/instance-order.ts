@@ -42,7 +42,8 @@ function compareInstances(
 ): number {
   const activeA = activeNodes(a);
   const activeB = activeNodes(b);
-  if (state.instancesStay) {
+  // Pacemaker lets an instance on a lost node displace a running one; Holdfast places lost instances last.
+  if (!state.pacemakerCompatible) {
     const lostA = isLost(a, activeA.current);
     if (lostA !== isLost(b, activeB.current)) return lostA ? 1 : -1;
   }

@@ -37,7 +37,8 @@ export function assignInstances(
   const available = resetCounts(state, collective);
   const share = available > 0 ? Math.trunc(limits.maxTotal / available) : 0;
   const optimalPerNode = Math.max(1, share);
-  const stuck = state.instancesStay ? instances.filter(isStuck) : [];
+  // Pacemaker starts another instance beside one that cannot be stopped; Holdfast counts its slot as taken.
+  const stuck = state.pacemakerCompatible ? [] : instances.filter(isStuck);
   const placement = { collective, maxPerNode: limits.maxPerNode, stuck };
   let assigned = 0;
   for (const instance of instances) {
@@ -64,12 +65,9 @@ export function resetCounts(state: ClusterState, collective: ResourceInstance): 
   return available;
 }
 
-/**
- * The node an instance should preferably stay on: where it is healthy and the node's share is not used up. To the
- * reference, any other instance may as well come to a node that has a negative score itself.
- */
+/** The node an instance should preferably stay on: where it is healthy and the node's share is not used up. */
 function nodeToKeep(
-  { instancesStay }: ClusterState,
+  { pacemakerCompatible }: ClusterState,
   collective: ResourceInstance,
   instance: ResourceInstance,
   optimalPerNode: number,
@@ -77,7 +75,8 @@ function nodeToKeep(
   if (instance.assigned || !isRunning(instance) || instance.failed) return undefined;
   const node = instanceNode(instance);
   if (node === undefined || !isAvailable(node)) return undefined;
-  if (standing(node) < 0 && !instancesStay) return undefined;
+  // Pacemaker offers a node with a negative score to any instance, so that instances can swap nodes forever.
+  if (standing(node) < 0 && pacemakerCompatible) return undefined;
   const { allowed } = collective;
   if (allowed.has(node.index) && (allowed.counts[node.index] as number) >= optimalPerNode) return undefined;
   return node;

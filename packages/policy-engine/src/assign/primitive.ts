@@ -86,7 +86,8 @@ function applyOwn(state: ClusterState, colocation: Colocation, resource: Resourc
   const { primary, score } = colocation;
   const revertible = colocation.dependentRole >= Role.promoted || (score < 0 && score > -INFINITY_SCORE);
   const saved = revertible ? resource.allowed.copy() : undefined;
-  if (!primary.assigned && !(state.activeFirst && wouldGiveWay(colocation)))
+  // Pacemaker lets two anti-colocated resources alternate on the last node; Holdfast places the active one first.
+  if (!primary.assigned && (state.pacemakerCompatible || !wouldGiveWay(colocation)))
     assign(state, primary, undefined, true);
   applyColocation(state, resource, primary, colocation);
   if (saved !== undefined && !anyAvailable(state, resource.allowed)) resource.allowed.assign(saved);

@@ -50,7 +50,8 @@ export function addPromotionScores(state: ClusterState, clone: ResourceInstance)
 export function chooseRoles(state: ClusterState, clone: ResourceInstance): void {
   resetCounts(state, clone);
   for (const instance of clone.children) {
-    if (state.keepsHalfPromoted || currentRoleOf(instance) === Role.started) countAsUnpromoted(instance);
+    // Pacemaker stops the started members of a partly promoted group when it demotes the others.
+    if (!state.pacemakerCompatible || currentRoleOf(instance) === Role.started) countAsUnpromoted(instance);
   }
   for (const instance of clone.children) setPriority(state, clone, instance);
   sortByPromotion(state, clone);

@@ -53,12 +53,9 @@ function addWhereMatching(
   }
 }
 
-/**
- * For what is inside a bundle the reference looks for the partner in the same replica, where there can be none: it
- * never promotes it with a role of a clone on the host.
- */
+/** Applies a colocation with a role of a clone to the promotion priority of the dependent. */
 export function promoteWithPromoted(
-  { promotesWithHost }: ClusterState,
+  { pacemakerCompatible }: ClusterState,
   dependent: ResourceInstance,
   clone: ResourceInstance,
   colocation: Colocation,
@@ -67,7 +64,8 @@ export function promoteWithPromoted(
   const isSamePlace = (instance: ResourceInstance, node: NodeInstance): boolean => {
     const at = locationOf(instance);
     if (at === undefined) return false;
-    if (node.bundleNode && !promotesWithHost) return at === node;
+    // Pacemaker looks for the partner inside the bundle replica and never finds it; Holdfast looks on the host.
+    if (node.bundleNode && pacemakerCompatible) return at === node;
     return placeFor(at, colocation, instance) === placeFor(node, colocation, dependent);
   };
   const partner =

@@ -105,10 +105,10 @@ function banWhereTooBig(
 
 /**
  * Sum of what a set of resources needs. Members count once, whether or not their group is in the set, too; so do
- * containers, but to the reference the first one comes again with its bundle.
+ * containers.
  */
 function sumNeeds(
-  { placesBundlesOnce }: ClusterState,
+  { pacemakerCompatible }: ClusterState,
   resources: ReadonlySet<ResourceInstance>,
 ): Map<string, number> {
   const parts = new Set<ResourceInstance>();
@@ -118,7 +118,8 @@ function sumNeeds(
     const { size } = parts;
     addParts(resource, parts);
     const [first] = resource.isBundle ? instancesOf(resource) : [];
-    if (first?.assigned === false && parts.size === size && !placesBundlesOnce) again.push(first);
+    // Pacemaker counts the first container a second time with its bundle.
+    if (first?.assigned === false && parts.size === size && pacemakerCompatible) again.push(first);
   }
   const sum = new Map<string, number>();
   for (const part of [...parts, ...again]) {
@@ -178,7 +179,10 @@ function* mandatoryNeighbours(
 ): Generator<ResourceInstance, undefined> {
   if (resource.isGroup && resource.isCollocated) yield* resource.children;
   for (const colocation of colocationsOf(resource)) if (claimsRoom(colocation)) yield colocation.primary;
-  const dependents = state.sparesRoom ? colocationsWith(resource) : colocationsWith(resource, () => true);
+  // Pacemaker also counts the utilization of dependents with `influence=false`.
+  const dependents = state.pacemakerCompatible
+    ? colocationsWith(resource, () => true)
+    : colocationsWith(resource);
   for (const colocation of dependents) {
     // A resource that follows a clone has its own choice of instances.
     if (resource.isClone && !colocation.dependent.isClone) continue;

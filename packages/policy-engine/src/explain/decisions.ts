@@ -69,7 +69,8 @@ function resourceDecisions(state: ClusterState, resource: ResourceInstance): Dec
   let stop = find('stop', stopNode);
   if (stop === undefined && resource.stopUnexpected) stop = find('stop', undefined);
   const stops = resource.actionsByTask.get('stop') ?? [];
-  const told = state.decidesAsDone ? undefined : stops[0];
+  // Pacemaker reports every stop as blocked if the first one is; Holdfast reports each stop by itself.
+  const told = state.pacemakerCompatible ? stops[0] : undefined;
   const found = { resource, current, next, moving, start, stop, told };
   return resource.role === resource.nextRole ? sameRole(found, find) : otherRole(found, find);
 }

@@ -32,27 +32,21 @@ interface GraphContext {
   readonly dropped: ReadonlyMap<Action, ReadonlySet<Action>>;
 }
 
-/** Options for building a graph. */
-export interface GraphOptions {
-  readonly parametersOf: ParameterReader;
-  /** Let actions that depend on a start in progress wait for its end. */
-  readonly awaitStarts: boolean;
-  /** Members are told what they have to remember of copies. */
-  readonly rememberCopies: boolean;
-}
-
 /**
  * Turns the actions of a computation into a graph. Synapses come resource by resource, a group's own before those of
  * its members and a clone's own after those of its instances; then, together, what bundles have of their own and what
  * belongs to no resource. Within each the newest comes first. Inputs come by id.
  */
-export function buildGraph(state: ClusterState, options: GraphOptions): ActionGraph {
-  const { parametersOf, awaitStarts, rememberCopies } = options;
+export function buildGraph(state: ClusterState, parametersOf: ParameterReader): ActionGraph {
   const inGraph = memoize(belongsInGraph, state.actionId);
   breakLoadLoops(state, inGraph);
-  const waits = awaitStarts ? waitsForStarts(state, inGraph) : new Map<Action, number[]>();
+  // In Pacemaker's graph, dependents do not wait for a start that is already in progress (S7).
+  const waits = state.pacemakerCompatible ? new Map<Action, number[]>() : waitsForStarts(state, inGraph);
   const dropped = replaceOrdersAroundGuests(state, inGraph, waits);
-  const keptBy = rememberCopies ? remember((resource) => copyOptionsOf(state, resource)) : undefined;
+  // Pacemaker's graph does not carry the options that a node keeps for stopping an instance (rule 20).
+  const keptBy = state.pacemakerCompatible
+    ? undefined
+    : remember((resource) => copyOptionsOf(state, resource));
   const nameOf = remember(graphResource);
   const context = { state, inGraph, nameOf, parametersOf, keptBy, waits, dropped };
   const synapses: Synapse[] = [];

@@ -12,12 +12,8 @@ import { orderNeededMarks, orderProbes } from './order-probes.ts';
 import { OrderingResolver } from './update-action.ts';
 import { withholdUnsure } from './withhold-unsure.ts';
 
-/**
- * Turns orderings into relations between actions and resolves what they imply.
- *
- * @param options.withholdUnsure what needs a failed resource that is not managed does not start
- */
-export function applyOrderings(state: ClusterState, options: { readonly withholdUnsure: boolean }): void {
+/** Turns orderings into relations between actions and resolves what they imply. */
+export function applyOrderings(state: ClusterState): void {
   for (const order of state.orderings) connect(state, order);
   const resolver = new OrderingResolver(state);
   for (let i = state.actions.length - 1; i >= 0; i--)
@@ -26,7 +22,8 @@ export function applyOrderings(state: ClusterState, options: { readonly withhold
   // They are relations of actions now; of large clusters they are a tenth of what is kept.
   state.orderings.length = 0;
   for (let i = state.actions.length - 1; i >= 0; i--) resolver.update(state.actions[i] as Action);
-  if (options.withholdUnsure) withholdUnsure(state, resolver);
+  // Pacemaker treats a failed, unmanaged resource as active and starts its dependents (S7).
+  if (!state.pacemakerCompatible) withholdUnsure(state, resolver);
   judgeMarks(state);
   orderNeededMarks(stopMarks);
 }

@@ -211,7 +211,8 @@ export class OrderingResolver {
 
   /** True for a restart with or after a stop that cannot be: it would be due again in each transition. */
   #isVain(first: Action, firstFlags: number, then: Action): boolean {
-    if (!this.state.sparesVainRestarts || (firstFlags & ActionFlag.runnable) !== 0) return false;
+    // Pacemaker schedules such a restart; Holdfast does not.
+    if (this.state.pacemakerCompatible || (firstFlags & ActionFlag.runnable) !== 0) return false;
     return RESTARTING.has(then.task) && (first.task === 'stop' || first.task === 'stopped');
   }
 

@@ -82,46 +82,10 @@ export class ClusterState {
   readonly explained: boolean;
   /** True if scores are kept for output. */
   recordScores = true;
-  /** True if a copy that was demoted with old parameters restarts. */
-  comparesDemotions = false;
-  /** True if a loop of colocations does not lead into a bundle again. */
-  placesBundlesOnce = false;
-  /** True if the started members of a cloned group count as unpromoted also beside promoted ones. */
-  keepsHalfPromoted = false;
-  /** True if nothing but an operator ends a failure that blocks a resource. */
-  keepsBlocked = false;
-  /** True if promoted copies do not migrate alive. */
-  demotesToMove = false;
-  /** True if instances have a right to their places, whatever happened to them and whatever their nodes are worth. */
-  instancesStay = false;
-  /** True if what is active is not displaced by what must be apart from it. */
-  activeFirst = false;
-  /** True if what must not influence where something is claims no room there. */
-  sparesRoom = false;
-  /** True if nothing restarts for a stop that cannot be. */
-  sparesVainRestarts = false;
-  /** True if all members of an instance leave a node where it has no partner. */
-  leavesWhole = false;
-  /** True if nothing migrates alive to a remote or guest node before that is connected. */
-  awaitsConnections = false;
-  /** True if nothing of a bundle migrates alive. */
-  stopsContainers = false;
-  /** True if a monitor whose failure is forgotten runs again only where the resource stays. */
-  monitorsInPlace = false;
-  /** True if no instance is told of what cannot be. */
-  sparesVainNotices = false;
-  /** True if a changed device on a node that cannot be unfenced has no other one unfenced. */
-  sparesUnfencing = false;
-  /** True if decisions tell of all unfencing, and of each stop whether it can be itself. */
-  decidesAsDone = false;
-  /** True if no location lets anything into a replica of a bundle that is none of its own. */
-  closesReplicas = false;
-  /** True if what is inside a bundle may be promoted with a role of a clone on the host. */
-  promotesWithHost = false;
+  /** See `ComputeOptions.pacemakerCompatible`. */
+  readonly pacemakerCompatible: boolean;
   /** Operations of fencing that are done without being among the decisions. */
   readonly quietFencing = new Set<Action>();
-  /** True if the parameters of operations are compared as they were given to the agent. */
-  ownParameters = false;
   readonly scoreTables: ScoreTable[] = [];
   /** Failures found in the histories, in the order read. */
   readonly failedOperations: FailedOperation[] = [];
@@ -158,12 +122,14 @@ export class ClusterState {
     nowSeconds: number;
     quorate: boolean;
     explained?: boolean | undefined;
+    pacemakerCompatible?: boolean | undefined;
   }) {
     this.input = init.input;
     this.options = init.options;
     this.nowSeconds = init.nowSeconds;
     this.quorate = init.quorate;
     this.explained = init.explained ?? false;
+    this.pacemakerCompatible = init.pacemakerCompatible ?? false;
   }
 
   /** Notes the epoch second at which something changes by time alone. */

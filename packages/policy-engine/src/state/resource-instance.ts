@@ -81,8 +81,8 @@ export class ResourceInstance {
   allowMigrate = false;
   /** False for a group of which each member has a place of its own and nobody counts the first one's as the group's. */
   hasPlace = true;
-  /** Each of its colocations counts for a part that has some of its own; to the reference the first one does. */
-  hearsEach = false;
+  /** Copy of `ClusterState.pacemakerCompatible` for the colocation lists, which have no access to the state. */
+  pacemakerCompatible = false;
   fenceDevice = false;
   needs: 'nothing' | 'quorum' | 'fencing' | 'unfencing' = 'nothing';
   /** Not in the configuration any more, known by its history only. */

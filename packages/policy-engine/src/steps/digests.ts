@@ -30,7 +30,7 @@ export function actionDigest(attributes: Readonly<Record<string, string>>, inter
   return parameterDigest(parameters);
 }
 
-/** Parameters an operation is compared with: its own beside the resource's, or with `ownParameters` over them. */
+/** Parameters an operation is compared with: its own, and those of the resource. */
 function operationParameters(
   state: ClusterState,
   resource: ResourceInstance,
@@ -39,7 +39,8 @@ function operationParameters(
   const own = resourceParameters(state, resource, init.node);
   const config = findOperation(resource, init.task, init.intervalMs, true);
   if (config === undefined || config.definition.params.length === 0) return own;
-  const parameters = new Map<string, string>(state.ownParameters ? [] : own);
+  // Pacemaker lets the resource's value override the operation's, and then restarts the resource forever.
+  const parameters = new Map<string, string>(state.pacemakerCompatible ? own : []);
   const { references, baseRule } = state.context;
   const rule = { ...baseRule, nodeAttributes: init.node.attributes };
   evaluateBlocks(config.definition.params, rule, { references, into: parameters });

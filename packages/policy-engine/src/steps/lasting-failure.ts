@@ -6,8 +6,7 @@ import { expectedRc } from './expected-rc.ts';
 
 /**
  * True if an operation with on-fail=block is recorded to have failed on a node: that stays until an operator clears it,
- * whatever the failure timeout. While the reference reads a history it asks so of one record at a time, and an earlier
- * failure may be over. It never knows an instance by another name than that in the configuration.
+ * whatever the failure timeout.
  */
 export function hasLastingFailure(
   state: ClusterState,
@@ -20,9 +19,10 @@ export function hasLastingFailure(
   );
   if (blocking.length === 0) return false;
   const { historyId, configured } = resource;
-  if (!state.keepsBlocked && historyId !== configured.id) return false;
+  // Pacemaker lets the failure expire for an instance of a unique clone, or after an earlier failure.
+  if (state.pacemakerCompatible && historyId !== configured.id) return false;
   const failed =
-    state.keepsBlocked || record === undefined ? keptFailures(node, historyId) : keptOf([record]);
+    !state.pacemakerCompatible || record === undefined ? keptFailures(node, historyId) : keptOf([record]);
   return blocking.some(({ name, intervalMs }) => failed.has(`${name} ${intervalMs}`));
 }
 

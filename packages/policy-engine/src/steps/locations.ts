@@ -22,7 +22,10 @@ export function addLocation(
     role: init.role ?? Role.unknown,
     discovery: init.discovery ?? Discovery.always,
     nodes: init.nodes
-      .filter(({ node }) => !state.closesReplicas || !node.bundleNode || isInside(init.resource, init.role))
+      // Pacemaker lets node health or a rule for all nodes place unrelated resources in a bundle replica.
+      .filter(
+        ({ node }) => state.pacemakerCompatible || !node.bundleNode || isInside(init.resource, init.role),
+      )
       .map(({ node, score }) => ({ index: node.index, score })),
   };
   // Also if its rule holds on no node: then the resource may be nowhere.

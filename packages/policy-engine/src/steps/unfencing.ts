@@ -31,7 +31,9 @@ export function addUnfencingDigests(
     const digest = compareFenceDigest(state, device, node);
     if (digest.changed && isPossible) {
       action.flags &= ~ActionFlag.optional;
-      if (!state.decidesAsDone && action.meta.get('stonith_action') === 'on') state.quietFencing.add(action);
+      // Pacemaker omits this unfencing from the transition summary.
+      if (state.pacemakerCompatible && action.meta.get('stonith_action') === 'on')
+        state.quietFencing.add(action);
       action.reason = 'fencing device definition changed';
     }
     all += `${device.id}:${device.agent}:${digest.all},`;

@@ -38,6 +38,7 @@ export function unpackCluster(input: ClusterInformation, options: ComputeOptions
     nowSeconds,
     quorate: isTrue(input.header['have-quorum']),
     explained: options.explain,
+    pacemakerCompatible: options.pacemakerCompatible,
   });
   const context: UnpackContext = {
     state,
@@ -48,19 +49,12 @@ export function unpackCluster(input: ClusterInformation, options: ComputeOptions
     replicaCounts: new Map(),
     baseRule: { ...rule, nextChange: (seconds) => state.recheckBy(seconds) },
     histories: new HistoryIndex(),
-    finishesMigrations: options.finishesMigrations ?? false,
-    unseenNodesApart: options.unseenNodesApart ?? false,
-    countsSeparateMembers: options.countsSeparateMembers ?? false,
-    membersAlike: options.membersAlike ?? false,
-    hearsEach: options.hearsEach ?? false,
-    fencingWhenOn: options.fencingWhenOn ?? false,
     stopNeeded: [],
     removedFillers: [],
     resourcesById: new Map(),
     resourcesIndexed: 0,
   };
   state.context = context;
-  state.keepsBlocked = options.keepsBlocked ?? false;
   if (recheckAt > 0) state.recheckBy(recheckAt);
   if (clusterOptions.haveWatchdog) state.haveFenceDevice = true;
   state.haveUnfencing = configuresUnfencing(configuration);

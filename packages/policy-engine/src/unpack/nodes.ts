@@ -37,7 +37,8 @@ export function unpackNodes(context: UnpackContext): void {
   for (const plan of planned) {
     const node = new NodeInstance({ index: state.nodes.length, ...plan });
     node.bundleNode = plan.bundle;
-    if (context.unseenNodesApart) node.place = node.name;
+    // For colocations, Pacemaker treats all remote nodes that it has never seen as one node.
+    if (!state.pacemakerCompatible) node.place = node.name;
     if (plan.bundle) state.haveBundleNodes = true;
     if (plan.bundle) node.baseScore = -1_000_000;
     else node.baseScore = scoreOr(plan.configured?.score, 0);

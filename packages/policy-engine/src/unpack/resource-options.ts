@@ -123,7 +123,8 @@ function readNeeds(
   const { options, haveUnfencing } = context.state;
   let value = text?.toLowerCase();
   if (value === 'unfencing' && resource.fenceDevice) value = 'quorum';
-  const isVoid = value === 'unfencing' || (value === 'fencing' && context.fencingWhenOn);
+  // Pacemaker keeps `requires=fencing` when fencing is disabled; Holdfast reads it as `quorum`.
+  const isVoid = value === 'unfencing' || (value === 'fencing' && !context.state.pacemakerCompatible);
   if (isVoid && !options.fencingEnabled) value = 'quorum';
   switch (value) {
     case 'nothing':

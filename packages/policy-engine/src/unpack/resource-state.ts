@@ -208,9 +208,10 @@ function addNodePriority(resource: ResourceInstance, node: NodeInstance, failed:
 }
 
 /** Active on more than one node. Those that are lost count only if it needs fencing. */
-function isMultiplyActive({ finishesMigrations }: UnpackContext, resource: ResourceInstance): boolean {
+function isMultiplyActive({ state }: UnpackContext, resource: ResourceInstance): boolean {
   const { needs, runningOn } = resource;
-  if (runningOn.length < 2 || (finishesMigrations && isMidMigration(resource))) return false;
+  // Pacemaker applies `multiple-active` to a half-finished live migration; Holdfast completes the migration.
+  if (runningOn.length < 2 || (!state.pacemakerCompatible && isMidMigration(resource))) return false;
   if (needs === 'fencing' || needs === 'unfencing') return true;
   return runningOn.filter(({ online, unclean }) => online && !unclean).length > 1;
 }

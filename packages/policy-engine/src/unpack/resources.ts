@@ -75,7 +75,7 @@ export function createInstance(
     parent: init.parent,
     nodeCount: state.nodes.length,
   });
-  resource.hearsEach = context.hearsEach;
+  resource.pacemakerCompatible = state.pacemakerCompatible;
   if (state.explained) resource.allowed.journal = new ScoreJournal();
   state.allResources.push(resource);
   return resource;
@@ -132,7 +132,8 @@ function unpackGroup(
 ): ResourceInstance {
   const group = createInstance(context, { kind: 'group', configured, parent, number });
   readMeta(context, group, configured.meta);
-  group.hasPlace = group.isCollocated || context.countsSeparateMembers;
+  // Pacemaker does not count a cloned group with `collocated=false` towards the limits of the clone.
+  group.hasPlace = group.isCollocated || !context.state.pacemakerCompatible;
   readResourceOptions(context, group);
   if (number !== undefined) nameInHistory(group, configured.id);
   for (const member of configured.members) {
@@ -177,7 +178,8 @@ function unpackClone(
     choosingRoles: false,
     colocationsMerged: false,
     notifications: [],
-    apart: anonymousOnly && !context.membersAlike ? (saysUnique ? 'last' : 'first') : undefined,
+    // In a unique clone of a group with mixed agents, Pacemaker keeps the members of one instance unique.
+    apart: anonymousOnly && context.state.pacemakerCompatible ? (saysUnique ? 'last' : 'first') : undefined,
   };
   readResourceOptions(context, clone);
   // Even a clone without instances needs one to know its agent by; it never runs.

@@ -16,18 +16,6 @@ export interface UnpackContext extends EvaluationContext {
   /** Nodes that exist so far: a clone's default size counts only those created before it. */
   nodesSeen: number;
   readonly histories: HistoryIndex;
-  /** A live migration half done does not count as active in two places. */
-  readonly finishesMigrations: boolean;
-  /** Remote nodes that were never seen are no common place. */
-  readonly unseenNodesApart: boolean;
-  /** A group whose members have places of their own is where its first one is. */
-  readonly countsSeparateMembers: boolean;
-  /** Where one member of a cloned group cannot have instances that differ, none has. */
-  readonly membersAlike: boolean;
-  /** Of several resources that are placed with a bundle or group each is heard. */
-  readonly hearsEach: boolean;
-  /** Where fencing is off, a resource that requires it needs a quorum only. */
-  readonly fencingWhenOn: boolean;
   /** Containers to stop because a connection into them failed. */
   readonly stopNeeded: ResourceInstance[];
   /**

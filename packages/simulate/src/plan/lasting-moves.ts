@@ -4,7 +4,6 @@ import {
   computeTransition,
   type Decision,
   type PolicyResult,
-  RUNNING_CLUSTER,
 } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
 import { playGraph } from '../playback/play-graph.ts';
@@ -26,9 +25,11 @@ const REASON = 'the next plans would undo it';
  */
 export function computeLasting(
   input: ClusterInformation,
-  options: ComputeOptions = RUNNING_CLUSTER,
+  options: ComputeOptions = { explain: true, scores: false },
 ): PolicyResult {
   const result = computeTransition(input, options);
+  // Pacemaker does not look ahead, and moves such resources in every transition.
+  if (options.pacemakerCompatible) return result;
   return mayBeUndone(result.decisions) && isUndone(input, result, options) ? new HeldBack(result) : result;
 }
 

@@ -5,7 +5,6 @@ import {
   isPromotable,
   type PolicyResult,
   Role,
-  RUNNING_CLUSTER,
 } from '@holdfast/policy-engine';
 import { printedId } from '../output/primitive-line.ts';
 import { playGraph } from '../playback/play-graph.ts';
@@ -62,7 +61,7 @@ export function* settling(
   let information = input;
   let first: PolicyResult | undefined;
   for (let round = 1; ; round++) {
-    const result = computeLasting(information, { ...RUNNING_CLUSTER, explain: false, nowSeconds });
+    const result = computeLasting(information, { scores: false, nowSeconds });
     first ??= result;
     decisions.push(...result.decisions);
     const isDone = result.graph.synapses.every(({ action }) => action.kind === 'pseudo');

@@ -1,14 +1,12 @@
 import { formatActionGraph, formatCib, parseCib } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
-import * as policy from '@holdfast/policy-engine';
-import { effectiveTime, formatDecisions, type PolicyFunctions, simulateDocument } from '@holdfast/simulate';
+import { computeTransition } from '@holdfast/policy-engine';
+import { effectiveTime, formatDecisions, simulateDocument } from '@holdfast/simulate';
 import type { CaseOutput } from '../case-files.ts';
 import { differenceOf, factsOf, type Level, type LevelDifference } from '../levels.ts';
 import { withoutDropped } from './dropped-settings.ts';
 import { inOlderWords } from './older-words.ts';
 import type { ReferenceSimulator } from './reference-simulator.ts';
-
-const engine = policy as unknown as PolicyFunctions;
 
 /**
  * The document our simulator gets; the reference gets the same in older words. By older feature sets, or none, fail
@@ -46,7 +44,10 @@ export function compareAhead(
     const expected = answers[index];
     if (expected === undefined) return 'refused';
     const input = parseCib(documentOf(cluster));
-    const { decisions, graph } = policy.computeTransition(input, { nowSeconds: effectiveTime(input, {}) });
+    const { decisions, graph } = computeTransition(input, {
+      nowSeconds: effectiveTime(input, {}),
+      pacemakerCompatible: true,
+    });
     const actual = { summary: formatDecisions(decisions), graph: formatActionGraph(graph), scores: '' };
     const differs = levels.some((level) => {
       const { missing, extra } = differenceOf(expected, actual, level);
@@ -68,7 +69,7 @@ export function compareCluster(
 ): Comparison[] | 'refused' {
   const expected = reference.run(uncheckedDocumentOf(cluster));
   if (expected === undefined) return 'refused';
-  const actual: CaseOutput = simulateDocument(documentOf(cluster), engine);
+  const actual: CaseOutput = simulateDocument(documentOf(cluster), { pacemakerCompatible: true });
   const compared = levels.map((level) => ({
     level,
     difference: differenceOf(expected, actual, level),

@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import type { ClusterInformation } from '@holdfast/model';
-import { type ComputeOptions, computeTransition, RUNNING_CLUSTER } from '@holdfast/policy-engine';
+import type { ComputeOptions } from '@holdfast/policy-engine';
 import { computeLasting } from '@holdfast/simulate';
 import { generateCluster } from './generate-cluster.ts';
 import { plansWithoutEnd } from './plans-without-end.ts';
@@ -20,10 +20,8 @@ const { values } = parseArgs({
 
 const first = Number(values.seed);
 const count = Number(values.count);
-const compute = values.reference
-  ? computeTransition
-  : (input: ClusterInformation, options: ComputeOptions) =>
-      computeLasting(input, { ...RUNNING_CLUSTER, ...options });
+const compute = (input: ClusterInformation, options: ComputeOptions) =>
+  computeLasting(input, { ...options, scores: false, pacemakerCompatible: values.reference });
 let restless = 0;
 for (let seed = first; seed < first + count; seed++) {
   const plans = plansWithoutEnd(generateCluster(seed), compute);

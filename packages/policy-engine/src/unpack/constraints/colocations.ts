@@ -93,7 +93,7 @@ function unpackSets(
     // "listed" turns the chain around: each member is placed with the one after it.
     const listed = own > 0 && (set.attributes.ordering ?? 'group') !== 'group';
     const chain = listed ? { ...side, resources: [...side.resources].reverse() } : side;
-    if (side.sequential) unpackSequential(state, resources, constraint, chain, own);
+    if (side.sequential) unpackSequential(state, constraint, chain, own);
     if (last !== undefined && score !== 0) connect(state, constraint, last, side, score);
     last = side;
   }
@@ -119,7 +119,6 @@ function sideOf(
 
 function unpackSequential(
   state: ClusterState,
-  { namesOfCloned }: ConstraintResources,
   constraint: ColocationConstraint,
   side: Side,
   score: number,
@@ -129,11 +128,11 @@ function unpackSequential(
   countPairs(state, constraint.id, score > 0 ? length : (length * length) / 2);
   side.resources.forEach((dependent, position) => {
     const first = score > 0 ? Math.max(0, position - 1) : 0;
-    // Where a clone goes by the name of what is cloned it is kept away from the later ones, too. The reference does not
-    // know it by that name, and keeps it away even from itself.
+    // Where a clone goes by the name of what is cloned it is kept away from the later ones, too.
     const isAlias = score < 0 && side.names[position] !== dependent.id;
     for (const primary of side.resources.slice(first, isAlias ? length : position)) {
-      if (primary === dependent && (!isAlias || namesOfCloned)) continue;
+      // Pacemaker does not recognize the clone by that name and anti-colocates it with itself.
+      if (primary === dependent && (!isAlias || !state.pacemakerCompatible)) continue;
       add(state, constraint, { dependent, primary, dependentRole: side.role, primaryRole: side.role, score });
     }
   });

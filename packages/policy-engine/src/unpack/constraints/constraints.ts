@@ -8,11 +8,8 @@ import { unpackOrder } from './orders.ts';
 import { unpackTicketConstraint } from './ticket-constraints.ts';
 
 /** Turns the configured constraints into locations, colocations, orderings and ticket dependencies. */
-export function unpackConstraints(
-  state: ClusterState,
-  options: { readonly namesOfCloned: boolean; readonly attributesOfTagged: boolean },
-): void {
-  const resources = new ConstraintResources(state, options);
+export function unpackConstraints(state: ClusterState): void {
+  const resources = new ConstraintResources(state);
   for (const constraint of state.input.configuration.constraints) {
     if (!isInEffect(state, constraint)) continue;
     switch (constraint.kind) {
@@ -23,7 +20,8 @@ export function unpackConstraints(
         unpackColocation(
           state,
           resources,
-          options.attributesOfTagged ? constraint : withoutTagged(resources, constraint),
+          // Pacemaker ignores `node-attribute` in a colocation that names a tag or a template.
+          state.pacemakerCompatible ? withoutTagged(resources, constraint) : constraint,
         );
         break;
       case 'order':

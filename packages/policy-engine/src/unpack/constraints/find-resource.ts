@@ -7,24 +7,19 @@ export class ConstraintResources {
   readonly #byId = new Map<string, ResourceInstance>();
   readonly #lists = new Map<string, string[]>();
   readonly #cloned = new Set<string>();
-  /** The name of what is cloned always stands for the clone. */
-  readonly namesOfCloned: boolean;
 
   /**
    * Indexes the resources by name. A cloned resource has no name of its own: its instances are known by their numbers,
-   * and constraints name the clone. The name does stand for the whole clone once an anonymous instance has a history
-   * under it, as agents run under it.
-   *
-   * @param options.namesOfCloned it always does, so that nothing changes with the first history
+   * and constraints name the clone. The id of the cloned resource also refers to the whole clone.
    */
-  constructor(state: ClusterState, options: { readonly namesOfCloned: boolean }) {
-    this.namesOfCloned = options.namesOfCloned;
+  constructor(state: ClusterState) {
     for (const resource of state.allResources) {
       if (!this.#byId.has(resource.id)) this.#byId.set(resource.id, resource);
       const configured = resource.configured.id;
       if (configured === resource.id || this.#byId.has(configured)) continue;
       const known = resource.historyKnown && resource.historyId === configured;
-      if (known || options.namesOfCloned) this.#byId.set(configured, resource.top());
+      // Pacemaker resolves that id only once an anonymous instance has a history under it.
+      if (known || !state.pacemakerCompatible) this.#byId.set(configured, resource.top());
       else this.#cloned.add(configured);
     }
     for (const id of this.#byId.keys()) this.#cloned.delete(id);

@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseCib } from '@holdfast/formats';
+import { computeLasting, effectiveTime, formatDecisions } from '@holdfast/simulate';
+import { expect, it } from 'vitest';
+import { CASE_FOLDERS, listCases, readInput, type SchedulerCase } from './case-files.ts';
+import { timeOf } from './results.ts';
+
+/** By folder and case, the deliberate difference from Pacemaker that changes the decisions. */
+const DIFFERENCES: Record<string, Record<string, string>> = JSON.parse(
+  readFileSync(join(import.meta.dirname, 'mode-differences.json'), 'utf8'),
+);
+
+function isDecidedDifferently(test: SchedulerCase): boolean {
+  const input = parseCib(readInput(test));
+  const nowSeconds = effectiveTime(input, timeOf(test));
+  const summary = (pacemakerCompatible: boolean): string =>
+    formatDecisions(computeLasting(input, { nowSeconds, scores: false, pacemakerCompatible }).decisions);
+  return summary(false) !== summary(true);
+}
+
+for (const folder of CASE_FOLDERS) {
+  const cases = listCases(folder);
+  it.skipIf(cases === undefined)(
+    `Holdfast and Pacemaker decide differently in exactly the listed cases of ${folder}`,
+    { timeout: 300_000 },
+    () => {
+      const differing = (cases ?? []).filter(isDecidedDifferently).map(({ name }) => name);
+      expect(differing.sort()).toEqual(Object.keys(DIFFERENCES[folder] ?? {}).sort());
+    },
+  );
+}
