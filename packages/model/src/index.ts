@@ -43,6 +43,7 @@ export { Pattern } from './pattern/pattern.ts';
 export * from './pool/pool-problem.ts';
 export * from './pool/pool-server.ts';
 export * from './pool/pool-state.ts';
+export type * from './pool/pool-state-types.ts';
 export * from './replication/acknowledgement.ts';
 export * from './replication/choose-copy.ts';
 export * from './replication/copy-report.ts';

@@ -1,6 +1,6 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { parseTime } from '@holdfast/policy-engine';
-import type { SimulateOptions } from './simulate.ts';
+import type { SimulateOptions } from './simulation.ts';
 
 /** `now`, else the input's execution date, else the fallback; epoch seconds. */
 export function effectiveTime(input: ClusterInformation, options: SimulateOptions): number {

@@ -7,7 +7,8 @@ export { formatModification, type Modification } from './events/modification.ts'
 export { type OperationSpec, parseOperationSpec } from './events/operation-spec.ts';
 export { StatusEditor } from './events/status-editor.ts';
 export * from './output/index.ts';
-export { type IdleResource, idleAfter } from './plan/idle-after.ts';
+export type { IdleResource } from './plan/causes-first.ts';
+export { idleAfter } from './plan/idle-after.ts';
 export { computeLasting } from './plan/lasting-moves.ts';
 export { eventualAction, pendingAction } from './plan/lasting-state.ts';
 export { lossesIn } from './plan/loss-of.ts';
@@ -20,12 +21,6 @@ export { type PlaybackResult, playGraph } from './playback/play-graph.ts';
 export { simulationToJson } from './report/simulation-json.ts';
 export { formatReport, type ReportOptions } from './report/simulation-report.ts';
 export { formatReportXml } from './report/simulation-xml.ts';
-export {
-  formatSimulation,
-  type SimulateOptions,
-  type Simulation,
-  type SimulationTexts,
-  simulate,
-  simulateDocument,
-} from './simulate.ts';
+export { formatSimulation, type SimulationTexts, simulate, simulateDocument } from './simulate.ts';
 export { type SimulationOutcome, type SimulationQuestion, simulateEvents } from './simulate-events.ts';
+export type { SimulateOptions, Simulation } from './simulation.ts';

@@ -4,7 +4,8 @@ import { parseOperationSpec } from './events/operation-spec.ts';
 import type { PlannedFailure } from './playback/execute-action.ts';
 import { formatReport, type ReportOptions } from './report/simulation-report.ts';
 import { formatReportXml } from './report/simulation-xml.ts';
-import { type SimulateOptions, type Simulation, simulate } from './simulate.ts';
+import { simulate } from './simulate.ts';
+import type { SimulateOptions, Simulation } from './simulation.ts';
 
 /** Events that are imagined of a cluster, and what the report shall show of it. */
 export interface SimulationQuestion extends Omit<ReportOptions, 'modifications'> {

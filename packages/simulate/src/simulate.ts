@@ -1,35 +1,12 @@
 import { formatActionGraph, parseCib } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
-import { type ClusterState, type PolicyResult, unpackCluster } from '@holdfast/policy-engine';
+import { unpackCluster } from '@holdfast/policy-engine';
 import { effectiveTime } from './effective-time.ts';
 import { formatDot, formatScores } from './output/index.ts';
 import { computeLasting } from './plan/lasting-moves.ts';
-import type { PlannedFailure } from './playback/execute-action.ts';
-import { type PlaybackResult, playGraph } from './playback/play-graph.ts';
+import { playGraph } from './playback/play-graph.ts';
 import { formatReport } from './report/simulation-report.ts';
-
-/** The time at which a simulation takes place, and what fails in it. */
-export interface SimulateOptions {
-  /** Effective time as text (`-t`). @default the input's `execution-date` */
-  readonly now?: string;
-  /** Epoch seconds if neither `now` nor the input gives a time. @default 0 */
-  readonly fallbackSeconds?: number;
-  /** Operations that fail during playback. */
-  readonly failures?: readonly PlannedFailure[];
-  /** Decide as Pacemaker does, not as a Holdfast cluster does. @default false */
-  readonly pacemakerCompatible?: boolean;
-}
-
-/** Everything one simulation found out. */
-export interface Simulation {
-  readonly input: ClusterInformation;
-  readonly nowSeconds: number;
-  /** The status before anything was decided. */
-  readonly current: ClusterState;
-  readonly result: PolicyResult;
-  readonly playback: PlaybackResult;
-  readonly revised: ClusterState;
-}
+import type { SimulateOptions, Simulation } from './simulation.ts';
 
 /** Decides, plays the decisions back, and reads the outcome. Pure: the same input gives the same outcome. */
 export function simulate(input: ClusterInformation, options: SimulateOptions = {}): Simulation {

@@ -1,4 +1,4 @@
-import type { PoolServerState, PoolState } from './pool-state.ts';
+import type { PoolServerState, PoolState } from './pool-state-types.ts';
 
 /** Beginning of the short form. */
 export const SHORT = '2;';

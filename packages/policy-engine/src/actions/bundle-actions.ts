@@ -1,8 +1,7 @@
-import { instancesOf } from '../assign/compatible-instance.ts';
+import { instancesOf } from '../assign/instance-placement.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { createStartStop } from './clone-actions.ts';
-import { createActions } from './create-actions.ts';
+import { createCloneActions, createStartStop } from './clone-actions.ts';
 import { createMark } from './group-actions.ts';
 import { createPrimitiveActions } from './primitive-actions.ts';
 
@@ -14,7 +13,7 @@ export function createBundleActions(state: ClusterState, bundle: ResourceInstanc
   createStartStop(state, bundle, instancesOf(bundle));
   const child = bundle.bundle?.child;
   if (child === undefined) return;
-  createActions(state, child);
+  createCloneActions(state, child);
   if (!child.promotable) return;
   for (const [task, end] of [
     ['promote', 'promoted'],

@@ -1,16 +1,19 @@
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { createActions } from './create-actions.ts';
-import { createMark } from './group-actions.ts';
+import { createGroupActions, createMark } from './group-actions.ts';
 import { createPromotionMarks, createStartStopMarks } from './notifications.ts';
+import { createPrimitiveActions } from './primitive-actions.ts';
 
 /**
  * A clone's start and stop are marks: needed if any instance starts or stops, runnable if one can. Promotable
  * clones have the same for promote and demote.
  */
 export function createCloneActions(state: ClusterState, clone: ResourceInstance): void {
-  for (const instance of clone.children) createActions(state, instance);
+  for (const instance of clone.children) {
+    if (instance.isGroup) createGroupActions(state, instance);
+    else createPrimitiveActions(state, instance);
+  }
   createStartStop(state, clone, clone.children);
   createStartStopMarks(state, clone);
   if (clone.promotable) createPromotableActions(state, clone);

@@ -1,5 +1,5 @@
-import { instancesOf } from '../assign/compatible-instance.ts';
-import { compareAsText } from '../assign/primitive.ts';
+import { instancesOf } from '../assign/instance-placement.ts';
+import { compareAsText } from '../assign/sort-nodes.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { Notification } from '../state/clone-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

@@ -1,4 +1,4 @@
-import { locationOf } from '../assign/clone-colocation.ts';
+import { locationOf } from '../assign/instance-placement.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { instanceNumber } from '../state/instance-number.ts';

@@ -8,6 +8,17 @@ import { setNextRole } from '../steps/set-next-role.ts';
 import { consumeCapacity, releaseCapacity } from './utilization.ts';
 
 /**
+ * Assigns a resource of any kind and returns its node. Colocations make the kinds mutually recursive, so `assign.ts`
+ * passes its dispatcher to each of them.
+ */
+export type Assign = (
+  state: ClusterState,
+  resource: ResourceInstance,
+  prefer: NodeInstance | undefined,
+  stopIfFail: boolean,
+) => NodeInstance | undefined;
+
+/**
  * Gives a resource (everything inside it) a node, or takes it away. Without `force` an unavailable or banned
  * node means no node. Without a node and with `stopIfFail` the resource will be stopped.
  */

@@ -19,19 +19,19 @@ export function assignResources(state: ClusterState): void {
   if (state.haveRemoteNodes) {
     for (const resource of state.resources) {
       if (!resource.isRemoteConnection) continue;
-      assignLongChain(state, resource);
+      assignLongChain(state, assign, resource);
       assign(state, resource, resource.partialMigrationTarget, true);
     }
   }
   for (const resource of state.resources) {
     if (resource.isRemoteConnection) continue;
-    assignLongChain(state, resource);
+    assignLongChain(state, assign, resource);
     assign(state, resource, undefined, true);
   }
 }
 
 /** Assigns one resource of any kind; the node it (or its first member) got. */
-export function assign(
+function assign(
   state: ClusterState,
   resource: ResourceInstance,
   prefer: NodeInstance | undefined,
@@ -39,12 +39,12 @@ export function assign(
 ): NodeInstance | undefined {
   switch (resource.kind) {
     case 'primitive':
-      return assignPrimitive(state, resource, prefer, stopIfFail);
+      return assignPrimitive(state, assign, resource, prefer, stopIfFail);
     case 'group':
-      return assignGroup(state, resource, prefer, stopIfFail);
+      return assignGroup(state, assign, resource, prefer, stopIfFail);
     case 'clone':
-      return assignClone(state, resource, stopIfFail);
+      return assignClone(state, assign, resource, stopIfFail);
     case 'bundle':
-      return assignBundle(state, resource, stopIfFail);
+      return assignBundle(state, assign, resource, stopIfFail);
   }
 }

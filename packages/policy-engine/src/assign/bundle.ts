@@ -6,10 +6,10 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { addColocation } from '../steps/add-colocation.ts';
 import { mergeSort } from '../steps/merge-sort.ts';
-import { assign } from './assign.ts';
+import type { Assign } from './assign-state.ts';
 import { recordScores } from './assign-state.ts';
-import { instancesOf } from './compatible-instance.ts';
 import { instanceComparison } from './instance-order.ts';
+import { instancesOf } from './instance-placement.ts';
 import { assignInstances } from './instances.ts';
 import { assignPrimitive } from './primitive.ts';
 
@@ -17,7 +17,12 @@ import { assignPrimitive } from './primitive.ts';
  * Assigns a bundle: first the containers, like instances of a clone, so that the hosts are known; then address
  * and connection of each replica; then what is inside, each instance to its own replica.
  */
-export function assignBundle(state: ClusterState, bundle: ResourceInstance, stopIfFail: boolean): undefined {
+export function assignBundle(
+  state: ClusterState,
+  assign: Assign,
+  bundle: ResourceInstance,
+  stopIfFail: boolean,
+): undefined {
   const data = bundle.bundle;
   // In a colocation loop Pacemaker assigns the bundle again, so that its containers can swap nodes forever.
   if (data === undefined || (bundle.assigning && !state.pacemakerCompatible)) return undefined;
@@ -26,11 +31,11 @@ export function assignBundle(state: ClusterState, bundle: ResourceInstance, stop
   if (bundle.assigned && (isPlaced || !state.pacemakerCompatible)) return undefined;
   bundle.assigning = true;
   const containers = mergeSort(instancesOf(bundle), instanceComparison(state));
-  assignInstances(state, bundle, containers, {
+  assignInstances(state, assign, bundle, containers, {
     maxTotal: data.replicas.length,
     maxPerNode: data.replicasPerHost,
   });
-  for (const replica of data.replicas) assignReplica(state, replica, stopIfFail);
+  for (const replica of data.replicas) assignReplica(state, assign, replica, stopIfFail);
   const { child } = data;
   if (child !== undefined) {
     const own = new Set(data.replicas.map(({ node }) => node));
@@ -44,9 +49,14 @@ export function assignBundle(state: ClusterState, bundle: ResourceInstance, stop
   return undefined;
 }
 
-function assignReplica(state: ClusterState, replica: ReplicaState, stopIfFail: boolean): void {
+function assignReplica(
+  state: ClusterState,
+  assign: Assign,
+  replica: ReplicaState,
+  stopIfFail: boolean,
+): void {
   const { ip, remote, child, container } = replica;
-  if (ip !== undefined) assignPrimitive(state, ip, undefined, stopIfFail);
+  if (ip !== undefined) assignPrimitive(state, assign, ip, undefined, stopIfFail);
   if (remote !== undefined) {
     const host = container?.assignedTo;
     if (host?.kind === 'remote' && host.connection !== undefined) {
@@ -63,7 +73,7 @@ function assignReplica(state: ClusterState, replica: ReplicaState, stopIfFail: b
         internal: true,
       });
     }
-    assignPrimitive(state, remote, undefined, stopIfFail);
+    assignPrimitive(state, assign, remote, undefined, stopIfFail);
   }
   if (child === undefined) return;
   for (const node of state.nodes) {

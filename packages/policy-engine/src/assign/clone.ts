@@ -1,7 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { mergeSort } from '../steps/merge-sort.ts';
-import { assign } from './assign.ts';
+import type { Assign } from './assign-state.ts';
 import { recordScores } from './assign-state.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { addDependentScores } from './colocation-scores.ts';
@@ -10,7 +10,12 @@ import { assignInstances } from './instances.ts';
 import { addPromotionScores, chooseRoles } from './promotable.ts';
 
 /** Assigns a clone: what it is placed with first, then its instances, then (promotable) their roles. */
-export function assignClone(state: ClusterState, clone: ResourceInstance, stopIfFail: boolean): undefined {
+export function assignClone(
+  state: ClusterState,
+  assign: Assign,
+  clone: ResourceInstance,
+  stopIfFail: boolean,
+): undefined {
   if (clone.assigned || clone.assigning) return undefined;
   clone.assigning = true;
   if (clone.promotable) addPromotionScores(state, clone);
@@ -18,7 +23,7 @@ export function assignClone(state: ClusterState, clone: ResourceInstance, stopIf
   for (const colocation of colocationsWith(clone)) addDependentScores(state, colocation, clone);
   recordScores(state, clone, 'pcmk__clone_assign');
   clone.children = mergeSort(clone.children, instanceComparison(state));
-  assignInstances(state, clone, clone.children, {
+  assignInstances(state, assign, clone, clone.children, {
     maxTotal: clone.clone?.max ?? 0,
     maxPerNode: clone.clone?.nodeMax ?? 1,
   });

@@ -6,8 +6,8 @@ import type { NodeTable } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { anyAvailable, isAvailable } from '../steps/node-available.ts';
-import { placeFor } from './colocation.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
+import { placeFor } from './colocation-nodes.ts';
 
 /*
  * Wishes of dependents, added to the scores of the resource they are placed with.

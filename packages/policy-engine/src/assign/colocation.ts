@@ -5,8 +5,11 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { anyAvailable } from '../steps/node-available.ts';
-import { applyWithBundle } from './bundle-colocation.ts';
-import { applyWithClone, locationOf } from './clone-colocation.ts';
+import { assignTo } from './assign-state.ts';
+import { hostOf, intersectNodes, placeFor, samePlace } from './colocation-nodes.ts';
+import { compatibleInstance, instanceOn } from './compatible-instance.ts';
+import { homeOf, isBlocked, locationOf } from './instance-placement.ts';
+import { placeWithPromoted, promoteWithPromoted } from './promoted-colocation.ts';
 
 /*
  * Colocation, once the primary has its node.
@@ -110,49 +113,6 @@ function applyWithPrimitive(
   }
 }
 
-/** The value by which two nodes count as one place. */
-export function placeOf(node: NodeInstance, colocation: Colocation | undefined): string | undefined {
-  const attribute = colocation?.nodeAttribute;
-  return attribute === undefined ? node.place : node.attributes.get(attribute);
-}
-
-/**
- * The same, for a resource whose attributes may live on the host of its container. What is inside a bundle is where its
- * container is. For anything else a replica is no such place, even where the configuration lists it as a node.
- */
-export function placeFor(
-  node: NodeInstance,
-  colocation: Colocation | undefined,
-  resource: ResourceInstance,
-): string | undefined {
-  const isOnHost =
-    (node.bundleNode && isInside(resource)) || (node.isGuest && keepsAttributesOnHost(resource));
-  if (!isOnHost) return placeOf(node, colocation);
-  const host = hostOf(node);
-  return host === undefined ? undefined : placeOf(host, colocation);
-}
-
-/** True if it says so itself, or what is inside the bundle to which it belongs does. */
-function keepsAttributesOnHost({ meta, replica }: ResourceInstance): boolean {
-  const target =
-    meta.get('container-attribute-target') ?? replica?.child?.meta.get('container-attribute-target');
-  return target === 'host';
-}
-
-/** True for the resource inside a bundle, and for its instances. */
-function isInside(resource: ResourceInstance): boolean {
-  return resource.top() === resource.top(true).bundle?.child;
-}
-
-/** The node a guest node is going to live on, as far as that is known. */
-export function hostOf(node: NodeInstance): NodeInstance | undefined {
-  return node.connection?.launcher?.assignedTo;
-}
-
-export function samePlace(a: string | undefined, b: string | undefined): boolean {
-  return a === b || (a !== undefined && b !== undefined && a.toLowerCase() === b.toLowerCase());
-}
-
 function applyToScores(
   state: ClusterState,
   dependent: ResourceInstance,
@@ -202,24 +162,144 @@ function applyToPriority(
   if (first !== undefined) first.priority = addScores(first.priority, added);
 }
 
-/**
- * Bans the dependent from all nodes but the given ones; optionally adds the scores found there. Where the primary is
- * against its wish (it is not managed), only its being there counts. Unlike elsewhere it has to be the same node,
- * whatever node attribute the colocation names.
+/*
+ * Colocation with a clone.
+ *
+ * - With a role of a promotable clone: see promoted-colocation.
+ * - If both are clones with interleave, each instance goes with the instance that would be on its node; a
+ *   mandatory one without partner cannot run.
+ * - Otherwise a mandatory colocation allows the nodes where the clone will have an instance, and an optional
+ *   one adds its score for each instance.
  */
-export function intersectNodes(
+function applyWithClone(
   state: ClusterState,
   dependent: ResourceInstance,
+  clone: ResourceInstance,
   colocation: Colocation,
-  nodes: readonly { readonly node: NodeInstance; readonly score: number }[],
-  mergeScores: boolean,
 ): void {
-  const scores = new Map<NodeInstance, number>();
-  for (const { node, score } of nodes) if (!scores.has(node)) scores.set(node, score);
-  for (const node of state.nodes) {
-    if (!dependent.allowed.has(node.index)) continue;
-    const score = scores.get(node);
-    if (score === undefined) dependent.allowed.set(node.index, -INFINITY_SCORE, colocation.id);
-    else if (mergeScores && score > -INFINITY_SCORE) dependent.allowed.add(node.index, score, colocation.id);
+  // In a loop of colocations the clone may be still without nodes; then it says nothing.
+  if (!clone.assigned) return;
+  if (clone.promotable) {
+    if (colocation.primaryRole !== Role.unknown) {
+      if (!dependent.assigned) {
+        placeWithPromoted(state, dependent, clone, colocation);
+        return;
+      }
+      if (colocation.dependentRole === Role.promoted) {
+        promoteWithPromoted(state, dependent, clone, colocation);
+        return;
+      }
+    }
   }
+  if (interleaves(state, dependent, clone, colocation)) {
+    const partner = compatibleInstance(state, dependent, clone, Role.unknown, false);
+    if (partner !== undefined) applyColocation(state, dependent, partner, colocation);
+    else if (colocation.score >= INFINITY_SCORE) {
+      takeAway(state, dependent);
+    }
+    return;
+  }
+  if (colocation.score >= INFINITY_SCORE) {
+    const nodes: { node: NodeInstance; score: number }[] = [];
+    for (const instance of clone.children) {
+      // A group whose members are apart is on no node.
+      const node = homeOf(instance);
+      if (node !== undefined && !isBlocked(instance))
+        nodes.unshift({ node, score: instance.allowed.score(node.index) });
+    }
+    intersectNodes(state, dependent, colocation, nodes, false);
+    return;
+  }
+  for (const instance of clone.children) applyColocation(state, dependent, instance, colocation);
+}
+
+/** Takes away the node of an instance that has no partner there and must. */
+function takeAway({ pacemakerCompatible }: ClusterState, instance: ResourceInstance): void {
+  const [first] = instance.children;
+  // Pacemaker unassigns only the first member of a group, so that unordered members keep running.
+  const leaving = !pacemakerCompatible || first === undefined ? instance : first;
+  assignTo(leaving, undefined, { force: true, stopIfFail: true });
+}
+
+function interleaves(
+  { pacemakerCompatible }: ClusterState,
+  dependent: ResourceInstance,
+  clone: ResourceInstance,
+  colocation: Colocation,
+): boolean {
+  // Pacemaker interleaves anti-colocations too, so that an instance avoids one partner and moves to the next.
+  if (!pacemakerCompatible && colocation.score < 0) return false;
+  const top = colocation.dependent;
+  if (!top.isCollective || top === dependent || !top.interleave) return false;
+  return maxPerNode(top) === maxPerNode(clone);
+}
+
+function maxPerNode(collective: ResourceInstance): number {
+  return collective.bundle?.replicasPerHost ?? collective.clone?.nodeMax ?? 1;
+}
+
+/**
+ * Colocation with a bundle: with its containers. A promotion role restricts that to replicas whose inner
+ * resource has the role. Mandatory: only nodes with such a container; optional: the score for each.
+ */
+function applyWithBundle(
+  state: ClusterState,
+  dependent: ResourceInstance,
+  bundle: ResourceInstance,
+  colocation: Colocation,
+): void {
+  // In a loop of colocations the bundle may be still without nodes; then it says nothing.
+  if (!bundle.assigned) return;
+  if (colocation.dependent.isCollective) {
+    applyWithPartner(state, dependent, bundle, colocation);
+    return;
+  }
+  const nodes: { node: NodeInstance; score: number }[] = [];
+  for (const replica of bundle.bundle?.replicas ?? []) {
+    const { container, child } = replica;
+    if (container === undefined) continue;
+    if (colocation.score < INFINITY_SCORE) {
+      applyColocation(state, dependent, container, colocation);
+      continue;
+    }
+    const node = container.assignedTo;
+    if (node === undefined || container.blocked) continue;
+    if (colocation.primaryRole >= Role.promoted && child?.nextRole !== colocation.primaryRole) continue;
+    nodes.push({ node, score: container.allowed.score(node.index) });
+  }
+  if (colocation.score >= INFINITY_SCORE) intersectNodes(state, dependent, colocation, nodes, false);
+}
+
+/**
+ * An instance of a clone or bundle goes with the container that is, or would be, on its node. Where it must and
+ * there is none it cannot run, even if that shows only when roles are chosen.
+ */
+function applyWithPartner(
+  state: ClusterState,
+  dependent: ResourceInstance,
+  bundle: ResourceInstance,
+  colocation: Colocation,
+): void {
+  const own = locationOf(dependent);
+  if (own?.bundleNode && hostOf(own) === undefined && !colocation.dependent.isBundle) {
+    // Another clone's instance inside a container that is going to be nowhere: it waits for that, and is not promoted.
+    dependent.priority = -INFINITY_SCORE;
+    return;
+  }
+  const container = partnerOf(state, dependent, bundle);
+  if (container !== undefined) applyColocation(state, dependent, container, colocation);
+  else if (colocation.score >= INFINITY_SCORE) {
+    takeAway(state, dependent);
+  }
+}
+
+function partnerOf(
+  state: ClusterState,
+  dependent: ResourceInstance,
+  bundle: ResourceInstance,
+): ResourceInstance | undefined {
+  const own = locationOf(dependent);
+  if (own?.bundleNode !== true) return compatibleInstance(state, dependent, bundle, Role.unknown, false);
+  const host = hostOf(own);
+  return host === undefined ? undefined : instanceOn(bundle, host, Role.unknown, false);
 }

@@ -2,18 +2,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
-import { homeOf, isBlocked } from './clone-colocation.ts';
-import { sortedNodes } from './primitive.ts';
-
-/** Instances of a clone, or the containers of a bundle. */
-export function instancesOf(collective: ResourceInstance): readonly ResourceInstance[] {
-  if (!collective.isBundle) return collective.children;
-  const containers: ResourceInstance[] = [];
-  for (const replica of collective.bundle?.replicas ?? []) {
-    if (replica.container !== undefined) containers.push(replica.container);
-  }
-  return containers;
-}
+import { homeOf, instancesOf, isBlocked } from './instance-placement.ts';
+import { sortedNodes } from './sort-nodes.ts';
 
 /** The instance of a clone that belongs with a given resource: the one on its node, or on its best nodes. */
 export function compatibleInstance(

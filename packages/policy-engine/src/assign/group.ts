@@ -2,7 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
-import { assign } from './assign.ts';
+import type { Assign } from './assign-state.ts';
 import { recordScores } from './assign-state.ts';
 import { assignPrimitive } from './primitive.ts';
 
@@ -12,6 +12,7 @@ import { assignPrimitive } from './primitive.ts';
  */
 export function assignGroup(
   state: ClusterState,
+  assign: Assign,
   group: ResourceInstance,
   prefer: NodeInstance | undefined,
   stopIfFail: boolean,
@@ -30,7 +31,7 @@ export function assignGroup(
   recordScores(state, group, 'pcmk__group_assign');
   let firstNode: NodeInstance | undefined;
   for (const member of group.children) {
-    const node = assignPrimitive(state, member, prefer, stopIfFail);
+    const node = assignPrimitive(state, assign, member, prefer, stopIfFail);
     if (firstNode === undefined) firstNode = node;
   }
   setNextRole(group, first.nextRole, 'first group member');

@@ -8,7 +8,7 @@ import { isAvailable, standing } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { mergeScores } from './colocation-scores.ts';
 import { activeNodes } from './current-node.ts';
-import { hasFailed } from './instances.ts';
+import { hasFailed } from './instance-placement.ts';
 
 /**
  * Order in which instances are placed, for one sorting: fewer nodes active on, an allowed current node, higher

@@ -5,7 +5,7 @@ import type { NodeTable } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
 import { isAvailable, standing } from '../steps/node-available.ts';
-import { assign } from './assign.ts';
+import type { Assign } from './assign-state.ts';
 import { unassign } from './assign-state.ts';
 import { currentNode } from './current-node.ts';
 
@@ -17,6 +17,7 @@ interface Limits {
 /** Room that there is for each instance. */
 interface Placement {
   readonly collective: ResourceInstance;
+  readonly assign: Assign;
   readonly maxPerNode: number;
   /** Instances that stay where they are, whatever is decided, and leave no room for others there. */
   readonly stuck: readonly ResourceInstance[];
@@ -30,6 +31,7 @@ interface Placement {
  */
 export function assignInstances(
   state: ClusterState,
+  assign: Assign,
   collective: ResourceInstance,
   instances: readonly ResourceInstance[],
   limits: Limits,
@@ -39,7 +41,7 @@ export function assignInstances(
   const optimalPerNode = Math.max(1, share);
   // Pacemaker starts another instance beside one that cannot be stopped; Holdfast counts its slot as taken.
   const stuck = state.pacemakerCompatible ? [] : instances.filter(isStuck);
-  const placement = { collective, maxPerNode: limits.maxPerNode, stuck };
+  const placement = { assign, collective, maxPerNode: limits.maxPerNode, stuck };
   let assigned = 0;
   for (const instance of instances) {
     if (assigned >= limits.maxTotal) break;
@@ -89,11 +91,6 @@ function isRunning(instance: ResourceInstance): boolean {
 /** Nobody manages an active part of it, or that failed to stop. */
 function isStuck(instance: ResourceInstance): boolean {
   return instance.isPrimitive ? isRunning(instance) && !instance.managed : instance.children.some(isStuck);
-}
-
-/** The instance or any part of it failed. */
-export function hasFailed(instance: ResourceInstance): boolean {
-  return instance.failed || instance.children.some(hasFailed);
 }
 
 /** Node of an instance; a group instance is where its first active member is. */
@@ -165,7 +162,7 @@ function tryPlace(
 ): NodeInstance | undefined {
   if (instance.assigning) return undefined;
   banUnavailable(state, placement, instance);
-  return assign(state, instance, prefer, prefer === undefined);
+  return placement.assign(state, instance, prefer, prefer === undefined);
 }
 
 /** Bans an instance from nodes that are full, banned for the clone, or cannot take resources. */

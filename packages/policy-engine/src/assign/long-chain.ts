@@ -1,6 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { assign } from './assign.ts';
+import type { Assign } from './assign-state.ts';
 
 /** Longer chains of colocations than any real configuration has; shorter ones are followed by recursion. */
 const LONG_CHAIN = 200;
@@ -15,7 +15,7 @@ interface Walk {
  * A resource is placed after what it is placed with. If that makes a very long chain, its far end is placed first, so
  * that the stack does not run out; in a loop, the resource reached again is taken as it is, as always.
  */
-export function assignLongChain(state: ClusterState, resource: ResourceInstance): void {
+export function assignLongChain(state: ClusterState, assign: Assign, resource: ResourceInstance): void {
   if (resource.assigned || !isLong(resource)) return;
   walk(resource, new Set(), (each, path) => {
     each.assigning = false;

@@ -5,17 +5,16 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
-import { mergeSort } from '../steps/merge-sort.ts';
-import { anyAvailable, effectiveScore, isAvailable, standing } from '../steps/node-available.ts';
+import { anyAvailable, isAvailable, standing } from '../steps/node-available.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
-import { assign } from './assign.ts';
+import type { Assign } from './assign-state.ts';
 import { assignTo, recordScores, recordUtilization } from './assign-state.ts';
 import { applyColocation } from './colocation.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { addDependentScores } from './colocation-scores.ts';
 import { currentNode } from './current-node.ts';
-import { inTableOrder } from './table-order.ts';
-import { banInsufficientCapacity, compareCapacity } from './utilization.ts';
+import { compareNodes, sortedNodes } from './sort-nodes.ts';
+import { banInsufficientCapacity } from './utilization.ts';
 
 /**
  * Chooses the node of one primitive: mandatory colocations first, so that as many as possible can be met,
@@ -23,6 +22,7 @@ import { banInsufficientCapacity, compareCapacity } from './utilization.ts';
  */
 export function assignPrimitive(
   state: ClusterState,
+  assign: Assign,
   resource: ResourceInstance,
   prefer: NodeInstance | undefined,
   stopIfFail: boolean,
@@ -36,7 +36,7 @@ export function assignPrimitive(
   // Colocations may form a loop; whoever is reached again is taken as it is.
   if (resource.assigning) return undefined;
   resource.assigning = true;
-  applyColocations(state, resource);
+  applyColocations(state, assign, resource);
   const { options } = state;
   if (resource.nextRole === Role.stopped) {
     adjustScoreEverywhere(state, resource, -INFINITY_SCORE, 'target-role');
@@ -63,13 +63,13 @@ export function assignPrimitive(
   return resource.assignedTo;
 }
 
-function applyColocations(state: ClusterState, resource: ResourceInstance): void {
+function applyColocations(state: ClusterState, assign: Assign, resource: ResourceInstance): void {
   const own = colocationsOf(resource);
   const others = colocationsWith(resource);
   if (own.length === 0 && others.length === 0) return;
   for (const mandatory of [true, false]) {
     for (const colocation of own) {
-      if (isMandatory(colocation) === mandatory) applyOwn(state, colocation, resource);
+      if (isMandatory(colocation) === mandatory) applyOwn(state, assign, colocation, resource);
     }
     for (const colocation of others) {
       if (isMandatory(colocation) === mandatory) addDependentScores(state, colocation, resource);
@@ -82,7 +82,12 @@ function isMandatory(colocation: Colocation): boolean {
 }
 
 /** Takes a primary's placement into account; taken back if it leaves no node for an optional colocation. */
-function applyOwn(state: ClusterState, colocation: Colocation, resource: ResourceInstance): void {
+function applyOwn(
+  state: ClusterState,
+  assign: Assign,
+  colocation: Colocation,
+  resource: ResourceInstance,
+): void {
   const { primary, score } = colocation;
   const revertible = colocation.dependentRole >= Role.promoted || (score < 0 && score > -INFINITY_SCORE);
   const saved = revertible ? resource.allowed.copy() : undefined;
@@ -145,50 +150,6 @@ function bestNode(state: ClusterState, resource: ResourceInstance): NodeInstance
     if (best === undefined || compareNodes(state, resource, active, node, best) < 0) best = node;
   }
   return best;
-}
-
-/** Nodes a resource knows, best first; with `active` that one goes before others that are as good. */
-export function sortedNodes(
-  state: ClusterState,
-  resource: ResourceInstance,
-  active?: NodeInstance,
-): NodeInstance[] {
-  const nodes: NodeInstance[] = [];
-  for (const node of state.nodes) if (resource.allowed.has(node.index)) nodes.push(node);
-  if (nodes.length < 2) return nodes;
-  const compare = (a: NodeInstance, b: NodeInstance) => compareNodes(state, resource, active, a, b);
-  // Only capacities compare in circles.
-  if (state.options.placementStrategy !== 'balanced') return nodes.sort(compare);
-  return mergeSort(inTableOrder(nodes).reverse(), compare);
-}
-
-function compareNodes(
-  state: ClusterState,
-  resource: ResourceInstance,
-  active: NodeInstance | undefined,
-  a: NodeInstance,
-  b: NodeInstance,
-): number {
-  const difference = effectiveScore(b, resource.allowed) - effectiveScore(a, resource.allowed);
-  if (difference !== 0) return difference;
-  const strategy = state.options.placementStrategy;
-  if (strategy !== 'minimal') {
-    if (strategy === 'balanced') {
-      const capacity = compareCapacity(a, b);
-      if (capacity !== 0) return capacity;
-    }
-    if (a.assignedCount !== b.assignedCount) return a.assignedCount - b.assignedCount;
-    if (active !== undefined) {
-      if (a === active) return -1;
-      if (b === active) return 1;
-    }
-  }
-  return compareAsText(a.name, b.name);
-}
-
-/** The last resort between two nodes: their names character by character (node10 goes before node2). */
-export function compareAsText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** Once a connection has a node, the remote node counts as up; without one it is going down. */

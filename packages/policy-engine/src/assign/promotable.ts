@@ -7,11 +7,11 @@ import { Role } from '../state/role.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
 import { isAvailable, isGuestHosted } from '../steps/node-available.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
-import { homeOf } from './clone-colocation.ts';
 import { applyColocation } from './colocation.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
 import { mergeScores } from './colocation-scores.ts';
 import { instanceComparison } from './instance-order.ts';
+import { currentRoleOf, homeOf, nextRoleOf } from './instance-placement.ts';
 import { resetCounts } from './instances.ts';
 import { promotionScore } from './promotion-score.ts';
 
@@ -110,28 +110,6 @@ function setRoles(instance: ResourceInstance, role: Role, reason: string): void 
     setNextRole(instance, next, reason);
   }
   for (const child of instance.children) setRoles(child, role, reason);
-}
-
-/** The role an instance will have: of a group the highest of its members. */
-export function nextRoleOf(instance: ResourceInstance): Role {
-  if (instance.isPrimitive) return instance.nextRole;
-  let role: Role = Role.unknown;
-  for (const child of instance.children) {
-    const next = nextRoleOf(child);
-    if (next > role) role = next;
-  }
-  return role;
-}
-
-/** The role an instance has now. */
-export function currentRoleOf(instance: ResourceInstance): Role {
-  if (instance.isPrimitive) return instance.role;
-  let role: Role = Role.unknown;
-  for (const child of instance.children) {
-    const current = currentRoleOf(child);
-    if (current > role) role = current;
-  }
-  return role;
 }
 
 function nodeForPromotion(clone: ResourceInstance, instance: ResourceInstance): NodeInstance | undefined {

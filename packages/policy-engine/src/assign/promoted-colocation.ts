@@ -4,9 +4,8 @@ import type { Colocation } from '../state/constraints.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
-import { isBlocked, locationOf, placedPart } from './clone-colocation.ts';
-import { intersectNodes, placeFor, samePlace } from './colocation.ts';
-import { nextRoleOf } from './promotable.ts';
+import { intersectNodes, placeFor, samePlace } from './colocation-nodes.ts';
+import { isBlocked, locationOf, nextRoleOf, placedPart } from './instance-placement.ts';
 
 /*
  * Colocation with a role of a promotable clone.

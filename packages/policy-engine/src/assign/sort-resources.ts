@@ -6,7 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { mergeScores } from './colocation-scores.ts';
 import { currentNode } from './current-node.ts';
-import { compareAsText } from './primitive.ts';
+import { compareAsText } from './sort-nodes.ts';
 import { compareCapacity } from './utilization.ts';
 
 /**

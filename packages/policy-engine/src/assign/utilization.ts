@@ -7,7 +7,7 @@ import { Role } from '../state/role.ts';
 import { CAPACITY_SOURCE } from '../state/score-journal.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
-import { instancesOf } from './compatible-instance.ts';
+import { instancesOf } from './instance-placement.ts';
 import { inTableOrder } from './table-order.ts';
 
 /*

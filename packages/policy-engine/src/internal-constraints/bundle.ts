@@ -6,7 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { addColocation } from '../steps/add-colocation.ts';
 import { orderResources } from '../steps/add-ordering.ts';
-import { constrain } from './internal-constraints.ts';
+import { constrainClone } from './clone.ts';
 import { constrainPrimitive } from './primitive.ts';
 
 /**
@@ -23,7 +23,7 @@ export function constrainBundle(state: ClusterState, bundle: ResourceInstance): 
     orderResources(state, bundle, 'stop', child, 'stop', before);
     orderResources(state, child, 'running', bundle, 'running', after);
     orderResources(state, child, 'stopped', bundle, 'stopped', after);
-    constrain(state, child);
+    constrainClone(state, child);
     if (child.promotable) {
       orderRoleChanges(state, bundle);
       orderResources(state, bundle, 'promote', child, 'promote', before);

@@ -3,7 +3,8 @@ import { instanceNumber } from '../state/instance-number.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { orderResources } from '../steps/add-ordering.ts';
-import { constrain } from './internal-constraints.ts';
+import { constrainGroup } from './group.ts';
+import { constrainPrimitive } from './primitive.ts';
 
 /**
  * A clone's marks: stopped before started, start and stop around those of the instances; an instance of an
@@ -21,7 +22,8 @@ export function constrainClone(state: ClusterState, clone: ResourceInstance): vo
   const ordered = clone.clone?.ordered === true;
   if (ordered) clone.children.sort((a, b) => instanceNumber(a) - instanceNumber(b));
   clone.children.forEach((instance, position) => {
-    constrain(state, instance);
+    if (instance.isGroup) constrainGroup(state, instance);
+    else constrainPrimitive(state, instance);
     orderResources(
       state,
       clone,

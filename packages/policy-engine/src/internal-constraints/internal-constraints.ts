@@ -10,7 +10,7 @@ export function createInternalConstraints(state: ClusterState): void {
   for (const resource of state.resources) constrain(state, resource);
 }
 
-export function constrain(state: ClusterState, resource: ResourceInstance): void {
+function constrain(state: ClusterState, resource: ResourceInstance): void {
   switch (resource.kind) {
     case 'primitive':
       constrainPrimitive(state, resource);

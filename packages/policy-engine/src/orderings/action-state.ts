@@ -1,4 +1,4 @@
-import { instancesOf } from '../assign/compatible-instance.ts';
+import { instancesOf } from '../assign/instance-placement.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import { MemberTally } from '../state/member-tally.ts';
 import type { NodeInstance } from '../state/node-instance.ts';

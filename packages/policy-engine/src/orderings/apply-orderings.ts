@@ -1,4 +1,4 @@
-import { currentRoleOf } from '../assign/promotable.ts';
+import { currentRoleOf } from '../assign/instance-placement.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { OrderFlag, type Ordering } from '../state/ordering.ts';

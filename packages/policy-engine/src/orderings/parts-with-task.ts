@@ -1,4 +1,4 @@
-import { instancesOf } from '../assign/compatible-instance.ts';
+import { instancesOf } from '../assign/instance-placement.ts';
 import { PartCache } from '../state/part-cache.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 

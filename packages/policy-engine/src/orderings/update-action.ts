@@ -1,4 +1,4 @@
-import { homeOf } from '../assign/clone-colocation.ts';
+import { homeOf } from '../assign/instance-placement.ts';
 import { type Action, ActionFlag, type Relation } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';

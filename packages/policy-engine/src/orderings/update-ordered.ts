@@ -1,4 +1,4 @@
-import { currentRoleOf } from '../assign/promotable.ts';
+import { currentRoleOf } from '../assign/instance-placement.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import { Role } from '../state/role.ts';

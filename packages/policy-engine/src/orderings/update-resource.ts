@@ -1,5 +1,6 @@
 import { assignTo } from '../assign/assign-state.ts';
-import { compatibleInstance, instancesOf } from '../assign/compatible-instance.ts';
+import { compatibleInstance } from '../assign/compatible-instance.ts';
+import { instancesOf } from '../assign/instance-placement.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import { OrderFlag } from '../state/ordering.ts';

@@ -1,4 +1,4 @@
-import { Action, ActionFlag, type Needs } from '../state/action.ts';
+import { type Action, ActionFlag } from '../state/action.ts';
 import type { NoQuorumPolicy } from '../state/cluster-options.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
@@ -6,6 +6,8 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { canFence } from './fence-action.ts';
 import { fenceNode } from './fence-node.ts';
+import type { WantedAction } from './new-action.ts';
+import { newAction } from './new-action.ts';
 
 /** `RSC_TASK_INTERVALMS`, the key every operation is known by. */
 export function operationKey(id: string, task: string, intervalMs: number): string {
@@ -15,15 +17,6 @@ export function operationKey(id: string, task: string, intervalMs: number): stri
 /** Key of a notification: `RSC_TYPE_notify_TASK_0`. */
 export function notifyKey(id: string, type: string, task: string): string {
   return `${id}_${type}_notify_${task}_0`;
-}
-
-interface WantedAction {
-  resource?: ResourceInstance | undefined;
-  key: string;
-  task: string;
-  node?: NodeInstance | undefined;
-  optional: boolean;
-  intervalMs?: number;
 }
 
 /**
@@ -97,52 +90,6 @@ function findExisting(
     }
   }
   return undefined;
-}
-
-function newAction(state: ClusterState, init: WantedAction): Action {
-  const { resource, node, key, task } = init;
-  const action = new Action({
-    id: state.actionId++,
-    resource,
-    node,
-    task,
-    key,
-    flags: ActionFlag.runnable | (init.optional ? ActionFlag.optional : 0),
-    clock: state.changes,
-  });
-  action.intervalMs = init.intervalMs ?? 0;
-  state.actions.push(action);
-  if (resource === undefined) {
-    push(state.clusterActions, key, action);
-    return action;
-  }
-  resource.actions.push(action);
-  push(resource.actionsByKey, key, action);
-  push(resource.actionsByTask, task, action);
-  for (let each = resource.parent; each !== undefined; each = each.parent) each.partCache = undefined;
-  action.needs = needsOf(resource, task);
-  return action;
-}
-
-function push(map: Map<string, Action[]>, key: string, action: Action): void {
-  const list = map.get(key);
-  if (list === undefined) map.set(key, [action]);
-  else list.push(action);
-}
-
-/** Only starts and promotions have to wait for fencing or quorum. */
-function needsOf(resource: ResourceInstance, task: string): Needs {
-  if (task !== 'start' && task !== 'promote') return 'nothing';
-  switch (resource.needs) {
-    case 'fencing':
-    case 'unfencing':
-      return 'fencing';
-    case 'quorum':
-      // What asks for fencing is not held back by one that cannot be, also where fencing is off.
-      return resource.meta.get('requires')?.toLowerCase() === 'fencing' ? 'fencing' : 'quorum';
-    default:
-      return 'nothing';
-  }
 }
 
 /** Sets or clears `runnable` by node state and quorum. */

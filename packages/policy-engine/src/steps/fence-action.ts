@@ -1,7 +1,7 @@
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
-import { createAction } from './create-action.ts';
+import { newAction } from './new-action.ts';
 import { addUnfencingDigests } from './unfencing.ts';
 
 /**
@@ -40,7 +40,7 @@ export function createFencing(
   const key = `stonith-${node.name}-${operation}`;
   let action = state.clusterActions.get(key)?.[0];
   if (action === undefined) {
-    action = createAction(state, { key, task: 'stonith', node, optional: true });
+    action = newAction(state, { key, task: 'stonith', node, optional: true });
     action.meta.set('on_node', node.name);
     action.meta.set('on_node_uuid', node.id);
     action.meta.set('stonith_action', operation);

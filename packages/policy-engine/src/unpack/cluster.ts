@@ -3,16 +3,18 @@ import type { ComputeOptions } from '../result.ts';
 import { parseTime } from '../rules/parse-time.ts';
 import { ReferenceIndex } from '../rules/reference-index.ts';
 import { ClusterState } from '../state/cluster-state.ts';
+import { unpackBundle } from './bundles.ts';
 import { unpackHistories } from './histories.ts';
 import { HistoryIndex } from './history-index.ts';
 import { unpackNodeStates } from './node-status.ts';
 import { unpackNodes } from './nodes.ts';
 import { readOptions } from './options.ts';
 import { linkRemoteNodes, unpackGuestConnections } from './remote-nodes.ts';
-import { unpackResources } from './resources.ts';
+import { unpackResource } from './resources.ts';
 import { unpackTickets } from './tickets.ts';
 import { configuresUnfencing } from './unfencing-configured.ts';
 import type { UnpackContext } from './unpack-context.ts';
+import { usableResource } from './usable-resource.ts';
 
 /**
  * Reads configuration and status into working state: nodes, resources, what runs where, what failed. This is
@@ -75,4 +77,14 @@ function executionTime(input: ClusterInformation): number {
   const text = input.header['execution-date'];
   if (text === undefined) return 0;
   return /^\d+$/.test(text) ? Number(text) : (parseTime(text) ?? 0);
+}
+
+/** Builds the instance tree of every configured resource. */
+function unpackResources(context: UnpackContext): void {
+  const { state } = context;
+  for (const resource of state.input.configuration.resources) {
+    const usable = usableResource(context, resource);
+    if (usable?.kind === 'bundle') state.resources.push(unpackBundle(context, usable));
+    else if (usable) state.resources.push(unpackResource(context, usable, undefined));
+  }
 }

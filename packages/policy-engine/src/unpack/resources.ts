@@ -11,22 +11,12 @@ import {
 import type { OperationConfig } from '../state/operation-config.ts';
 import { ResourceInstance, type ResourceKind } from '../state/resource-instance.ts';
 import { ScoreJournal } from '../state/score-journal.ts';
-import { unpackBundle } from './bundles.ts';
 import { boundedInstances } from './instance-limit.ts';
 import { readMeta, readUtilization } from './meta.ts';
 import { readResourceOptions } from './resource-options.ts';
 import { mergeTemplate } from './templates.ts';
 import type { UnpackContext } from './unpack-context.ts';
-import { canPromote, usableResource } from './usable-resource.ts';
-
-/** Builds the instance tree of every configured resource. */
-export function unpackResources(context: UnpackContext): void {
-  const { state } = context;
-  for (const resource of state.input.configuration.resources) {
-    const usable = usableResource(context, resource);
-    if (usable) state.resources.push(unpackResource(context, usable, undefined));
-  }
-}
+import { canPromote } from './usable-resource.ts';
 
 function agentClasses(context: UnpackContext, clone: Clone): string[] {
   const primitives = clone.child.kind === 'group' ? clone.child.members : [clone.child];
@@ -36,10 +26,10 @@ function agentClasses(context: UnpackContext, clone: Clone): string[] {
 /** Agents whose instances can differ from one another. */
 const UNIQUE_CLASSES = new Set(['ocf', 'stonith']);
 
-/** Builds one resource with everything below it; `number` makes it an instance of a clone. */
+/** Builds a primitive, group or clone with everything below it; `number` makes it an instance of a clone. */
 export function unpackResource(
   context: UnpackContext,
-  configured: Resource,
+  configured: Exclude<Resource, { kind: 'bundle' }>,
   parent: ResourceInstance | undefined,
   number?: number,
 ): ResourceInstance {
@@ -50,8 +40,6 @@ export function unpackResource(
       return unpackGroup(context, configured, parent, number);
     case 'clone':
       return unpackClone(context, configured, parent);
-    case 'bundle':
-      return unpackBundle(context, configured);
   }
 }
 

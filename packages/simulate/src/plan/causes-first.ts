@@ -1,6 +1,5 @@
 import { heldBackBy, type PolicyResult, type ResourceInstance } from '@holdfast/policy-engine';
 import { printedId } from '../output/primitive-line.ts';
-import type { IdleResource } from './idle-after.ts';
 import { isAbout } from './plan-of.ts';
 
 /** Puts each resource behind those that it has to be with or that it waits for: what stops first is the cause. */
@@ -49,4 +48,13 @@ function sorted(
   };
   for (const each of idle) visit(each);
   return found;
+}
+
+/** A service, or the promoted role of one, that is nowhere. Fence devices are none: what counts is who reaches them. */
+export interface IdleResource {
+  readonly resource: string;
+  /** It runs, and no copy of it is promoted. @default false */
+  readonly unpromoted?: true;
+  /** The reasons against each node, or against a promotion. */
+  readonly reason?: string;
 }

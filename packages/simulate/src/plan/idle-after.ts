@@ -1,19 +1,11 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
+import type { IdleResource } from './causes-first.ts';
 import { causesFirst } from './causes-first.ts';
 import { whyNowhere } from './plan-of.ts';
 import { type Activity, activityOf, type Settled, settling } from './settle.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
-
-/** A service, or the promoted role of one, that is nowhere. Fence devices are none: what counts is who reaches them. */
-export interface IdleResource {
-  readonly resource: string;
-  /** It runs, and no copy of it is promoted. @default false */
-  readonly unpromoted?: true;
-  /** The reasons against each node, or against a promotion. */
-  readonly reason?: string;
-}
 
 /**
  * Everything that runs nowhere, without reasons. Nothing is played: a cluster at rest may still run what its next plan,

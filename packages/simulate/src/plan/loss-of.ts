@@ -1,7 +1,8 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { executionDate } from '../effective-time.ts';
 import { injectEvents } from '../events/inject-events.ts';
-import { type IdleResource, idleAfter, idleNow } from './idle-after.ts';
+import type { IdleResource } from './causes-first.ts';
+import { idleAfter, idleNow } from './idle-after.ts';
 import { settle } from './settle.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { type ClusterState, type ResourceInstance, roleName } from '@holdfast/policy-engine';
 import { nodeCondition } from '../output/index.ts';
-import type { Simulation } from '../simulate.ts';
+import type { Simulation } from '../simulation.ts';
 
 /** A simulation as plain data, for `--json` and for programs. Keys and order are stable. */
 export function simulationToJson(simulation: Simulation): object {

@@ -11,7 +11,7 @@ import {
   formatRestrictions,
 } from '../output/index.ts';
 import { type ExecutedAction, formatExecuted } from '../playback/execute-action.ts';
-import type { SimulateOptions, Simulation } from '../simulate.ts';
+import type { SimulateOptions, Simulation } from '../simulation.ts';
 import { formatPlacement } from './placement-text.ts';
 import { withoutLayout } from './plain-text.ts';
 

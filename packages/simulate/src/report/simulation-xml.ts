@@ -4,7 +4,7 @@ import type { Decision, NodeInstance, PolicyResult } from '@holdfast/policy-engi
 import type { Modification } from '../events/modification.ts';
 import { element, statusXml } from '../output/index.ts';
 import type { ExecutedAction } from '../playback/execute-action.ts';
-import type { Simulation } from '../simulate.ts';
+import type { Simulation } from '../simulation.ts';
 import { INVALID_TRANSITION, type ReportOptions } from './simulation-report.ts';
 
 /** The version of the reference's output schema that this follows. */

@@ -1,0 +1,51 @@
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { NodeInstance } from '../state/node-instance.ts';
+import type { ResourceInstance } from '../state/resource-instance.ts';
+import { mergeSort } from '../steps/merge-sort.ts';
+import { effectiveScore } from '../steps/node-available.ts';
+import { inTableOrder } from './table-order.ts';
+import { compareCapacity } from './utilization.ts';
+
+/** Nodes a resource knows, best first; with `active` that one goes before others that are as good. */
+export function sortedNodes(
+  state: ClusterState,
+  resource: ResourceInstance,
+  active?: NodeInstance,
+): NodeInstance[] {
+  const nodes: NodeInstance[] = [];
+  for (const node of state.nodes) if (resource.allowed.has(node.index)) nodes.push(node);
+  if (nodes.length < 2) return nodes;
+  const compare = (a: NodeInstance, b: NodeInstance) => compareNodes(state, resource, active, a, b);
+  // Only capacities compare in circles.
+  if (state.options.placementStrategy !== 'balanced') return nodes.sort(compare);
+  return mergeSort(inTableOrder(nodes).reverse(), compare);
+}
+
+export function compareNodes(
+  state: ClusterState,
+  resource: ResourceInstance,
+  active: NodeInstance | undefined,
+  a: NodeInstance,
+  b: NodeInstance,
+): number {
+  const difference = effectiveScore(b, resource.allowed) - effectiveScore(a, resource.allowed);
+  if (difference !== 0) return difference;
+  const strategy = state.options.placementStrategy;
+  if (strategy !== 'minimal') {
+    if (strategy === 'balanced') {
+      const capacity = compareCapacity(a, b);
+      if (capacity !== 0) return capacity;
+    }
+    if (a.assignedCount !== b.assignedCount) return a.assignedCount - b.assignedCount;
+    if (active !== undefined) {
+      if (a === active) return -1;
+      if (b === active) return 1;
+    }
+  }
+  return compareAsText(a.name, b.name);
+}
+
+/** The last resort between two nodes: their names character by character (node10 goes before node2). */
+export function compareAsText(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}
