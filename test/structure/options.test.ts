@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CLUSTER_OPTIONS } from '@holdfast/model';
+import { CLUSTER_OPTIONS, OPTION_DEFAULTS, RENAMED_OPTIONS } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
 import { ROOT } from './source-files.ts';
 
@@ -13,6 +13,17 @@ function listed(path: string): string[] {
 describe('documented options', () => {
   it('docs/cluster-options.md lists every cluster option, and only those', () => {
     expect(listed('docs/cluster-options.md')).toEqual([...CLUSTER_OPTIONS.keys()].sort());
+  });
+
+  it('docs/cluster-options.md has the default and the old names of each option', () => {
+    const document = readFileSync(join(ROOT, 'docs/cluster-options.md'), 'utf8');
+    const rows = [...document.matchAll(/^\| `([^`]+)` \|(.*)/gm)];
+    const cells = new Map(
+      rows.map(([, name, rest = '']) => [name, rest.split('|').map((cell) => cell.trim())]),
+    );
+    const documented = Object.keys(OPTION_DEFAULTS).map((name) => [name, cells.get(name)?.[0]]);
+    expect(Object.fromEntries(documented)).toEqual(OPTION_DEFAULTS);
+    for (const [old, name] of RENAMED_OPTIONS) expect(cells.get(name)?.join(), name).toContain(`\`${old}\``);
   });
 
   it('docs/operations.md lists every setting of the local configuration', () => {

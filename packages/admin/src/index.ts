@@ -22,7 +22,7 @@ export {
 } from './configuration/installed-agents.ts';
 export { endOf, LIFETIME_FLAGS } from './configuration/lifetime.ts';
 export { lostSafety } from './configuration/lost-safety.ts';
-export { OPTION_DEFAULTS, optionOrDefault } from './configuration/option-defaults.ts';
+export { optionOrDefault } from './configuration/option-defaults.ts';
 export { primitivesIn } from './configuration/primitives-in.ts';
 export { readInput, readSecretInput, readStandardInput, readTextFile } from './configuration/read-input.ts';
 export { type Destination, refuseVainMove } from './configuration/refuse-vain-move.ts';

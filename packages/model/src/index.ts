@@ -16,6 +16,16 @@ export { parseInSlices, readConfigurationInSlices } from './change/read-in-slice
 export * from './change/revisioned-configuration.ts';
 export { finish, OPERATIONS_PER_SLICE } from './change/slices.ts';
 export * from './configuration/attributes.ts';
+export {
+  CLUSTER_OPTIONS,
+  currentOptionName,
+  OPTION_DEFAULTS,
+  OPTIONS_WITHOUT_EFFECT,
+  type OptionName,
+  type OptionOf,
+  optionValue,
+  RENAMED_OPTIONS,
+} from './configuration/cluster-options.ts';
 export * from './configuration/configuration.ts';
 export * from './configuration/constraint.ts';
 export {
@@ -69,14 +79,7 @@ export { factsOf } from './validate/entity-facts.ts';
 export { findErrorsOfProposals } from './validate/errors-of-proposals.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';
 export type { Finding } from './validate/finding.ts';
-export {
-  BUILT_IN_ALERTS,
-  CLUSTER_OPTIONS,
-  currentOptionName,
-  OPERATION_META,
-  OPTIONS_WITHOUT_EFFECT,
-  RESOURCE_META,
-} from './validate/known-names.ts';
+export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known-names.ts';
 export { namedAgents } from './validate/named-agents.ts';
 export * from './validate/unsupported.ts';
 export {

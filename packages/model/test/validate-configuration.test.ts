@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { parseCib, readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
+import { APPLIED_OPTIONS } from '../src/configuration/cluster-options.ts';
 import { validateConfiguration } from '../src/index.ts';
-import { APPLIED_OPTIONS, OPERATION_META, RESOURCE_META } from '../src/validate/known-names.ts';
+import { OPERATION_META, RESOURCE_META } from '../src/validate/known-names.ts';
 
 /** Errors of a configuration with one option of the cluster, and with these resources. */
 function errors(resources: string, option = ''): string[] {

@@ -1,5 +1,6 @@
 import type { Entity } from '../change/entity.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
+import { APPLIED_OPTIONS, currentOptionName } from '../configuration/cluster-options.ts';
 import type { RawElement } from '../configuration/configuration.ts';
 import { DRILLS_SET } from '../drills/drills-set.ts';
 import { LIMITS } from '../limits.ts';
@@ -8,14 +9,7 @@ import { checkConstraint } from './check-constraint.ts';
 import { checkResource, checkTemplate } from './check-resource.ts';
 import { factsOf } from './entity-facts.ts';
 import type { Report } from './finding.ts';
-import {
-  APPLIED_OPTIONS,
-  BUILT_IN_ALERT_ATTRIBUTES,
-  BUILT_IN_ALERTS,
-  currentOptionName,
-  OPERATION_META,
-  RESOURCE_META,
-} from './known-names.ts';
+import { BUILT_IN_ALERT_ATTRIBUTES, BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './known-names.ts';
 
 /** Checks everything about an entity that can be told from the entity alone. */
 export function checkEntity(entity: Entity, report: Report): void {

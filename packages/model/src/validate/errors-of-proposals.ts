@@ -1,9 +1,10 @@
 import { type Entity, entityKey } from '../change/entity.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
+import { currentOptionName, LATER_OPTIONS } from '../configuration/cluster-options.ts';
 import { resourceParts } from '../configuration/primitives-of.ts';
 import { expectValue } from './check-attributes.ts';
 import type { Finding } from './finding.ts';
-import { currentOptionName, LATER_META, LATER_OPTIONS } from './known-names.ts';
+import { LATER_META } from './known-names.ts';
 import { findLongParameters } from './long-parameters.ts';
 import type { ValueType } from './value-syntax.ts';
 
@@ -17,11 +18,8 @@ export function findErrorsOfProposals(entities: readonly Entity[]): Finding[] {
 
 function wrongOptions(entity: Entity): Finding[] {
   if (entity.kind !== 'options') return [];
-  return wrongValues(
-    entity,
-    entity.value.id ?? 'property',
-    [entity.value],
-    (name) => LATER_OPTIONS[currentOptionName(name)],
+  return wrongValues(entity, entity.value.id ?? 'property', [entity.value], (name) =>
+    LATER_OPTIONS.get(currentOptionName(name)),
   );
 }
 

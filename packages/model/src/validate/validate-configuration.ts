@@ -1,4 +1,5 @@
 import { type Entity, entitiesOf, entityKey } from '../change/entity.ts';
+import { currentOptionName, OPTIONS_WITHOUT_EFFECT } from '../configuration/cluster-options.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
 import type { Primitive } from '../configuration/resource.ts';
@@ -12,7 +13,6 @@ import { findLoops } from './find-loops.ts';
 import { findSharedAddresses } from './find-shared-addresses.ts';
 import { findTooManyPairs } from './find-too-many-pairs.ts';
 import type { Finding } from './finding.ts';
-import { currentOptionName, OPTIONS_WITHOUT_EFFECT } from './known-names.ts';
 
 /** All that was found about a configuration. Without errors it may be applied. */
 export interface ValidationResult {

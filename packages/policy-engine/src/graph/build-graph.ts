@@ -1,4 +1,11 @@
-import type { ActionGraph, CopyOptions, GraphAction, GraphActionKind, Synapse } from '@holdfast/model';
+import {
+  type ActionGraph,
+  type CopyOptions,
+  type GraphAction,
+  type GraphActionKind,
+  OPTION_DEFAULTS,
+  type Synapse,
+} from '@holdfast/model';
 import {
   type Action,
   ActionFlag,
@@ -76,7 +83,7 @@ function memoize(test: (action: Action) => boolean, count: number): (action: Act
 
 function graphHeader(state: ClusterState): Record<string, string> {
   const { options, recheckBySeconds } = state;
-  const fencingTimeout = options.raw.get('fencing-timeout') ?? options.raw.get('stonith-timeout') ?? '60s';
+  const fencingTimeout = options.raw.get('fencing-timeout') ?? OPTION_DEFAULTS['fencing-timeout'];
   return {
     'cluster-delay': options.clusterDelay,
     'fencing-timeout': fencingTimeout,
@@ -84,9 +91,7 @@ function graphHeader(state: ClusterState): Record<string, string> {
     'failed-start-offset': options.startFailureIsFatal ? 'INFINITY' : '1',
     'batch-limit': options.batchLimit,
     transition_id: '1',
-    ...(options.migrationLimit === undefined || options.migrationLimit <= 0
-      ? {}
-      : { 'migration-limit': String(options.migrationLimit) }),
+    ...(options.migrationLimit <= 0 ? {} : { 'migration-limit': String(options.migrationLimit) }),
     ...(recheckBySeconds > 0 ? { 'recheck-by': String(recheckBySeconds) } : {}),
   };
 }

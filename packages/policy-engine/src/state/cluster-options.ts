@@ -1,6 +1,6 @@
 export type NoQuorumPolicy = 'stop' | 'freeze' | 'ignore' | 'demote' | 'fence';
-export type HealthStrategy = 'none' | 'migrate-on-red' | 'only-green' | 'progressive' | 'custom';
-export type PlacementStrategy = 'default' | 'utilization' | 'balanced' | 'minimal';
+type HealthStrategy = 'none' | 'migrate-on-red' | 'only-green' | 'progressive' | 'custom';
+type PlacementStrategy = 'default' | 'utilization' | 'balanced' | 'minimal';
 
 /** Cluster options as read, defaults applied. */
 export interface ClusterOptions {
@@ -29,7 +29,7 @@ export interface ClusterOptions {
   readonly clusterName: string | undefined;
   readonly clusterDelay: string;
   readonly batchLimit: string;
-  readonly migrationLimit: number | undefined;
+  readonly migrationLimit: number;
   readonly placementStrategy: PlacementStrategy;
   readonly healthStrategy: HealthStrategy;
   readonly healthBase: number;

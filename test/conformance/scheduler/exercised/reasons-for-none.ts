@@ -1,12 +1,7 @@
-const OF_THE_FENCER = 'for the fencer; the scheduler only knows that its name has changed';
-
 const GONE = 'gone since 3.0; `older-settings.test.ts` of the engine has it';
 
 /** Why something that the scheduler knows is in no recorded case and in no generated cluster. */
 export const REASONS_FOR_NONE: Readonly<Record<string, string>> = {
-  'option fence-reaction=stop': OF_THE_FENCER,
-  'option fence-reaction=panic': OF_THE_FENCER,
-  'option fencing-max-attempts': OF_THE_FENCER,
   'option remove-after-stop': GONE,
   lifetime: GONE,
   'bundle > rkt': 'gone since 3.0; read like `docker`',

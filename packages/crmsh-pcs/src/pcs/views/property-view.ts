@@ -1,5 +1,6 @@
-import { OPTION_DEFAULTS, optionOrDefault } from '@holdfast/admin';
+import { optionOrDefault } from '@holdfast/admin';
 import type { XmlElement } from '@holdfast/formats';
+import { OPTION_DEFAULTS } from '@holdfast/model';
 import { misused } from '../pcs-words.ts';
 import { pairsIn, sectionOf } from './view-parts.ts';
 

@@ -1,0 +1,169 @@
+import type { ValueType } from '../validate/value-syntax.ts';
+import { parseBoolean } from '../values/boolean.ts';
+import { parseDurationMs } from '../values/duration.ts';
+import { integerOr, scoreOr } from '../values/score.ts';
+
+/** The type of an option's value, its default (null: none, or it depends on the cluster), and what it controls. */
+type Definition = readonly [
+  type: ValueType,
+  byDefault: string | null,
+  description: string,
+  ...oldNames: string[],
+];
+
+/**
+ * Options that version 0.3.0 knows. Every node validates them when it applies a change and must reach the same result,
+ * so their types are frozen. Add a new option to `LATER`.
+ */
+const ORIGINAL = {
+  'unsafe-recovery': ['boolean', 'false', 'Recover resources without fencing (safety rule 17)'],
+  'unsafe-stop-allowance': ['duration', '300ms', 'Time that the losing side is given to stop'],
+  'no-quorum-delay': ['duration', null, 'Wait before a node without quorum stops resources'],
+  'no-quorum-policy': [
+    ['ignore', 'freeze', 'stop', 'demote', 'suicide', 'fence'],
+    null,
+    'Reaction to quorum loss',
+  ],
+  'fencing-enabled': ['boolean', 'true', 'Fence a lost node before recovery', 'stonith-enabled'],
+  'fencing-action': [['reboot', 'off', 'poweroff'], 'reboot', 'How a node is fenced', 'stonith-action'],
+  'fencing-timeout': ['positive-duration', '60s', 'Timeout of a fence agent', 'stonith-timeout'],
+  'fencing-max-attempts': ['integer', '10', 'Failures before retries slow down', 'stonith-max-attempts'],
+  'fencing-watchdog-timeout': ['duration', '0', 'Timeout of the watchdog', 'stonith-watchdog-timeout'],
+  'startup-fencing': ['boolean', 'true', 'Fence nodes that were never seen'],
+  'concurrent-fencing': ['boolean', 'true', 'Fence several nodes at once'],
+  'priority-fencing-delay': ['positive-duration', '0', 'Head start of the more important side in a tie'],
+  'fence-reaction': [['stop', 'panic'], 'stop', 'Reaction of a node to its own fencing', 'fencing-reaction'],
+  'fence-remote-without-quorum': ['boolean', 'false', 'Fence remote nodes without quorum'],
+  'have-watchdog': ['boolean', null, 'Set by the cluster when it has a watchdog'],
+  'enable-acl': ['boolean', 'false', 'Enforce the access rules'],
+  'symmetric-cluster': ['boolean', 'true', 'Allow resources on every node unless they are banned'],
+  'placement-strategy': [['default', 'utilization', 'minimal', 'balanced'], 'default', 'Use of capacities'],
+  'maintenance-mode': ['boolean', 'false', 'Neither manage resources nor fence nodes'],
+  'stop-all-resources': ['boolean', 'false', 'Stop every resource'],
+  'start-failure-is-fatal': ['boolean', 'true', 'Ban a resource from a node after one failed start'],
+  'shutdown-lock': ['boolean', 'false', 'Lock resources to a node that shuts down cleanly'],
+  'shutdown-lock-limit': ['positive-duration', '0', 'Lifetime of a shutdown lock'],
+  'node-health-strategy': [
+    ['none', 'migrate-on-red', 'only-green', 'progressive', 'custom'],
+    'none',
+    'Effect of node health on placement',
+  ],
+  'node-health-base': ['score', '0', 'Health score added to every node'],
+  'node-health-green': ['score', '0', 'Score of the health value green'],
+  'node-health-yellow': ['score', '0', 'Score of the health value yellow'],
+  'node-health-red': ['score', '-INFINITY', 'Score of the health value red'],
+  'enable-startup-probes': ['boolean', 'true', 'Probe every resource on a node that starts'],
+  'stop-removed-resources': ['boolean', 'true', 'Stop resources that were removed', 'stop-orphan-resources'],
+  'cancel-removed-actions': ['boolean', 'true', 'Cancel monitors that were removed', 'stop-orphan-actions'],
+  'remove-after-stop': ['boolean', 'false', 'Delete the history of a resource after its stop'],
+  'node-pending-timeout': ['duration', '0', 'Wait before a node that never finishes joining is fenced'],
+  'batch-limit': ['integer', '0', 'Concurrent actions in the cluster'],
+  'migration-limit': ['integer', '-1', 'Concurrent live migrations per node'],
+  'node-action-limit': ['integer', null, 'Concurrent actions per node'],
+  'cluster-delay': ['positive-duration', '60s', 'Network allowance added to the timeout of an action'],
+  'cluster-recheck-interval': ['duration', '15min', 'Longest time between two transitions'],
+  'cluster-name': ['text', null, 'Value of #cluster-name in rules'],
+  'dc-version': ['text', null, 'Recorded by Pacemaker'],
+  'cluster-infrastructure': ['text', null, 'Recorded by Pacemaker'],
+  'last-lrm-refresh': ['text', null, "Recorded by Pacemaker's tools"],
+} as const satisfies Record<string, Definition>;
+
+/** Options added after version 0.3.0, whose nodes accept any value for them: see `findErrorsOfProposals`. */
+const LATER = {
+  'early-warning-health': ['boolean', 'false', 'Count early warnings as node health'],
+  'witness-object': ['text', null, 'Location of the witness object (safety rule 19)'],
+  'witness-object-key-id': ['text', null, 'Access key id for the object store'],
+  'witness-object-secret': ['text', null, 'Secret access key for the object store'],
+} as const satisfies Record<string, Definition>;
+
+/** Pacemaker's tuning options, which Holdfast stores and ignores. Their types are frozen like those of `ORIGINAL`. */
+const IGNORED = {
+  'load-threshold': ['text', null, 'Load at which Pacemaker throttles'],
+  'dc-deadtime': ['duration', null, 'Wait for a leader at startup'],
+  'election-timeout': ['duration', null, 'Timeout of an election'],
+  'shutdown-escalation': ['duration', null, 'Timeout of a shutdown'],
+  'join-integration-timeout': ['duration', null, 'Timeout of a join', 'crmd-integration-timeout'],
+  'join-finalization-timeout': ['duration', null, 'Timeout of a join', 'crmd-finalization-timeout'],
+  'transition-delay': ['duration', null, 'Wait before a transition', 'crmd-transition-delay'],
+  'cluster-ipc-limit': ['integer', null, 'Length of IPC queues'],
+  'pe-error-series-max': ['integer', null, 'Saved scheduler inputs with errors'],
+  'pe-warn-series-max': ['integer', null, 'Saved scheduler inputs with warnings'],
+  'pe-input-series-max': ['integer', null, 'Other saved scheduler inputs'],
+  'default-resource-stickiness': ['score', null, 'Replaced by rsc_defaults'],
+  'default-action-timeout': ['duration', null, 'Replaced by op_defaults'],
+  'default-migration-threshold': ['score', null, 'Replaced by rsc_defaults'],
+  'default-resource-failure-stickiness': ['score', null, 'Removed from Pacemaker'],
+  'is-managed-default': ['boolean', null, 'Replaced by rsc_defaults'],
+  'expected-quorum-votes': ['integer', null, 'Replaced by the voter list'],
+} as const satisfies Record<string, Definition>;
+
+const TABLE = { ...ORIGINAL, ...LATER, ...IGNORED };
+const ROWS: readonly (readonly [string, Definition])[] = Object.entries(TABLE);
+
+/** The current name of a cluster option. */
+export type OptionName = keyof typeof TABLE;
+
+/** The names of the options that have a value of type `T` even when they are not set. */
+export type OptionOf<T> = { [N in OptionName]: OptionValue<N> extends T ? N : never }[OptionName];
+
+type Parsed<T> = T extends readonly (infer Word)[]
+  ? Word
+  : T extends 'boolean'
+    ? boolean
+    : T extends 'text'
+      ? string
+      : number;
+
+/** The parsed value of an option. Durations are milliseconds. Only an option without a default can be undefined. */
+export type OptionValue<N extends OptionName> =
+  | Parsed<(typeof TABLE)[N][0]>
+  | ((typeof TABLE)[N][1] extends null ? undefined : never);
+
+/** Parses the configured value of an option. Returns the default if the value is absent or invalid. */
+export function optionValue<N extends OptionName>(name: N, text: string | undefined): OptionValue<N> {
+  const [type, byDefault]: Definition = TABLE[name];
+  return (parse(type, text) ?? parse(type, byDefault ?? undefined)) as OptionValue<N>;
+}
+
+function parse(type: ValueType, text: string | undefined): boolean | number | string | undefined {
+  if (text === undefined) return undefined;
+  if (typeof type !== 'string') return type.find((word) => word === text.toLowerCase());
+  if (type === 'boolean') return parseBoolean(text);
+  if (type === 'duration' || type === 'positive-duration') return parseDurationMs(text);
+  if (type !== 'score' && type !== 'integer') return text;
+  const value = (type === 'score' ? scoreOr : integerOr)(text, Number.NaN);
+  return Number.isNaN(value) ? undefined : value;
+}
+
+/** The defaults as an operator would write them, by current name. */
+export const OPTION_DEFAULTS = Object.fromEntries(
+  ROWS.flatMap(([name, [, byDefault]]) => (byDefault === null ? [] : [[name, byDefault]])),
+) as Readonly<Record<OptionOf<boolean | number | string>, string> & Record<string, string | undefined>>;
+
+/** The current name of each option by its old names. */
+export const RENAMED_OPTIONS: ReadonlyMap<string, string> = new Map(
+  ROWS.flatMap(([name, [, , , ...oldNames]]) => oldNames.map((old) => [old, name])),
+);
+
+/** Maps an old name of a cluster option to the current one, and any other name to itself. */
+export function currentOptionName(name: string): string {
+  return RENAMED_OPTIONS.get(name) ?? name;
+}
+
+/** The type of each option by current name, and by two old names that were released as options of their own. */
+export const CLUSTER_OPTIONS: ReadonlyMap<string, ValueType> = new Map([
+  ...ROWS.map(([name, [type]]) => [name, type] as const),
+  ['stop-orphan-resources', 'boolean'],
+  ['stop-orphan-actions', 'boolean'],
+]);
+
+/** The types that are checked only when a change is proposed. */
+export const LATER_OPTIONS = new Map([...CLUSTER_OPTIONS].filter(([name]) => name in LATER));
+
+/** The types that are checked when a change is applied. */
+export const APPLIED_OPTIONS: ReadonlyMap<string, ValueType> = new Map(
+  [...CLUSTER_OPTIONS].map(([name, type]) => [name, name in LATER ? 'text' : type]),
+);
+
+/** Options that an operator sets to change something, and that have no effect in Holdfast. */
+export const OPTIONS_WITHOUT_EFFECT: ReadonlySet<string> = new Set(Object.keys(IGNORED));
