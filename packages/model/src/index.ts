@@ -89,6 +89,7 @@ export {
 } from './validate/validate-configuration.ts';
 export * from './values/boolean.ts';
 export * from './values/duration.ts';
+export * from './values/edit-distance.ts';
 export * from './values/expand-variables.ts';
 export * from './values/ip-address.ts';
 export * from './values/member-name.ts';

@@ -1,3 +1,5 @@
+import { editDistance } from '@holdfast/model';
+
 /** Something with a name and a few words about it. */
 export interface Named {
   readonly name: string;
@@ -16,7 +18,8 @@ export function suggestName(
   const word = plain(wrong);
   const limit = Math.min(2, Math.floor(word.length / 3));
   const near = names
-    .map(({ name }) => ({ name, distance: distance(word, plain(name)) }))
+    .filter(({ name }) => Math.abs(plain(name).length - word.length) <= limit)
+    .map(({ name }) => ({ name, distance: editDistance(word, plain(name)) }))
     .filter((each) => each.distance <= limit)
     .sort((a, b) => a.distance - b.distance)[0];
   if (near) return near.name;
@@ -57,24 +60,4 @@ function plain(name: string): string {
 
 function words(text: string): string[] {
   return text.toLowerCase().split(/[^a-z0-9]+/);
-}
-
-/** Least number of letters to put in, take out, exchange, or swap with their neighbour. */
-function distance(from: string, to: string): number {
-  if (Math.abs(from.length - to.length) > 2) return 3;
-  let before: number[] = [];
-  let row = Array.from({ length: to.length + 1 }, (_, index) => index);
-  for (let i = 1; i <= from.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= to.length; j++) {
-      const same = from[i - 1] === to[j - 1] ? 0 : 1;
-      let least = Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, (row[j - 1] ?? 0) + same);
-      const swapped = i > 1 && j > 1 && from[i - 1] === to[j - 2] && from[i - 2] === to[j - 1];
-      if (swapped) least = Math.min(least, (before[j - 2] ?? 0) + 1);
-      next.push(least);
-    }
-    before = row;
-    row = next;
-  }
-  return row[to.length] ?? 0;
 }

@@ -1,4 +1,4 @@
-import type { Bundle } from '@holdfast/model';
+import { type Bundle, INFINITY_SCORE } from '@holdfast/model';
 import type { ReplicaState } from '../state/bundle-state.ts';
 import { Discovery } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
@@ -9,7 +9,6 @@ import { readResourceOptions } from './resource-options.ts';
 import { createInstance, unpackResource } from './resources.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-const NEVER = -1_000_000;
 /** Score by which the instance inside prefers its own replica over anything. */
 const OWN_REPLICA_SCORE = 500;
 
@@ -113,11 +112,11 @@ function connect(
   if (node.configured === undefined) context.nodesSeen++;
   for (const each of state.nodes)
     if (each.isRemoteKind && remote.allowed.has(each.index))
-      remote.allowed.set(each.index, NEVER, '#members-only');
+      remote.allowed.set(each.index, -INFINITY_SCORE, '#members-only');
   child.allowed.clear();
   child.allowed.set(node.index, OWN_REPLICA_SCORE, '#replica');
   child.allowed.discovery[node.index] = Discovery.exclusive;
-  bundle.bundle?.child?.allowed.set(node.index, NEVER, '#replica');
+  bundle.bundle?.child?.allowed.set(node.index, -INFINITY_SCORE, '#replica');
   if (replica.ipAddress !== undefined) child.meta.set('external-ip', replica.ipAddress);
   // The container may be on a remote node, the connection into it may not.
   remote.allowRemoteRemotes = true;
