@@ -1,5 +1,4 @@
 import type { OperationRecord } from '@holdfast/model';
-import type { RepeatReader } from './repeated-element.ts';
 import type { Places, Plan } from './tag-plan.ts';
 
 const TEXTS = {
@@ -40,12 +39,7 @@ export const OPERATION_FIELDS: Readonly<Record<OperationField, string>> = {
   ...NUMBERS,
 };
 
-export type OperationPlan = Plan<OperationField>;
-/** Fields that take a text as it is, and on which no other field depends. */
-const PLAIN: ReadonlySet<string> = new Set(['id', 'operationKey', ...Object.keys(TEXTS)]);
-/** Fields that take a number; a text that is none has other places to go. */
-const COUNTED: ReadonlySet<string> = new Set(['callId', 'rcCode', 'opStatus', ...Object.keys(NUMBERS)]);
-
+type OperationPlan = Plan<OperationField>;
 type OperationPlaces = Places<OperationField>;
 type Extra = Readonly<Record<string, string>> | undefined;
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
@@ -61,34 +55,6 @@ export function readOperation(
   const extra = withoutNumbers(record, places, values, plan.extra(values));
   if (extra !== undefined) record.extra = extra;
   return record;
-}
-
-/**
- * The record of a tag that says what an earlier one said except for some values. Copied, since reading all of it anew
- * takes several times as long.
- */
-export function readAgain(
-  plan: OperationPlan,
-  known: { readonly record: OperationRecord; readonly values: readonly string[]; readonly id: string },
-  { count, changed, texts }: RepeatReader,
-): OperationRecord {
-  const record = { ...known.record } as Record<string, unknown>;
-  for (let i = 0; i < count; i++) {
-    const text = texts[i] as string;
-    const field = plan.fields[changed[i] as number];
-    const value = field === undefined ? undefined : PLAIN.has(field) ? text : numberOf(field, text);
-    if (field === undefined || value === undefined || record[field] === undefined) {
-      const values = [...known.values];
-      for (let each = 0; each < count; each++) values[changed[each] as number] = texts[each] as string;
-      return readOperation(plan, values, known.id);
-    }
-    record[field] = value;
-  }
-  return record as unknown as OperationRecord;
-}
-
-function numberOf(field: string, text: string): number | undefined {
-  return COUNTED.has(field) ? integerOf(text) : undefined;
 }
 
 /**

@@ -2,7 +2,6 @@ import type { NodeState } from '@holdfast/model';
 import { childOf, type ReadContext } from './element-reader.ts';
 import { HistoryReader } from './read-history.ts';
 import { readNodeState } from './read-status.ts';
-import type { ElementPattern, RepeatReader } from './repeated-element.ts';
 import type { PartReaders, XmlElement } from './xml-element.ts';
 import type { XmlEvents } from './xml-scanner.ts';
 import type { XmlTag } from './xml-tag.ts';
@@ -19,8 +18,6 @@ export class StatusReader implements PartReaders {
   readonly nodes: NodeState[] = [];
   readonly #context: ReadContext;
   readonly #history: HistoryReader;
-  /** The element in which histories were read last. */
-  #around: XmlElement | undefined;
 
   constructor(context: ReadContext) {
     this.#context = context;
@@ -29,14 +26,8 @@ export class StatusReader implements PartReaders {
 
   takeOver(tag: XmlTag, ancestors: readonly XmlElement[]): XmlEvents | undefined {
     if (tag.name !== 'lrm_resource' || !isWithin(ancestors, 5)) return undefined;
-    this.#around = ancestors.at(-1);
     this.#history.begin(tag);
     return this.#history;
-  }
-
-  again(at: number, ancestors: readonly XmlElement[], repeats: RepeatReader): ElementPattern | undefined {
-    // Histories stand side by side: what is around one is around the next.
-    return ancestors.at(-1) === this.#around ? this.#history.repeat(at, repeats) : undefined;
   }
 
   consume(element: XmlElement, ancestors: readonly XmlElement[]): boolean {

@@ -6,8 +6,6 @@ export type Places<Field extends string> = Readonly<Record<Field, number>>;
 /** Positions of the fields of a record in tags of one shape, and of everything else there. */
 export class Plan<Field extends string> {
   readonly places: Places<Field>;
-  /** The other way round: the field of each place, if it has one. */
-  readonly fields: readonly (Field | undefined)[];
   readonly #rest: readonly { readonly name: string; readonly place: number }[];
   #last: { readonly values: readonly string[]; readonly extra: Readonly<Record<string, string>> } | undefined;
 
@@ -16,9 +14,6 @@ export class Plan<Field extends string> {
     const places = {} as Record<Field, number>;
     for (const field in fields) places[field] = names.indexOf(fields[field]);
     this.places = places;
-    this.fields = names.map((name) =>
-      (Object.keys(fields) as Field[]).find((field) => fields[field] === name),
-    );
     const known = new Set<string>(Object.values(fields));
     this.#rest = names.map((name, place) => ({ name, place })).filter(({ name }) => !known.has(name));
   }

@@ -1,5 +1,4 @@
 import { HoldfastError } from '@holdfast/model';
-import type { ElementPattern, RepeatReader } from './repeated-element.ts';
 import { XmlDocument } from './xml-document.ts';
 import { type XmlEvents, XmlScanner } from './xml-scanner.ts';
 import type { XmlTag } from './xml-tag.ts';
@@ -63,12 +62,6 @@ export interface PartReaders {
   readonly consume?: (element: XmlElement, ancestors: readonly XmlElement[]) => boolean;
   /** Sees each start tag; a reader that it gives gets everything inside, and a `close` for the end. */
   readonly takeOver?: (tag: XmlTag, ancestors: readonly XmlElement[]) => XmlEvents | undefined;
-  /** Sees the place of each start tag before it is read; the pattern of the element, if that was taken over whole. */
-  readonly again?: (
-    at: number,
-    ancestors: readonly XmlElement[],
-    repeats: RepeatReader,
-  ) => ElementPattern | undefined;
 }
 
 /**
@@ -171,20 +164,9 @@ class TreeBuilder implements XmlEvents {
     this.#open.push(element);
   }
 
-  again(at: number, repeats: RepeatReader): number {
-    if (this.#reader !== undefined) return 0;
-    const pattern = this.#readers.again?.(at, this.#open, repeats);
-    if (pattern === undefined) return 0;
-    this.#elements += 2;
-    this.#bound('elements', this.#elements, this.#limits.maxElements, at);
-    this.#attributes += pattern.attributes;
-    this.#bound('attributes', this.#attributes, this.#limits.maxAttributes, at);
-    return repeats.end;
-  }
-
-  close(end: number): void {
+  close(): void {
     if (this.#reader !== undefined) {
-      this.#reader.close(end);
+      this.#reader.close();
       if (--this.#depth === 0) this.#reader = undefined;
       return;
     }

@@ -1,6 +1,5 @@
 import { ByteStrings } from './byte-strings.ts';
 import { CHARACTERS, isForbidden, nameEnd, spaceEnd } from './characters.ts';
-import { RepeatReader } from './repeated-element.ts';
 import { INCOMPLETE, TagReader } from './tag-reader.ts';
 import type { XmlDocument } from './xml-document.ts';
 import type { XmlTag } from './xml-tag.ts';
@@ -9,11 +8,8 @@ import type { XmlTag } from './xml-tag.ts';
 export interface XmlEvents {
   /** A start tag. It holds good until the next one of the same name. */
   open(tag: XmlTag): void;
-  /** @param end place behind the element */
-  close(end: number): void;
+  close(): void;
   text(text: string): void;
-  /** An element begins that may be like an earlier one: the place behind it, or 0 if it is to be read. */
-  again?(at: number, repeats: RepeatReader): number;
 }
 
 const { greater, slash, less, ampersand, exclamation, question } = CHARACTERS;
@@ -30,7 +26,6 @@ export class XmlScanner {
   readonly #events: XmlEvents;
   readonly #strings: ByteStrings;
   readonly #tags: TagReader;
-  readonly #repeats: RepeatReader;
   /** Places at which the names of the open elements begin. */
   readonly #open: number[] = [];
   #rootSeen = false;
@@ -41,7 +36,6 @@ export class XmlScanner {
     this.#events = events;
     this.#strings = new ByteStrings(document);
     this.#tags = new TagReader(document, this.#strings, maxAttributes);
-    this.#repeats = new RepeatReader(document, this.#strings);
   }
 
   /** Reads the whole document. @throws HoldfastError XML_SYNTAX, XML_LIMIT */
@@ -142,7 +136,7 @@ export class XmlScanner {
       const expected = open === undefined ? 'nothing' : this.#nameOf(open);
       this.#document.fail(`unexpected closing tag of ${found}: ${expected} is open`, at);
     }
-    this.#events.close(close + 1);
+    this.#events.close();
     return close + 1;
   }
 
@@ -158,8 +152,6 @@ export class XmlScanner {
   }
 
   #openTag(start: number): number {
-    const behind = this.#events.again?.(start, this.#repeats) ?? 0;
-    if (behind > 0) return behind;
     const bytes = this.#bytes;
     const at = this.#tags.read(start);
     if (at === INCOMPLETE) return INCOMPLETE;
@@ -178,7 +170,7 @@ export class XmlScanner {
       this.#open.push(start + 1);
       return at + 1;
     }
-    this.#events.close(at + 2);
+    this.#events.close();
     return at + 2;
   }
 }

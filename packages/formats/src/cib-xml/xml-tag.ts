@@ -68,9 +68,6 @@ export interface XmlTag {
   readonly shape: XmlShape;
   /** Values by the places of the names; there may be more, of other tags, behind them. */
   readonly values: readonly string[];
-  /** Positions of the opening quotes of the values, and behind the closing ones. */
-  readonly starts: readonly number[];
-  readonly ends: readonly number[];
   /** Position in the document at which it begins, in bytes; line and column of that. */
   readonly at: number;
   readonly line: number;
