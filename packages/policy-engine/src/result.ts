@@ -19,7 +19,7 @@ export interface ComputeOptions {
   readonly scores?: boolean;
   /**
    * Decide exactly as Pacemaker does, including the cases in which Holdfast deliberately differs (listed in README.md).
-   * Only `crm_simulate` and the conformance tests set this. @default false
+   * Only `crm_simulate` and comparisons with Pacemaker set this. @default false
    */
   readonly pacemakerCompatible?: boolean;
 }

@@ -34,7 +34,7 @@ async function answerTurns(folder: string): Promise<void> {
       const before = cpuMs();
       const input = parseCib(readFileSync(file));
       reading += cpuMs() - before;
-      computeTransition(input, { scores: false });
+      computeTransition(input, { scores: false, pacemakerCompatible: true });
       rounds++;
     }
     process.send?.({ reading: reading / rounds, all: (cpuMs() - start) / rounds } satisfies Block);

@@ -24,7 +24,10 @@ function block(): { mean: number; spent: number } {
   let spent = 0;
   let rounds = 0;
   while (spent < BLOCK_SECONDS) {
-    const result = computeTransition(parseCib(readFileSync(file)), { scores: false });
+    const result = computeTransition(parseCib(readFileSync(file)), {
+      scores: false,
+      pacemakerCompatible: true,
+    });
     if (result.graph.synapses.length === 0) throw new Error('nothing was decided');
     const { user, system } = process.cpuUsage(before);
     spent = (user + system) / 1e6;
