@@ -22,7 +22,7 @@ export {
   OPTION_DEFAULTS,
   OPTIONS_WITHOUT_EFFECT,
   type OptionName,
-  type OptionOf,
+  type OptionValue,
   optionValue,
   RENAMED_OPTIONS,
 } from './configuration/cluster-options.ts';

@@ -6,13 +6,11 @@ import {
   fenceDevices,
   type TriedOrder,
 } from '@holdfast/fencing';
-import { type Configuration, plainBlocks } from '@holdfast/model';
+import { type Configuration, optionValue, plainBlocks } from '@holdfast/model';
 import type { FenceRun } from '@holdfast/ports';
 import type { FenceCommand } from '@holdfast/protocol';
 import type { FenceAgentKnowledge } from './member/fence-agent-knowledge.ts';
 import type { Replica } from './replicated/replica.ts';
-
-const TIMEOUT_MS = 60_000;
 
 /**
  * Reads how nodes are fenced: devices, topology, timeouts and the attributes that choose a level. The leader and the
@@ -40,14 +38,15 @@ export class FenceSetup {
     if (before?.agents === version && hasSameDevices(before.configuration, configuration))
       return this.#devices;
     this.#readFrom = { configuration, agents: version };
-    const timeoutMs = this.#replica.facts.durationMs('fencing-timeout', TIMEOUT_MS) || TIMEOUT_MS;
+    const timeoutMs =
+      this.#replica.facts.value('fencing-timeout') || optionValue('fencing-timeout', undefined);
     this.#devices = fenceDevices(configuration, { traitsOf, timeoutMs });
     return this.#devices;
   }
 
   /** True if devices exist and fencing is not switched off. */
   get enabled(): boolean {
-    return this.#replica.facts.flag('fencing-enabled', true) && this.devices.length > 0;
+    return this.#replica.facts.value('fencing-enabled') && this.devices.length > 0;
   }
 
   /** The action with which the cluster fences a lost node. */

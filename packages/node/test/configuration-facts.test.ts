@@ -35,7 +35,7 @@ describe('what the core reads in a configuration', () => {
     const { primitives } = facts;
     const other = new ConfigurationFacts({ ...before, options: option('true') }, facts);
     expect(other.primitives).toBe(primitives);
-    expect([facts, other].map((each) => each.flag('fencing-enabled', true))).toEqual([false, true]);
+    expect([facts, other].map((each) => each.value('fencing-enabled'))).toEqual([false, true]);
   });
 
   it('counts options with a rule for nothing, and the block of a cluster first', () => {
@@ -45,9 +45,9 @@ describe('what the core reads in a configuration', () => {
       pairs: [{ name: 'unsafe-recovery', value }],
     });
     const options = [block('cib-bootstrap-options', 'false', []), block('x', 'true', []), block('y', 'true')];
-    expect(new ConfigurationFacts({ ...before, options }).flag('unsafe-recovery', true)).toBe(false);
+    expect(new ConfigurationFacts({ ...before, options }).option('unsafe-recovery')).toBe('false');
     const ruled = { ...before, options: [block('y', 'true')] };
-    expect(new ConfigurationFacts(ruled).flag('unsafe-recovery', false)).toBe(false);
+    expect(new ConfigurationFacts(ruled).value('unsafe-recovery')).toBe(false);
   });
 
   it('takes the promoted role of a clone for exclusive where it may be at any time, by rule or reference', () => {
@@ -75,9 +75,9 @@ describe('what the core reads in a configuration', () => {
   it('is read anew for those that it touched', () => {
     const facts = new ConfigurationFacts(before);
     expect(facts.isExclusive('a')).toBe(true);
-    expect(facts.flag('fencing-enabled', true)).toBe(false);
+    expect(facts.value('fencing-enabled')).toBe(false);
     const other = new ConfigurationFacts({ ...before, resources: [primitive('b')] }, facts);
     expect([...other.primitives.keys()]).toEqual(['b']);
-    expect(other.flag('fencing-enabled', true)).toBe(false);
+    expect(other.value('fencing-enabled')).toBe(false);
   });
 });

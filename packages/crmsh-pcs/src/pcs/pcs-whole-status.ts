@@ -1,5 +1,5 @@
 import type { XmlElement } from '@holdfast/formats';
-import { parseBoolean } from '@holdfast/model';
+import { optionValue } from '@holdfast/model';
 import { STATUS } from './pcs-cluster.ts';
 import type { PcsQuestion, PcsWords } from './pcs-words.ts';
 import { pairsIn, sectionOf } from './views/view-parts.ts';
@@ -31,7 +31,7 @@ function headOf(
   { cluster }: { readonly cluster: { readonly name: string } },
 ): string[] {
   const options = new Map(sectionOf(configuration, 'crm_config').flatMap(pairsIn));
-  const fencing = options.get('stonith-enabled') ?? options.get('fencing-enabled') ?? 'true';
+  const fencing = options.get('stonith-enabled') ?? options.get('fencing-enabled');
   const hasDevice = sectionOf(configuration, 'resources').some(
     ({ attributes }) => attributes.class === 'stonith',
   );
@@ -39,7 +39,7 @@ function headOf(
     MOVED.test(id) && rsc ? [`'${rsc}'`] : [],
   );
   const warnings = [
-    ...(hasDevice || parseBoolean(fencing) === false
+    ...(hasDevice || !optionValue('fencing-enabled', fencing)
       ? []
       : ['No stonith devices and stonith-enabled is not false']),
     ...(moved.length > 0

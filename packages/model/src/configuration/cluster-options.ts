@@ -104,7 +104,7 @@ const ROWS: readonly (readonly [string, Definition])[] = Object.entries(TABLE);
 export type OptionName = keyof typeof TABLE;
 
 /** The names of the options that have a value of type `T` even when they are not set. */
-export type OptionOf<T> = { [N in OptionName]: OptionValue<N> extends T ? N : never }[OptionName];
+type OptionOf<T> = { [N in OptionName]: OptionValue<N> extends T ? N : never }[OptionName];
 
 type Parsed<T> = T extends readonly (infer Word)[]
   ? Word

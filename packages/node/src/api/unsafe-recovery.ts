@@ -12,13 +12,13 @@ export function unsafeRecoveryError(
 ): HoldfastError | undefined {
   const { voters, object } = replica.consensus.members.members;
   if (voters.length !== 2 || object !== undefined || !Array.isArray(operations)) return undefined;
-  if (replica.facts.flag('unsafe-recovery', false)) return undefined;
+  if (replica.facts.value('unsafe-recovery')) return undefined;
   const entities: Entity[] = operations.flatMap(
     (each: { readonly entity?: Entity } | null) => each?.entity ?? [],
   );
   try {
     const options = entities.flatMap((entity) => (entity.kind === 'options' ? entity.value : []));
-    const wanted = new ConfigurationFacts({ ...EMPTY_CONFIGURATION, options }).flag('unsafe-recovery', false);
+    const wanted = new ConfigurationFacts({ ...EMPTY_CONFIGURATION, options }).value('unsafe-recovery');
     return wanted ? new HoldfastError('UNSAFE_RECOVERY_REFUSED') : undefined;
   } catch {
     // Operations that cannot be read are refused later, where the whole change is read.

@@ -29,7 +29,7 @@ export class TakeoverTerms {
   /** Rule 17's opt-out: others go on once this member's lease has ended. */
   get withoutProof(): boolean {
     const { consensus, facts, state } = this.#context.replica;
-    if (!facts.flag('unsafe-recovery', false) || consensus.isIndispensable) return false;
+    if (!facts.value('unsafe-recovery') || consensus.isIndispensable) return false;
     return facts.unsafeTerms !== null || state.featureLevel < UNSAFE_SUSPENDED_LEVEL;
   }
 

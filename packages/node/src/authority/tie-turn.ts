@@ -52,7 +52,7 @@ export function tieTurn(
 
 /** Longer than the other one's device takes to end this member, or as long as the operator asks for. */
 function turnLengthMs(context: NodeContext, timeoutMs: number): number {
-  const wantedMs = context.replica.facts.durationMs('priority-fencing-delay', 0);
+  const wantedMs = context.replica.facts.value('priority-fencing-delay');
   return Math.max(wantedMs, deviceMs(context, context.options.name, timeoutMs));
 }
 

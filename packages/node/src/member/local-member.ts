@@ -102,7 +102,7 @@ export class LocalMember implements MemberFacts {
   }
 
   get startFailureIsFatal(): boolean {
-    return this.#context.replica.facts.flag('start-failure-is-fatal', true);
+    return this.#context.replica.facts.value('start-failure-is-fatal');
   }
 
   notGranted(action: GraphAction): string | null {

@@ -95,8 +95,8 @@ export class QuorumLoss {
    */
   #stopAtMs(): number {
     const { replica, timing } = this.#context;
-    const unsafe = replica.facts.flag('unsafe-recovery', false);
-    const delayMs = replica.facts.durationMs('no-quorum-delay', unsafe ? 0 : timing.detectionMs);
+    const unsafe = replica.facts.value('unsafe-recovery');
+    const delayMs = replica.facts.value('no-quorum-delay') ?? (unsafe ? 0 : timing.detectionMs);
     const heardMs = unsafe ? Number.NEGATIVE_INFINITY : majorityContactMs(this.#context) + timing.leaseMs;
     return Math.max(this.#lease.untilMs, this.#firstLeaseMs, heardMs) + delayMs;
   }

@@ -100,7 +100,7 @@ export class WatchdogKeeper {
 
   #follow(): void {
     const { replica, outbox, autonomy, handsOff, nowMs, wallMs } = this.#context;
-    const configuredMs = replica.facts.durationMs('fencing-watchdog-timeout', 0);
+    const configuredMs = replica.facts.value('fencing-watchdog-timeout');
     // Rule 21: in maintenance the watchdog is disarmed, in the same order as when it is switched off.
     const wantedMs = configuredMs > 0 && autonomy.maySelfFence ? configuredMs : 0;
     if (configuredMs > 0) this.#recheckAtMs = nowMs + handsOff.changesAtMs - wallMs;

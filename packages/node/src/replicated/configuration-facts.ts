@@ -5,9 +5,11 @@ import {
   type Clone,
   type Configuration,
   currentOptionName,
+  type OptionName,
+  type OptionValue,
+  optionValue,
   type Primitive,
   parseBoolean,
-  parseDurationMs,
   plainBlocks,
   type Resource,
   resourceBlocks,
@@ -57,8 +59,8 @@ export class ConfigurationFacts {
   #placed: ReadonlyMap<string, PlacedPrimitive> | undefined;
   #bundleById: ReadonlyMap<string, Bundle> | undefined;
   #named: ReadonlyMap<string, string> | undefined;
-  /** Options as durations, read once: some are asked for with every step. */
-  #durations = new Map<string, number | undefined>();
+  /** Options parsed once: some are asked for with every step. */
+  #values = new Map<OptionName, unknown>();
 
   /** @param before the facts of the configuration before the change: what is about a part that stayed is kept */
   constructor(configuration: Configuration, before?: ConfigurationFacts) {
@@ -67,7 +69,7 @@ export class ConfigurationFacts {
     if (before.#configuration.resources === configuration.resources) this.#placed = before.#placed;
     if (before.#configuration.options !== configuration.options) return;
     this.#named = before.#named;
-    this.#durations = before.#durations;
+    this.#values = before.#values;
   }
 
   /** All primitives, those in containers included, by their ids. */
@@ -117,26 +119,14 @@ export class ConfigurationFacts {
    * not, as in maintenance.
    */
   get unsafeTerms(): string | null {
-    if (this.flag('maintenance-mode', false)) return null;
-    return this.flag('unsafe-recovery', false) ? `${this.durationMs('no-quorum-delay', 0)}` : null;
+    if (this.value('maintenance-mode')) return null;
+    return this.value('unsafe-recovery') ? `${this.value('no-quorum-delay') ?? 0}` : null;
   }
 
-  flag(name: string, otherwise: boolean): boolean {
-    const text = this.option(name);
-    return (text === undefined ? undefined : parseBoolean(text)) ?? otherwise;
-  }
-
-  durationMs(name: string, otherwise: number): number {
-    if (!this.#durations.has(name)) {
-      const text = this.option(name);
-      this.#durations.set(name, text === undefined ? undefined : parseDurationMs(text));
-    }
-    return this.#durations.get(name) ?? otherwise;
-  }
-
-  count(name: string, otherwise: number): number {
-    const value = Number(this.option(name) ?? Number.NaN);
-    return Number.isInteger(value) ? value : otherwise;
+  /** The parsed value of a cluster option, or its default. Durations are milliseconds. */
+  value<N extends OptionName>(name: N): OptionValue<N> {
+    if (!this.#values.has(name)) this.#values.set(name, optionValue(name, this.option(name)));
+    return this.#values.get(name) as OptionValue<N>;
   }
 
   /** True if at most one copy of this instance may be active in the cluster (S1). */

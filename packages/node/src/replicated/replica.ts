@@ -190,10 +190,10 @@ export class Replica {
       if (outputs.persist) this.#persist(outputs.persist);
       if (outputs.install) this.#committed.install(outputs.install);
       this.#committed.add(outputs.committed);
-      const wasInMaintenance = unhurried && this.facts.flag('maintenance-mode', false);
+      const wasInMaintenance = unhurried && this.facts.value('maintenance-mode');
       if (this.#applyCommitted()) applied = true;
       // The operator's next step may be to unplug a cable: every node must know of the maintenance by then.
-      if (unhurried && !wasInMaintenance && this.facts.flag('maintenance-mode', false))
+      if (unhurried && !wasInMaintenance && this.facts.value('maintenance-mode'))
         this.#options.outbox.flushAlong();
       this.#confirmed.push(...outputs.reads);
       if (this.#confirmed.length > 0) this.#answerReads();

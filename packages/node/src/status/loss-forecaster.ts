@@ -131,7 +131,7 @@ export class LossForecaster {
     const now = this.#outlook();
     const others = new Set(this.#inContact().filter((name) => name !== member));
     const watched = replica.state.members.get(member)?.watchdogMs ?? null;
-    const isTimed = watched !== null || replica.facts.flag('unsafe-recovery', false);
+    const isTimed = watched !== null || replica.facts.value('unsafe-recovery');
     const left = boundAfter(now, afterLeave(now, member));
     const fenced = boundAfter(now, afterFencing(now, member));
     return {

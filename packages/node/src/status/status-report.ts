@@ -56,7 +56,7 @@ export function statusReport(context: NodeContext, leadership: Leadership | unde
     ...(tickets.length === 0 ? {} : { tickets }),
     fencing: {
       configured: context.fenceSetup.enabled,
-      unsafe: replica.facts.flag('unsafe-recovery', false),
+      unsafe: replica.facts.value('unsafe-recovery'),
       pending: leadership?.fencing.pendingReports() ?? [],
       history: leadership?.fencing.history ?? tieFencings(context),
       ...(unreached.length === 0 ? {} : { unreached }),
@@ -135,12 +135,12 @@ function warnings(context: NodeContext, leadership: Leadership | undefined): str
   const { replica, nowMs, wallMs, membership, timing, options } = context;
   const found: string[] = [];
   const { state, facts } = replica;
-  if (facts.flag('maintenance-mode', false))
+  if (facts.value('maintenance-mode'))
     found.push(
       'The whole cluster is in maintenance: resources are neither managed nor watched. To end that: ' +
         'holdfast maintenance off',
     );
-  if (facts.flag('stop-all-resources', false))
+  if (facts.value('stop-all-resources'))
     found.push(
       'All resources are kept stopped (stop-all-resources). To let them start: ' +
         'holdfast configure property stop-all-resources=false',

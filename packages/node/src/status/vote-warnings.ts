@@ -101,7 +101,7 @@ export function fencingWarnings(context: NodeContext, isConfigured: boolean): st
   const { consensus, state, facts } = replica;
   const { voters, object } = consensus.members.members;
   if (!isConfigured) {
-    if (!facts.flag('unsafe-recovery', false)) return watchdogWarnings(context);
+    if (!facts.value('unsafe-recovery')) return watchdogWarnings(context);
     return voters.length === 2 && object === undefined
       ? [
           'No fencing is configured, and unsafe-recovery has no effect with two votes: nothing is recovered. Add a witness.',
@@ -127,8 +127,7 @@ function watchdogWarnings({ replica, handsOff }: NodeContext): string[] {
   );
   const isTimed = voters.length !== 2 || object !== undefined;
   // The status shows a maintenance by itself; a watchdog that is disarmed for it is no fault of the configuration.
-  const isPaused = (name: string) =>
-    facts.durationMs('fencing-watchdog-timeout', 0) > 0 && handsOff.coversNode(name);
+  const isPaused = (name: string) => facts.value('fencing-watchdog-timeout') > 0 && handsOff.coversNode(name);
   const unarmed = hosts
     .filter(({ name, watchdogMs }) => watchdogMs === null && !isPaused(name))
     .map(({ name }) => name);

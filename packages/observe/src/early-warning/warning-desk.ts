@@ -1,4 +1,3 @@
-import { parseBoolean } from '@holdfast/model';
 import { ConfigurationFacts } from '@holdfast/node';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
@@ -167,7 +166,7 @@ export class WarningDesk {
   async #tellHealth(): Promise<void> {
     const seen = this.#options.seen();
     const facts = new ConfigurationFacts(seen.configuration().configuration);
-    const isAsked = parseBoolean(facts.option(OPTION) ?? 'false') === true;
+    const isAsked = facts.value(OPTION);
     const value = isAsked ? await this.#healthFor(facts.option('node-health-strategy')) : null;
     // An earlier life of this daemon may have set it, and been right: it ends with the boot of the machine only.
     if (value === (seen.attributesOf(seen.self)[HEALTH] ?? null)) return;

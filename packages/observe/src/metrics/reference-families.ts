@@ -27,11 +27,11 @@ function pacemakerFamilies(view: ClusterView): MetricFamily[] {
     gauge('fail_count', 'How often a resource has failed on a node', failCounts(view)),
     gauge('migration_threshold', 'Failures after which a resource leaves a node', thresholds(view)),
     gauge('location_constraints', 'Scores of location constraints', locations(view)),
-    gauge('stonith_enabled', 'Whether fencing is enabled', one(facts.flag('fencing-enabled', true))),
+    gauge('stonith_enabled', 'Whether fencing is enabled', one(facts.value('fencing-enabled'))),
     gauge(
       'maintenance_mode_enabled',
       'Whether the whole cluster is in maintenance',
-      one(facts.flag('maintenance-mode', false)),
+      one(facts.value('maintenance-mode')),
     ),
     {
       name: 'ha_cluster_pacemaker_config_last_change',

@@ -123,7 +123,7 @@ function findingsIn(text: string): Findings {
 /** Scripts ask for this before they let a cluster go to work. */
 function withoutFencing(configuration: Configuration): string[] {
   const { resources, templates } = configuration;
-  const isFencing = new ConfigurationFacts(configuration).flag('fencing-enabled', true);
+  const isFencing = new ConfigurationFacts(configuration).value('fencing-enabled');
   const classOf = (name: string | undefined) => templates.find(({ id }) => id === name)?.class;
   const isDevice = resources
     .flatMap(primitivesOf)

@@ -206,8 +206,8 @@ function optionLines(cluster: Cluster): string[] {
   const facts = new ConfigurationFacts(cluster.configuration().configuration);
   const policy = facts.option('no-quorum-policy') ?? 'stop';
   return [
-    `STONITH of failed nodes ${facts.flag('fencing-enabled', true) ? 'enabled' : 'disabled'}`,
-    `Cluster is ${facts.flag('symmetric-cluster', true) ? 'symmetric' : 'asymmetric'}`,
+    `STONITH of failed nodes ${facts.value('fencing-enabled') ? 'enabled' : 'disabled'}`,
+    `Cluster is ${facts.value('symmetric-cluster') ? 'symmetric' : 'asymmetric'}`,
     `No quorum policy: ${QUORUM_POLICIES[policy] ?? policy}`,
   ];
 }

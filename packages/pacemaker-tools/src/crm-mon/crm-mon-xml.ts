@@ -208,13 +208,13 @@ function summary(
 function optionsOf(cluster: Cluster) {
   const facts = new ConfigurationFacts(cluster.configuration().configuration);
   return {
-    'stonith-enabled': facts.flag('fencing-enabled', true),
-    'symmetric-cluster': facts.flag('symmetric-cluster', true),
+    'stonith-enabled': facts.value('fencing-enabled'),
+    'symmetric-cluster': facts.value('symmetric-cluster'),
     'no-quorum-policy': facts.option('no-quorum-policy') ?? 'stop',
-    'maintenance-mode': facts.flag('maintenance-mode', false),
-    'stop-all-resources': facts.flag('stop-all-resources', false),
-    'stonith-timeout-ms': facts.durationMs('fencing-timeout', 60_000),
-    'priority-fencing-delay-ms': facts.durationMs('priority-fencing-delay', 0),
+    'maintenance-mode': facts.value('maintenance-mode'),
+    'stop-all-resources': facts.value('stop-all-resources'),
+    'stonith-timeout-ms': facts.value('fencing-timeout'),
+    'priority-fencing-delay-ms': facts.value('priority-fencing-delay'),
   };
 }
 

@@ -5,7 +5,7 @@ import {
   type FenceOutcome,
   fenceDevices,
 } from '@holdfast/fencing';
-import type { Configuration } from '@holdfast/model';
+import { type Configuration, optionValue } from '@holdfast/model';
 import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
@@ -35,7 +35,6 @@ interface Work {
 type Proof = Extract<ReplicatedCommand, { kind: 'proof' }>;
 
 const KEPT_HISTORY = 50;
-const RECHECK_MS = 15 * 60_000;
 /** From this feature level on a proof may leave a part of what its target holds. */
 const KNOWS_KEEPS = 2;
 
@@ -87,7 +86,7 @@ export class FenceCoordinator {
 
   /** The same, if this were the configuration. */
   enabledBy(configuration: Configuration): boolean {
-    const isOn = new ConfigurationFacts(configuration).flag('fencing-enabled', true);
+    const isOn = new ConfigurationFacts(configuration).value('fencing-enabled');
     return isOn && fenceDevices(configuration).length > 0;
   }
 
@@ -361,8 +360,9 @@ export class FenceCoordinator {
     const { replica, fenceSetup } = this.#context;
     const { facts } = replica;
     fenceSetup.configure(this.desk);
-    this.desk.backOff.maxAttempts = Math.max(1, facts.count('fencing-max-attempts', 10));
-    this.desk.backOff.recheckMs = facts.durationMs('cluster-recheck-interval', RECHECK_MS) || RECHECK_MS;
+    this.desk.backOff.maxAttempts = Math.max(1, facts.value('fencing-max-attempts'));
+    this.desk.backOff.recheckMs =
+      facts.value('cluster-recheck-interval') || optionValue('cluster-recheck-interval', undefined);
   }
 
   #keep(report: FenceReport): void {

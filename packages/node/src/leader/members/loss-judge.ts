@@ -4,8 +4,6 @@ import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 
-/** Default of `unsafe-stop-allowance`: time that a losing side is given to stop after its lease. Milliseconds. */
-const UNSAFE_STOP_ALLOWANCE_MS = 300;
 /** Detection times that a member has to be heard again while others are still in contact with it. */
 const UNREACHABLE_FACTOR = 5;
 /**
@@ -163,7 +161,7 @@ export class LossJudge {
 
   /** Rule 17's opt-out; never while fencing works. */
   isUnsafe(): boolean {
-    return !this.#fencing.enabled && this.#context.replica.facts.flag('unsafe-recovery', false);
+    return !this.#fencing.enabled && this.#context.replica.facts.value('unsafe-recovery');
   }
 
   /**
@@ -181,8 +179,8 @@ export class LossJudge {
    */
   #unsafeDueMs(name: string): number {
     const { timing, replica } = this.#context;
-    const delayMs = replica.facts.durationMs('no-quorum-delay', 0);
-    const allowanceMs = delayMs + replica.facts.durationMs('unsafe-stop-allowance', UNSAFE_STOP_ALLOWANCE_MS);
+    const delayMs = replica.facts.value('no-quorum-delay') ?? 0;
+    const allowanceMs = delayMs + replica.facts.value('unsafe-stop-allowance');
     // Nobody votes for another before the detection time after the contact on which the old leases rest has passed.
     // With the lease instead of the detection time there is room for clocks that run 10 % apart.
     const earlierMs = replica.consensus.electedEarly ? this.#sinceMs : this.#sinceMs - timing.leaseMs;

@@ -19,7 +19,6 @@ const BACK_OFF_MS = 100;
 const BACK_OFF_MAX_MS = 5000;
 /** Plans for configuration changes alone are made at least this far apart. Milliseconds. */
 const APART_MS = 100;
-const RECHECK_MS = 15 * 60_000;
 /** Time given to the plans under way before the engine is asked whom to fence. Doubles with each look. Milliseconds. */
 const PATIENCE_MS = 100;
 const PATIENCE_MAX_MS = 5000;
@@ -150,7 +149,7 @@ export class PlanSchedule {
   begun({ graph }: PolicyAnswer): void {
     const { nowMs, wallMs, replica } = this.#context;
     this.causes.begun();
-    this.#recheckAtMs = nowMs + replica.facts.durationMs('cluster-recheck-interval', RECHECK_MS);
+    this.#recheckAtMs = nowMs + replica.facts.value('cluster-recheck-interval');
     const byMs = Number(graph.header['recheck-by'] ?? Number.NaN) * 1000;
     if (Number.isFinite(byMs))
       this.#recheckAtMs = Math.min(this.#recheckAtMs, nowMs + Math.max(1000, byMs - wallMs));

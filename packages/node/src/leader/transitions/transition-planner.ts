@@ -335,7 +335,7 @@ export class TransitionPlanner {
       wallMs,
       fencing: isFencing,
       haveWatchdog: false,
-      liveMigration: isFencing || !facts.flag('unsafe-recovery', false),
+      liveMigration: isFencing || !facts.value('unsafe-recovery'),
       read: (member, entry, history) =>
         this.#parts.ownership.arrivals.read(member.name, entry, this.#unclear.read(member, entry, history)),
       unfences: (agent) => this.#context.fenceAgents.traitsOf(agent).unfences,

@@ -39,7 +39,7 @@ export class TransitionWalk implements UnderWay {
     const { replica, options } = context;
     const { facts } = replica;
     const { maxParallelActions, cores } = options;
-    const perNode = facts.count('node-action-limit', 0) || maxParallelActions || 2 * cores;
+    const perNode = facts.value('node-action-limit') || maxParallelActions || 2 * cores;
     this.#context = context;
     this.#parts = parts;
     this.number = number;
@@ -56,7 +56,7 @@ export class TransitionWalk implements UnderWay {
         nodeActionLimit: () => perNode,
       },
       counts: parts.current.counts,
-      clusterDelayMs: facts.durationMs('cluster-delay', 60_000),
+      clusterDelayMs: facts.value('cluster-delay'),
       defaultTimeoutMs: 20_000,
     });
   }
