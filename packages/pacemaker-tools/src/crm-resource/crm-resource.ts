@@ -1,11 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
-import { ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, parseDurationMs, type Resource } from '@holdfast/model';
 import { isXmlAsked } from '../answer-form.ts';
 import { editCib } from '../cib/cib-edit.ts';
 import { ask, type Cluster, nodeName } from '../cluster.ts';
 import {
-  answerApart,
   type CommandAnswer,
   type CommandCall,
   CommandFailure,
@@ -13,7 +11,7 @@ import {
   failedAnswer,
   say,
 } from '../command-call.ts';
-import { commit } from '../commit.ts';
+import { commitDraft } from '../commit.ts';
 import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { digests } from './resource-digests.ts';
@@ -25,7 +23,8 @@ import { changeValues, showValue } from './resource-values.ts';
 import { constraintLines, instanceNames, resourceList, resourceXmlText } from './resource-views.ts';
 import { QUESTIONS_IN_XML, questionXml } from './resource-xml.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of this program. */
+export const RULES: readonly OptionRule[] = [
   { names: ['resource', 'r'], value: 'text' },
   { names: ['node', 'N', 'H', 'host-uname'], value: 'text' },
   { names: ['locate', 'W'], value: 'none' },
@@ -79,16 +78,6 @@ const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** Answered by the command line. */
-const APART = [
-  'why',
-  'restart',
-  'list-standards',
-  'list-ocf-providers',
-  'list-ocf-alternatives',
-  'list-agents',
-  'show-metadata',
-] as const;
 const COMMANDS = [
   'locate',
   'ban',
@@ -111,7 +100,8 @@ const COMMANDS = [
   'wait',
   'digests',
   ...RUN_OPTIONS,
-  ...APART,
+  'why',
+  'restart',
 ] as const;
 
 /** `crm_resource`: where something runs, moves and bans, single values, forgetting failures. */
@@ -121,7 +111,7 @@ export async function crmResource(call: CommandCall, cluster: Cluster): Promise<
     name === 'option' && void Object.assign(parameters, parameterOf(value));
   const words: string[] = [];
   const given = withQuiet(readOptions(call.args, RULES, note, words));
-  const command = lastOf(given, COMMANDS) ?? 'list';
+  const command = resourceCommand(given);
   if (command === 'digests') for (const each of words) Object.assign(parameters, parameterOf(each));
   else if (words.length > 0)
     throw new CommandFailure(EXIT.usage, `These words belong to no option: ${words.join(' ')}`);
@@ -129,9 +119,14 @@ export async function crmResource(call: CommandCall, cluster: Cluster): Promise<
   const asked = { given, command, parameters };
   const isOwnDocument = isRun(command) || OWN_DOCUMENTS.includes(command);
   if (form === 'text' || (form === 'xml' && isOwnDocument)) return carryOut(call, cluster, asked);
-  if (form !== 'xml' || isApart(command))
+  if (form !== 'xml' || command === 'restart')
     throw new CommandFailure(EXIT.usage, `--${command} is answered in text, not as ${form}`);
   return inDocument(call, cluster, asked);
+}
+
+/** Returns the command that the options select. If there are several, the last one counts. */
+export function resourceCommand(given: GivenOptions): (typeof COMMANDS)[number] {
+  return lastOf(withQuiet(given), COMMANDS) ?? 'list';
 }
 
 /** A call of the command, as its options say it. */
@@ -176,18 +171,16 @@ async function carryOut(
     const resource = id === undefined ? undefined : find(cluster, id);
     return say(resultXml(call, await reasonsXml(cluster, { node: namedOf(given, cluster).node, resource })));
   }
-  if (command === 'why' && id === undefined)
-    return say(await reasonLines(cluster, namedOf(given, cluster).node));
-  if (command === 'restart' && id === undefined)
-    throw new CommandFailure(EXIT.usage, 'Must supply a resource id with -r');
-  if (isApart(command)) return answerApart();
+  // With a resource, a command of the CLI answers these two instead.
+  if (command === 'why') return say(await reasonLines(cluster, namedOf(given, cluster).node));
+  if (command === 'restart') throw new CommandFailure(EXIT.usage, 'Must supply a resource id with -r');
   if (['class', 'provider', 'agent'].some((each) => given.has(each)) && !isRun(command))
     throw new CommandFailure(EXIT.usage, '--class, --agent, and --provider can only be used with --validate');
   switch (command) {
     case 'list':
       return say(await resourceList(cluster));
     case 'list-raw':
-      return say(await instanceNames(cluster));
+      return say((await instanceNames(cluster)).map((name) => `${name}\n`).join(''));
     case 'list-operations':
     case 'list-all-operations': {
       const isAll = command === 'list-all-operations';
@@ -231,23 +224,19 @@ async function carryOut(
   }
   const aim =
     command === 'ban' || command === 'move' ? await aimOf(given, { cluster, resource, command }) : undefined;
-  // Begun when nothing is waited for any more: what others change meanwhile would be taken back.
-  const draft = new ConfigurationDraft(cluster.configuration().configuration);
-  const text =
-    command === 'clear'
-      ? clearConstraints(given, { cluster, draft, resource })
-      : aim
-        ? restrict(given, { draft, resource, ...aim })
-        : changeValues(given, { draft, resource, isSet: command === 'set-parameter' });
-  await commit(cluster, draft);
+  const text = await commitDraft(cluster, (draft) => {
+    if (command === 'clear') return clearConstraints(given, { cluster, draft, resource });
+    if (aim) return restrict(given, { draft, resource, ...aim });
+    return changeValues(given, { draft, resource, isSet: command === 'set-parameter' });
+  });
   return say(given.has('quiet') ? '' : text);
 }
 
 /** Removes what has no effect any more, of all resources. */
 async function clearAll(given: GivenOptions, cluster: Cluster): Promise<CommandAnswer> {
-  const draft = new ConfigurationDraft(cluster.configuration().configuration);
-  const text = clearConstraints(given, { cluster, draft, resource: undefined });
-  await commit(cluster, draft);
+  const text = await commitDraft(cluster, (draft) =>
+    clearConstraints(given, { cluster, draft, resource: undefined }),
+  );
   return say(given.has('quiet') ? '' : text);
 }
 
@@ -256,10 +245,6 @@ function withQuiet(given: GivenOptions): GivenOptions {
   if (!given.has('query-xml') || !COMMANDS.some((each) => each !== 'query-xml' && given.has(each)))
     return given;
   return new Map([...given, ['quiet', ''] as const].filter(([name]) => name !== 'query-xml'));
-}
-
-function isApart(command: string): command is (typeof APART)[number] {
-  return (APART as readonly string[]).includes(command);
 }
 
 function isRun(command: string): command is RunOption {
