@@ -63,7 +63,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
     ...(tickets.length === 0 ? {} : { tickets }),
     fencing: {
       configured: context.fenceSetup.enabled,
-      unsafe: replica.facts.flag('unsafe-recovery', false),
+      unsafe: replica.facts.value('unsafe-recovery'),
       pending: leadership?.fencing.pendingReports() ?? [],
       history: leadership?.fencing.history ?? tieFencings(context),
       ...(unreached.length === 0 ? {} : { unreached }),
@@ -146,13 +146,13 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   const found: StatusWarning[] = [];
   const warn = (...args: Parameters<typeof statusWarning>) => found.push(statusWarning(...args));
   const { state, facts } = replica;
-  if (facts.flag('maintenance-mode', false))
+  if (facts.value('maintenance-mode'))
     warn(
       'CLUSTER_MAINTENANCE',
       'The whole cluster is in maintenance: resources are neither managed nor watched. To end that: ' +
         'holdfast maintenance off',
     );
-  if (facts.flag('stop-all-resources', false))
+  if (facts.value('stop-all-resources'))
     warn(
       'ALL_RESOURCES_STOPPED',
       'All resources are kept stopped (stop-all-resources). To let them start: ' +

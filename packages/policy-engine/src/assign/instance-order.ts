@@ -8,7 +8,7 @@ import { isAvailable, standing } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { mergeScores } from './colocation-scores.ts';
 import { activeNodes } from './current-node.ts';
-import { hasFailed } from './instances.ts';
+import { hasFailed } from './instance-placement.ts';
 
 /**
  * Order in which instances are placed, for one sorting: fewer nodes active on, an allowed current node, higher
@@ -42,7 +42,8 @@ function compareInstances(
 ): number {
   const activeA = activeNodes(a);
   const activeB = activeNodes(b);
-  if (state.instancesStay) {
+  // Pacemaker lets an instance on a lost node displace a running one; Holdfast places lost instances last.
+  if (!state.pacemakerCompatible) {
     const lostA = isLost(a, activeA.current);
     if (lostA !== isLost(b, activeB.current)) return lostA ? 1 : -1;
   }

@@ -7,11 +7,11 @@ import { Role } from '../state/role.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
 import { isAvailable, isGuestHosted } from '../steps/node-available.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
-import { homeOf } from './clone-colocation.ts';
 import { applyColocation } from './colocation.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
 import { mergeScores } from './colocation-scores.ts';
 import { instanceComparison } from './instance-order.ts';
+import { currentRoleOf, homeOf, nextRoleOf } from './instance-placement.ts';
 import { resetCounts } from './instances.ts';
 import { promotionScore } from './promotion-score.ts';
 
@@ -50,7 +50,8 @@ export function addPromotionScores(state: ClusterState, clone: ResourceInstance)
 export function chooseRoles(state: ClusterState, clone: ResourceInstance): void {
   resetCounts(state, clone);
   for (const instance of clone.children) {
-    if (state.keepsHalfPromoted || currentRoleOf(instance) === Role.started) countAsUnpromoted(instance);
+    // Pacemaker stops the started members of a partly promoted group when it demotes the others.
+    if (!state.pacemakerCompatible || currentRoleOf(instance) === Role.started) countAsUnpromoted(instance);
   }
   for (const instance of clone.children) setPriority(state, clone, instance);
   sortByPromotion(state, clone);
@@ -109,28 +110,6 @@ function setRoles(instance: ResourceInstance, role: Role, reason: string): void 
     setNextRole(instance, next, reason);
   }
   for (const child of instance.children) setRoles(child, role, reason);
-}
-
-/** The role an instance will have: of a group the highest of its members. */
-export function nextRoleOf(instance: ResourceInstance): Role {
-  if (instance.isPrimitive) return instance.nextRole;
-  let role: Role = Role.unknown;
-  for (const child of instance.children) {
-    const next = nextRoleOf(child);
-    if (next > role) role = next;
-  }
-  return role;
-}
-
-/** The role an instance has now. */
-export function currentRoleOf(instance: ResourceInstance): Role {
-  if (instance.isPrimitive) return instance.role;
-  let role: Role = Role.unknown;
-  for (const child of instance.children) {
-    const current = currentRoleOf(child);
-    if (current > role) role = current;
-  }
-  return role;
 }
 
 function nodeForPromotion(clone: ResourceInstance, instance: ResourceInstance): NodeInstance | undefined {

@@ -4,9 +4,8 @@ import type { Colocation } from '../state/constraints.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
-import { isBlocked, locationOf, placedPart } from './clone-colocation.ts';
-import { intersectNodes, placeFor, samePlace } from './colocation.ts';
-import { nextRoleOf } from './promotable.ts';
+import { intersectNodes, placeFor, samePlace } from './colocation-nodes.ts';
+import { isBlocked, locationOf, nextRoleOf, placedPart } from './instance-placement.ts';
 
 /*
  * Colocation with a role of a promotable clone.
@@ -53,12 +52,9 @@ function addWhereMatching(
   }
 }
 
-/**
- * For what is inside a bundle the reference looks for the partner in the same replica, where there can be none: it
- * never promotes it with a role of a clone on the host.
- */
+/** Applies a colocation with a role of a clone to the promotion priority of the dependent. */
 export function promoteWithPromoted(
-  { promotesWithHost }: ClusterState,
+  { pacemakerCompatible }: ClusterState,
   dependent: ResourceInstance,
   clone: ResourceInstance,
   colocation: Colocation,
@@ -67,7 +63,8 @@ export function promoteWithPromoted(
   const isSamePlace = (instance: ResourceInstance, node: NodeInstance): boolean => {
     const at = locationOf(instance);
     if (at === undefined) return false;
-    if (node.bundleNode && !promotesWithHost) return at === node;
+    // Pacemaker looks for the partner inside the bundle replica and never finds it; Holdfast looks on the host.
+    if (node.bundleNode && pacemakerCompatible) return at === node;
     return placeFor(at, colocation, instance) === placeFor(node, colocation, dependent);
   };
   const partner =

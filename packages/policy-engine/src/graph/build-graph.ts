@@ -1,4 +1,11 @@
-import type { ActionGraph, CopyOptions, GraphAction, GraphActionKind, Synapse } from '@holdfast/model';
+import {
+  type ActionGraph,
+  type CopyOptions,
+  type GraphAction,
+  type GraphActionKind,
+  OPTION_DEFAULTS,
+  type Synapse,
+} from '@holdfast/model';
 import {
   type Action,
   ActionFlag,
@@ -32,27 +39,21 @@ interface GraphContext {
   readonly dropped: ReadonlyMap<Action, ReadonlySet<Action>>;
 }
 
-/** Options for building a graph. */
-export interface GraphOptions {
-  readonly parametersOf: ParameterReader;
-  /** Let actions that depend on a start in progress wait for its end. */
-  readonly awaitStarts: boolean;
-  /** Members are told what they have to remember of copies. */
-  readonly rememberCopies: boolean;
-}
-
 /**
  * Turns the actions of a computation into a graph. Synapses come resource by resource, a group's own before those of
  * its members and a clone's own after those of its instances; then, together, what bundles have of their own and what
  * belongs to no resource. Within each the newest comes first. Inputs come by id.
  */
-export function buildGraph(state: ClusterState, options: GraphOptions): ActionGraph {
-  const { parametersOf, awaitStarts, rememberCopies } = options;
+export function buildGraph(state: ClusterState, parametersOf: ParameterReader): ActionGraph {
   const inGraph = memoize(belongsInGraph, state.actionId);
   breakLoadLoops(state, inGraph);
-  const waits = awaitStarts ? waitsForStarts(state, inGraph) : new Map<Action, number[]>();
+  // In Pacemaker's graph, dependents do not wait for a start that is already in progress (S7).
+  const waits = state.pacemakerCompatible ? new Map<Action, number[]>() : waitsForStarts(state, inGraph);
   const dropped = replaceOrdersAroundGuests(state, inGraph, waits);
-  const keptBy = rememberCopies ? remember((resource) => copyOptionsOf(state, resource)) : undefined;
+  // Pacemaker's graph does not carry the options that a node keeps for stopping an instance (rule 20).
+  const keptBy = state.pacemakerCompatible
+    ? undefined
+    : remember((resource) => copyOptionsOf(state, resource));
   const nameOf = remember(graphResource);
   const context = { state, inGraph, nameOf, parametersOf, keptBy, waits, dropped };
   const synapses: Synapse[] = [];
@@ -82,7 +83,7 @@ function memoize(test: (action: Action) => boolean, count: number): (action: Act
 
 function graphHeader(state: ClusterState): Record<string, string> {
   const { options, recheckBySeconds } = state;
-  const fencingTimeout = options.raw.get('fencing-timeout') ?? options.raw.get('stonith-timeout') ?? '60s';
+  const fencingTimeout = options.raw.get('fencing-timeout') ?? OPTION_DEFAULTS['fencing-timeout'];
   return {
     'cluster-delay': options.clusterDelay,
     'fencing-timeout': fencingTimeout,
@@ -90,9 +91,7 @@ function graphHeader(state: ClusterState): Record<string, string> {
     'failed-start-offset': options.startFailureIsFatal ? 'INFINITY' : '1',
     'batch-limit': options.batchLimit,
     transition_id: '1',
-    ...(options.migrationLimit === undefined || options.migrationLimit <= 0
-      ? {}
-      : { 'migration-limit': String(options.migrationLimit) }),
+    ...(options.migrationLimit <= 0 ? {} : { 'migration-limit': String(options.migrationLimit) }),
     ...(recheckBySeconds > 0 ? { 'recheck-by': String(recheckBySeconds) } : {}),
   };
 }

@@ -3,16 +3,18 @@ import type { ComputeOptions } from '../result.ts';
 import { parseTime } from '../rules/parse-time.ts';
 import { ReferenceIndex } from '../rules/reference-index.ts';
 import { ClusterState } from '../state/cluster-state.ts';
+import { unpackBundle } from './bundles.ts';
 import { unpackHistories } from './histories.ts';
 import { HistoryIndex } from './history-index.ts';
 import { unpackNodeStates } from './node-status.ts';
 import { unpackNodes } from './nodes.ts';
 import { readOptions } from './options.ts';
 import { linkRemoteNodes, unpackGuestConnections } from './remote-nodes.ts';
-import { unpackResources } from './resources.ts';
+import { unpackResource } from './resources.ts';
 import { unpackTickets } from './tickets.ts';
 import { configuresUnfencing } from './unfencing-configured.ts';
 import type { UnpackContext } from './unpack-context.ts';
+import { usableResource } from './usable-resource.ts';
 
 /**
  * Reads configuration and status into working state: nodes, resources, what runs where, what failed. This is
@@ -38,6 +40,7 @@ export function unpackCluster(input: ClusterInformation, options: ComputeOptions
     nowSeconds,
     quorate: isTrue(input.header['have-quorum']),
     explained: options.explain,
+    pacemakerCompatible: options.pacemakerCompatible,
   });
   const context: UnpackContext = {
     state,
@@ -48,19 +51,12 @@ export function unpackCluster(input: ClusterInformation, options: ComputeOptions
     replicaCounts: new Map(),
     baseRule: { ...rule, nextChange: (seconds) => state.recheckBy(seconds) },
     histories: new HistoryIndex(),
-    finishesMigrations: options.finishesMigrations ?? false,
-    unseenNodesApart: options.unseenNodesApart ?? false,
-    countsSeparateMembers: options.countsSeparateMembers ?? false,
-    membersAlike: options.membersAlike ?? false,
-    hearsEach: options.hearsEach ?? false,
-    fencingWhenOn: options.fencingWhenOn ?? false,
     stopNeeded: [],
     removedFillers: [],
     resourcesById: new Map(),
     resourcesIndexed: 0,
   };
   state.context = context;
-  state.keepsBlocked = options.keepsBlocked ?? false;
   if (recheckAt > 0) state.recheckBy(recheckAt);
   if (clusterOptions.haveWatchdog) state.haveFenceDevice = true;
   state.haveUnfencing = configuresUnfencing(configuration);
@@ -81,4 +77,14 @@ function executionTime(input: ClusterInformation): number {
   const text = input.header['execution-date'];
   if (text === undefined) return 0;
   return /^\d+$/.test(text) ? Number(text) : (parseTime(text) ?? 0);
+}
+
+/** Builds the instance tree of every configured resource. */
+function unpackResources(context: UnpackContext): void {
+  const { state } = context;
+  for (const resource of state.input.configuration.resources) {
+    const usable = usableResource(context, resource);
+    if (usable?.kind === 'bundle') state.resources.push(unpackBundle(context, usable));
+    else if (usable) state.resources.push(unpackResource(context, usable, undefined));
+  }
 }

@@ -9,7 +9,7 @@ import {
 } from '../output/index.ts';
 import { formatHeading, formatItems } from '../output/status-line.ts';
 import { type ExecutedAction, formatExecuted } from '../playback/execute-action.ts';
-import type { SimulateOptions, Simulation } from '../simulate.ts';
+import type { SimulateOptions, Simulation } from '../simulation.ts';
 import { placementLines } from './placement-text.ts';
 
 /** Settings of a report. */
