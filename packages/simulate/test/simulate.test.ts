@@ -98,7 +98,7 @@ describe('a simulation', () => {
       </instance_attributes></node></nodes><resources><group id="empty"/></resources><constraints/></configuration>
       <status>${state('n1')}</status></cib>`);
     const report = { ...PLAIN, run: false, simulate: false, attributes: true, fancy: false };
-    expect(formatReport(simulate(input, engine), {}, report)).toBe(
+    expect(formatReport(simulate(input), {}, report)).toBe(
       `[ n1 ]\n\n\n${'prefix'.padEnd(32)}\t: 2001:db8:1::\n`,
     );
   });
