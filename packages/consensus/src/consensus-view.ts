@@ -7,21 +7,19 @@ import { totalWeight, weightOf } from './quorum/quorum.ts';
 import type { Members } from './quorum/voters.ts';
 import { type SoleVoterNeeds, soleVoterNeeds } from './sole-voter.ts';
 
-/** Another member as a leader sees it. */
+/** The leader's view of another member's replication progress. */
 export interface MemberProgress {
   readonly name: string;
   /** Highest log index known to be on that member's disk. */
   readonly matchIndex: number;
   readonly mode: 'probe' | 'replicate' | 'snapshot';
-  /** Answered within the election timeout. */
+  /** Whether the member has replied within the election timeout. */
   readonly reachable: boolean;
-  /**
-   * When the newest answered heartbeat was sent, by this leader's clock; undefined before the first answer.
-   */
+  /** Send time of the latest acknowledged heartbeat, on the leader's clock; undefined if none. */
   readonly ackedSentAtMs: number | undefined;
 }
 
-/** Consensus core of one member as others may read it. Nothing here changes anything. */
+/** Read-only view of one member's Raft state. */
 export class ConsensusView {
   protected readonly core: Core;
   readonly #start: StartPosition;
@@ -43,7 +41,7 @@ export class ConsensusView {
     return this.core.term;
   }
 
-  /** The leader of the present term, if known; this member itself when it leads. */
+  /** The leader of the current term, if known. On the leader this is its own name. */
   get leader(): string | undefined {
     return this.core.leader;
   }
@@ -56,26 +54,26 @@ export class ConsensusView {
     return this.core.log.lastIndex;
   }
 
-  /** First index still in the log. */
+  /** The first log index that has not been compacted. */
   get firstIndex(): number {
     return this.core.log.firstIndex;
   }
 
-  /** The list in force (appended; maybe not committed yet) and the index that set it. */
+  /** The active member list (appended, but possibly uncommitted) and the index of its entry. */
   get members(): { readonly index: number; readonly members: Members } {
     return this.core.log.members;
   }
 
-  /** The newest committed list and the index that set it. */
+  /** The latest committed member list and the index of its entry. */
   get committedMembers(): { readonly index: number; readonly members: Members } {
     return this.core.log.membersAt(this.core.commitIndex);
   }
 
   /**
-   * True if nobody can decide anything without this member: it has half of the votes or more in every list that may
-   * count, and none of them has a witness object, which another one may have created (rule 19). A newer list that it
-   * does not know would have needed its vote. What the others may do all the same rests on more than votes: rules 9
-   * and 10.
+   * Whether no quorum can form without this member. That holds if it has at least half of the votes in every member
+   * list that may be active, and no such list has a witness object, which another member could have claimed (rule 19).
+   * A newer list unknown to this member would have needed its vote. Rules 9 and 10 still let the others continue, but
+   * they require more than votes.
    */
   get isIndispensable(): boolean {
     const { log, commitIndex, options } = this.core;
@@ -86,39 +84,37 @@ export class ConsensusView {
     return log.listsFrom(commitIndex).every(({ members }) => isNeeded(members));
   }
 
-  /** Needed so that this one of two voters may go on alone; undefined: it may not, whatever it has. */
+  /** What this member of a two-voter cluster needs to become sole voter; undefined if it is ineligible. */
   get soleVoterNeeds(): SoleVoterNeeds | undefined {
     const needs = soleVoterNeeds(this.core);
     return 'ok' in needs ? undefined : needs;
   }
 
   /**
-   * Leader only: whether it was elected before the leases of the leader before it had certainly run out (a transfer, or
-   * a leader known to have ended). Otherwise every voter had not heard that one for the election timeout; since any
-   * two majorities meet, no lease of its rests on anything newer than this election less that timeout.
+   * Leader only: whether the election may have preceded the expiry of the previous leader's leases (after a leadership
+   * transfer, or because that leader was known to have exited). If false, no member that voted had had contact with the
+   * previous leader for an election timeout. Any two majorities overlap, so none of its leases is based on contact
+   * later than one election timeout before this election.
    */
   get electedEarly(): boolean {
     return this.core.electedEarly;
   }
 
-  /** Time at which a leader was heard last, by this member's clock; undefined if never in this run. */
+  /** Time of the last message from a leader, on this member's clock; undefined if none since startup. */
   get lastLeaderContactMs(): number | undefined {
     return this.core.lastLeaderContactMs;
   }
 
-  /**
-   * Leader only: whether an entry of its own term is committed, so that it may change members and answer
-   * reads.
-   */
+  /** Leader only: whether an entry of its term is committed, as membership changes and reads require. */
   get hasCommittedOwnTerm(): boolean {
     return this.core.role === 'leader' && hasCommittedOwnTerm(this.core);
   }
 
   /**
-   * Leader only: the last moment at which a majority certainly followed, from the *send* times of answered
-   * heartbeats; undefined while there was none. No other member can be elected before this plus
-   * `electionTimeoutMinMs` (by the followers' clocks), so a lease must end earlier: subtract clock drift. A
-   * sole voter always gets the present.
+   * Leader only: returns the latest time at which a majority was known to follow this leader, based on the *send* times
+   * of acknowledged heartbeats; undefined if there is none yet. No other member can be elected within
+   * `electionTimeoutMinMs` of that time (on the followers' clocks), so a lease must expire earlier, allowing for clock
+   * drift (Raft thesis §6.4.1). For a sole voter it is always the current time.
    */
   quorumContactMs(): number | undefined {
     if (this.core.role !== 'leader') return undefined;
@@ -126,24 +122,24 @@ export class ConsensusView {
     return contactMs === Number.NEGATIVE_INFINITY ? undefined : contactMs;
   }
 
-  /** Leader only: whether this member has voted for the leader or answered it within the election timeout. */
+  /** Leader only: returns whether `member` has voted for it or replied to it within the election timeout. */
   follows(member: string): boolean {
     return this.core.role === 'leader' && isReachable(this.core, member);
   }
 
-  /** Time since when no leader is known, by this member's clock; undefined while one is. */
+  /** Time since which no leader has been known, on this member's clock; undefined if one is known. */
   get leaderlessSinceMs(): number | undefined {
     return this.core.leaderlessSinceMs;
   }
 
-  /** Leader only: time since when a majority has stored nothing of what is to be decided, by this member's clock. */
+  /** Leader only: time since which pending entries have waited for the commit index to advance. */
   get undecidedSinceMs(): number | undefined {
     return this.core.role === 'leader' ? this.core.undecidedSinceMs : undefined;
   }
 
   /**
-   * Time since when a member has stored nothing of what it was to store, by this member's clock. Of others only the
-   * leader knows. Undefined for one that lacks nothing, and for one that is being sent a snapshot.
+   * Returns the time since which `member` has made no progress in persisting the log, on this member's clock. Only the
+   * leader knows this for other members. Undefined if `member` is up to date or is being sent a snapshot.
    */
   storesNothingSinceMs(member: string): number | undefined {
     const { options, writingSinceMs, peers, log, leaderSinceMs } = this.core;
@@ -153,7 +149,7 @@ export class ConsensusView {
     return Math.max(progress.storedMs, leaderSinceMs);
   }
 
-  /** Leader only: every other member as the leader sees it; empty elsewhere. */
+  /** Returns the replication progress of every other member; empty unless this member is the leader. */
   progress(): MemberProgress[] {
     return [...this.core.peers.values()].map(({ name, matchIndex, mode, ackedSentAtMs }) => ({
       name,
@@ -164,17 +160,17 @@ export class ConsensusView {
     }));
   }
 
-  /** Promise that others may count on, on this member's disk; undefined while term or vote are not on disk. */
+  /** Returns the durable state that peers may rely on; undefined while term or vote is not yet on disk. */
   pledge(): Pledge | undefined {
     return pledgeOf(this.core);
   }
 
-  /** Part of a pledge of an earlier life that the store did not hold at the start of this one (rule 16). */
+  /** Describes what the store lacked at startup of an earlier incarnation's pledge, if anything (rule 16). */
   forgotten(pledge: Pledge): string | undefined {
     return forgottenOf(this.#start, pledge);
   }
 
-  /** The term at a log index, if it is still there. */
+  /** Returns the term of the entry at `index`, or undefined if the log does not contain it. */
   termAt(index: number): number | undefined {
     return this.core.log.termAt(index);
   }

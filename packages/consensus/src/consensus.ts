@@ -31,36 +31,35 @@ import { confirmReads, flushReplication } from './replication.ts';
 import { commitSoleVoter, type SoleVoterFacts, type SoleVoterStarted } from './sole-voter.ts';
 import { startingCore } from './starting-core.ts';
 
-/** One command to put into the log. */
+/** A command to append to the log. */
 export interface Proposal {
-  /** JSON; never looked into. */
+  /** JSON value, opaque to this package. */
   readonly payload: unknown;
   /** Size of the payload when encoded. */
   readonly bytes: number;
 }
 
 /**
- * One member's consensus core: a replicated log with weighted votes. It does no I/O and reads no clock: the
- * caller feeds it time and messages and carries out what `takeOutputs` asks for. Read the README for the
- * duties of the caller.
+ * One member's Raft state machine, with weighted votes. It does no I/O and reads no clock: the caller supplies time and
+ * messages, and executes the effects that `takeOutputs` returns. The README lists the caller's obligations.
  *
- * `nowMs` is always the member's own monotonic clock. It never has to agree with anybody else's, and a
- * wrong one costs availability only (rule 5).
+ * `nowMs` is always the member's own monotonic clock. Clocks need not be synchronized, and a faulty clock affects only
+ * availability (rule 5).
  */
 export class Consensus extends ConsensusView {
-  /** @param random the caller's seeded draw in [0, 1); used to spread elections */
+  /** @param random seeded generator of numbers in [0, 1), used to randomize election timeouts */
   constructor(options: ConsensusOptions, state: PersistentState, random: () => number, nowMs: number) {
     const core = startingCore(options, state, random, nowMs);
     super(core, startPosition(state, core.log));
     resetElectionDeadline(this.core);
     const { members } = core.log.members;
     if (!mayStand(this.core)) this.core.electionDeadlineMs = Number.POSITIVE_INFINITY;
-    // Nobody to wait for. Others, if there are any, may have to tell a sole voter that its store is an old copy.
+    // The only member can campaign at once. With learners it waits, as they may report that its store was rolled back.
     else if (members.voters.length === 1 && members.learners.length === 0)
       this.core.electionDeadlineMs = nowMs;
   }
 
-  /** Lets time pass. Call it at `nextDeadlineMs()` or later; calling it more often does no harm. */
+  /** Advances time. Call it at or after `nextDeadlineMs()`; extra calls are harmless. */
   tick(nowMs: number): void {
     const { core } = this;
     this.#advance(nowMs);
@@ -76,7 +75,7 @@ export class Consensus extends ConsensusView {
     if (core.nowMs >= core.nextHeartbeatMs) sendHeartbeats(core);
   }
 
-  /** Time at which `tick` is due next; Infinity when nothing is. */
+  /** Returns the time at which `tick` is next due, or Infinity if no timer is pending. */
   nextDeadlineMs(): number {
     const { core } = this;
     if (core.role !== 'leader') return Math.min(core.electionDeadlineMs, askAgainAtMs(core));
@@ -85,8 +84,8 @@ export class Consensus extends ConsensusView {
   }
 
   /**
-   * Takes in a message of another member. The caller has checked sender, cluster UUID and form
-   * (`isConsensusMessage`). Loss, repetition and reordering are all right.
+   * Handles a message from another member. The caller must have validated the sender, the cluster UUID and the message
+   * shape (`isConsensusMessage`). Messages may be lost, duplicated or reordered.
    */
   receive(from: string, message: Message, nowMs: number): void {
     this.#advance(nowMs);
@@ -95,10 +94,7 @@ export class Consensus extends ConsensusView {
     if (this.core.log.members.index !== before) this.#votingRightMayHaveChanged();
   }
 
-  /**
-   * The batch with this token, and all before it, are on disk. A failed write must end the process instead
-   * (rule 3).
-   */
+  /** Records that all batches up to `token` are on disk. If a write fails, exit instead (rule 3). */
   persisted(token: number, nowMs: number): void {
     const { core } = this;
     this.#advance(nowMs);
@@ -109,10 +105,7 @@ export class Consensus extends ConsensusView {
     maybeCommit(core);
   }
 
-  /**
-   * Puts commands into the log, as one group. Sent and written by the next `takeOutputs`, together with
-   * others.
-   */
+  /** Appends commands to the log as one group. The next `takeOutputs` sends and persists them. */
   propose(proposals: readonly Proposal[], nowMs: number): Proposed | Refused {
     const { core } = this;
     this.#advance(nowMs);
@@ -121,7 +114,7 @@ export class Consensus extends ConsensusView {
     if (handsOver(core)) return { ok: false, reason: 'transferring' };
     let bytes = 0;
     for (const proposal of proposals) bytes += Math.max(proposal.bytes, smallEntryBytes);
-    // One group above the limit still passes when nothing else is waiting, or it never could.
+    // An oversized group is accepted when nothing else is uncommitted; otherwise it could never be proposed.
     if (core.uncommittedBytes > 0 && core.uncommittedBytes + bytes > core.options.maxUncommittedBytes) {
       return { ok: false, reason: 'overloaded' };
     }
@@ -141,28 +134,30 @@ export class Consensus extends ConsensusView {
     return { ok: true, index: core.log.lastIndex, firstIndex, term: core.term };
   }
 
-  /** Proposes one step of the member list (rules 4, 13). */
+  /** Proposes a single-server membership change (Raft thesis §4.1; rules 4 and 13). */
   proposeMembershipChange(change: MembershipChange, nowMs: number): Proposed | Refused {
     this.#advance(nowMs);
     return proposeMembershipChange(this.core, change);
   }
 
   /**
-   * Asks for a linearizable read (ReadIndex). The answer comes in `reads` under `token`, or with no index
-   * when leadership ended before. Members other than the leader forward the question to it.
+   * Requests a linearizable read (ReadIndex, Raft thesis §6.4). The result appears in `reads` under `token`, without an
+   * index if leadership was lost first. Other members must forward the request to the leader.
    */
   requestRead(token: unknown, nowMs: number): { readonly ok: true } | Refused {
     const { core } = this;
     this.#advance(nowMs);
     if (core.role !== 'leader') return { ok: false, reason: 'not-leader', leader: core.leader };
     if (core.reads.length >= core.options.maxPendingReads) return { ok: false, reason: 'overloaded' };
+    // A new leader knows the true commit index only after committing an entry of its term (Raft thesis §6.4).
     core.reads.push({ token, index: hasCommittedOwnTerm(core) ? core.commitIndex : -1, round: 0 });
     return { ok: true };
   }
 
   /**
-   * Hands leadership to a voter: proposals are refused until it has everything, then this member steps down
-   * (which ends its lease) and tells it to stand. Given up after the election timeout.
+   * Transfers leadership to a voter (Raft thesis §3.10). Proposals are rejected until the target has the whole log;
+   * then the leader steps down, which revokes its lease, and sends TimeoutNow. The transfer is aborted after an
+   * election timeout.
    */
   transferLeadership(to: string, nowMs: number): { readonly ok: true } | Refused {
     const { core } = this;
@@ -179,17 +174,16 @@ export class Consensus extends ConsensusView {
     return { ok: true };
   }
 
-  /** Rule 9: goes on alone after proof that the other one of two voters is dead. See `SoleVoterFacts`. */
+  /** Makes this member the sole voter once the other of two voters is fenced (rule 9). See `SoleVoterFacts`. */
   commitSoleVoter(facts: SoleVoterFacts, nowMs: number): SoleVoterStarted | Refused {
     this.#advance(nowMs);
     return commitSoleVoter(this.core, facts);
   }
 
   /**
-   * A hint of membership that the leader seems lost: stand soon instead of waiting for the random timeout,
-   * but never before the election timeout since it was heard last. So every lease that rests on this
-   * member's answers, which ends at most that long after a heartbeat was *sent*, has ended before. Ignored
-   * unless `leader` is the leader.
+   * Shortens the randomized election timeout because the failure detector suspects the leader. This member still waits
+   * for the minimum election timeout after its last contact with the leader, so any lease based on its replies, which
+   * is measured from when a heartbeat was *sent*, expires first. Ignored unless `leader` is the current leader.
    */
   suspectLeader(leader: string, nowMs: number): void {
     const { core } = this;
@@ -201,9 +195,8 @@ export class Consensus extends ConsensusView {
   }
 
   /**
-   * The caller knows for sure that the process which led has ended (it said goodbye, or a newer incarnation
-   * was heard), and with it the lease: there is nobody to be loyal to. Ignored unless `leader` is the
-   * leader.
+   * Stops honouring the leader lease because the leader's process is known to have exited (it announced a clean
+   * shutdown, or a newer incarnation was seen). Ignored unless `leader` is the current leader.
    */
   leaderEnded(leader: string, nowMs: number): void {
     const { core } = this;
@@ -213,11 +206,11 @@ export class Consensus extends ConsensusView {
   }
 
   /**
-   * Replaces entries up to `index`, which the caller has applied, by its state. Some of them stay for members that lag a
-   * little, which then need no snapshot.
+   * Replaces the applied entries up to `index` with a snapshot of the caller's state (Raft thesis §5.1). Some entries
+   * are retained so that slightly lagging members do not need the snapshot.
    *
-   * @param retainEntries at least 0
-   * @param retainBytes of those at most so many bytes stay
+   * @param retainEntries maximum number of entries to retain; at least 0
+   * @param retainBytes maximum total size of the retained entries
    * @default retainEntries 1000
    * @default retainBytes 4194304
    */
@@ -252,7 +245,7 @@ export class Consensus extends ConsensusView {
     );
   }
 
-  /** Effects due now. Call it after every input (or group of inputs), and carry everything out. */
+  /** Returns the pending effects. Call it after every input or batch of inputs, and execute all of them. */
   takeOutputs(): Outputs {
     const { core } = this;
     if (core.role === 'leader') {
@@ -280,7 +273,7 @@ export class Consensus extends ConsensusView {
   #advance(nowMs: number): void {
     const { core } = this;
     if (nowMs > core.nowMs) core.nowMs = nowMs;
-    // Before anything else: a leader that slept must not act on what it was before.
+    // CheckQuorum runs first so that a leader that was paused does not act on stale leadership.
     if (core.role === 'leader' && checkQuorum(core)) checkOwnDisk(core);
   }
 

@@ -8,7 +8,7 @@ import type { Progress } from './progress.ts';
 import { findVoter } from './quorum/voters.ts';
 import type { ReplicatedLog } from './replicated-log.ts';
 
-/** A leader's snapshot as far as it has come. */
+/** A partially received snapshot from the leader. */
 export interface IncomingSnapshot {
   readonly leader: string;
   readonly term: number;
@@ -18,22 +18,19 @@ export interface IncomingSnapshot {
   checksum: number;
 }
 
-/** A read that waits until a majority confirms the leader. */
+/** A ReadIndex request that is waiting for a majority to confirm leadership. */
 export interface PendingRead {
   readonly token: unknown;
-  /** -1 until the leader has committed an entry of its own term. */
+  /** The read index; -1 until the leader has committed an entry of its own term. */
   index: number;
-  /** Heartbeat round that confirms it; 0 until one is sent. */
+  /** The heartbeat round that confirms the read; 0 until that round is sent. */
   round: number;
 }
 
-/**
- * The whole state of one member's consensus, on which the functions of this package work. Private to the
- * package.
- */
+/** The complete Raft state of one member, on which this package's functions operate. Package-private. */
 export interface Core {
   readonly options: ResolvedConsensusOptions;
-  /** The caller's seeded draw, in [0, 1). */
+  /** Seeded generator of numbers in [0, 1), supplied by the caller. */
   readonly random: () => number;
   readonly log: ReplicatedLog;
   readonly persist: PersistQueue;
@@ -43,58 +40,58 @@ export interface Core {
   votedFor: string | null;
   leader: string | undefined;
   commitIndex: number;
-  /** Index up to which the leader of a term was told that this log equals its own. */
+  /** The highest match index that this member has acknowledged to the leader of `term`. */
   matched: { readonly term: number; readonly index: number };
-  /** Last index handed to the caller. */
+  /** The last index delivered to the caller for applying. */
   deliveredIndex: number;
-  /** Time since when its disk has confirmed nothing of what is under way to it; undefined: nothing is. */
+  /** Time since which pending disk writes have made no progress; undefined if none are pending. */
   writingSinceMs: number | undefined;
-  /** Leader only: time since when nothing more was committed although there is more; undefined: there is not. */
+  /** Leader only: time since which the commit index has not advanced; undefined if all is committed. */
   undecidedSinceMs: number | undefined;
-  /** A newly committed member list, and the batch that records the commit index. */
+  /** A newly committed member list, and the write batch that persists the commit index covering it. */
   membersSettling: { readonly index: number; readonly token: number } | undefined;
-  /** A leader's snapshot that is not on disk yet, and the batch it waits for. */
+  /** A snapshot from the leader that is not on disk yet, and the write batch that contains it. */
   installing: { readonly snapshot: Snapshot; readonly token: number } | undefined;
-  /** A leader's snapshot of which not every part has come. */
+  /** A partially received snapshot from the leader. */
   incoming: IncomingSnapshot | undefined;
 
-  /** Time at which this member stands for election, if nothing is heard. */
+  /** Time at which this member starts an election, unless a leader makes contact first. */
   electionDeadlineMs: number;
-  /** Until then no vote is given to another leader (rule 5). */
+  /** End of the leader lease, during which this member grants no votes (rule 5). */
   loyalUntilMs: number;
-  /** The same without what `leaderEnded` waived: the old leader's leases may last as long. */
+  /** Latest possible expiry of the previous leader's leases. `leaderEnded` does not shorten it. */
   leasesUntilMs: number;
-  /** A vote of this election was given before the old leader's leases had certainly run out. */
+  /** Whether a vote in this election was granted while the previous leader's leases could still be valid. */
   electedEarly: boolean;
   lastLeaderContactMs: number | undefined;
-  /** Answers of the current (pre-)election, ours included. */
+  /** Replies received in the current pre-vote or election, including this member's own vote. */
   readonly votes: Map<string, boolean>;
-  /** Time at which those who have not answered are asked again, and the pause before the next time. */
+  /** When unanswered vote requests are next resent, and the backoff before the retry after that. */
   asking: { atMs: number; gapMs: number };
-  /** Time at which this member stood for election last. */
+  /** Time at which this member last became a candidate. */
   stoodAtMs: number;
-  /** The candidate that this member gives time to be elected. */
+  /** The candidate whose turn it is: pre-votes for other candidates are withheld until `untilMs`. */
   favour: { readonly name: string; readonly untilMs: number } | undefined;
-  /** Time since when no leader is known; undefined: one is. */
+  /** Time since which no leader has been known; undefined if one is known. */
   leaderlessSinceMs: number | undefined;
-  /** Newest term in which a leader was known. */
+  /** The latest term in which a leader was known. */
   ledTerm: number;
 
-  /** Leader only. */
+  /** Leader only: replication progress of the other members. */
   readonly peers: Map<string, Progress>;
   leaderSinceMs: number;
-  /** The candidacy under way, or that won, was asked for by the leader before: nobody waited for its lease to end. */
+  /** Whether the current or winning campaign was started by TimeoutNow, bypassing the leader lease. */
   byTransfer: boolean;
   round: number;
   nextHeartbeatMs: number;
-  /** CheckQuorum: a majority must have answered something sent after this minus the election timeout. */
+  /** CheckQuorum: the leader steps down at this time unless a majority has acknowledged a newer heartbeat. */
   quorumDeadlineMs: number;
   transfer: { readonly to: string; readonly deadlineMs: number } | undefined;
   readonly reads: PendingRead[];
   uncommittedBytes: number;
-  /** Members may have something to be sent. */
+  /** Whether there may be entries or a new commit index to send to the other members. */
   replicationDue: boolean;
-  /** Last commit index that the members were told at once. */
+  /** The last commit index that was broadcast without waiting for a heartbeat. */
   announcedCommit: number;
 
   outMessages: OutboundMessage[];
@@ -102,17 +99,17 @@ export interface Core {
   outReads: ReadState[];
 }
 
-/** Sends as soon as term and vote are on disk; with `afterEntries`, as soon as the log is too. */
+/** Sends a message once term and vote are on disk; with `afterEntries`, once the log is on disk too. */
 export function emit(core: Core, to: string, message: Message, afterEntries = false): void {
   if (core.persist.mayGo(to, message, afterEntries)) core.outMessages.push({ to, message });
 }
 
-/** True if this member has a vote in the list in force. */
+/** Returns whether this member is a voter in the active member list. */
 export function isVoter(core: Core): boolean {
   return findVoter(core.log.members.members, core.options.self) !== undefined;
 }
 
-/** True if this member is a witness in the list in force. */
+/** Returns whether this member is a witness in the active member list. */
 export function isWitness(core: Core): boolean {
   return findVoter(core.log.members.members, core.options.self)?.witness === true;
 }
@@ -132,12 +129,12 @@ export function setLeader(core: Core, leader: string | undefined): void {
   core.outEvents.push({ type: 'leader-changed', leader, term: core.term });
 }
 
-/** Draws when to stand (again) in an election that has begun: nobody is loyal to anyone any more. */
+/** Sets a short randomized election deadline, for use while an election is already in progress. */
 export function waitForOutcome(core: Core, waitMs: number): void {
   core.electionDeadlineMs = core.nowMs + waitMs * (1 + core.random());
 }
 
-/** Draws the next election deadline. Witnesses wait longer, so that a data member goes first (rule 12). */
+/** Randomizes the election deadline. Witnesses wait longer so that data members campaign first (rule 12). */
 export function resetElectionDeadline(core: Core): void {
   const { electionTimeoutMinMs, electionTimeoutMaxMs } = core.options;
   const spread = electionTimeoutMaxMs - electionTimeoutMinMs;
@@ -145,9 +142,10 @@ export function resetElectionDeadline(core: Core): void {
   core.electionDeadlineMs = core.nowMs + electionTimeoutMinMs + offset + core.random() * spread;
 }
 
-/** Goes back to following, in `term` (the same or a newer one). */
+/** Becomes a follower in `term`, which must not be older than the current term. */
 export function becomeFollower(core: Core, term: number, leader: string | undefined): void {
   assert(term >= core.term, 'terms never go back', { term, current: core.term });
+  // A new term clears the vote. Both are persisted before any message is sent (Raft thesis §3.8).
   if (term > core.term) {
     core.term = term;
     core.votedFor = null;
@@ -159,7 +157,7 @@ export function becomeFollower(core: Core, term: number, leader: string | undefi
   setRole(core, 'follower');
   setLeader(core, leader);
   if (before === 'leader') resetElectionDeadline(core);
-  // Somebody else is being elected, or nobody.
+  // After an abandoned campaign, retry soon in case no other candidate wins.
   else if (before !== 'follower') waitForOutcome(core, turnMs(core));
 }
 
@@ -174,7 +172,7 @@ function endLeadership(core: Core): void {
   }
 }
 
-/** Adds an entry at the end of the log. Tells the caller when the list in force changes by it. */
+/** Appends an entry to the log, and emits an event if the entry changes the active member list. */
 export function appendEntry(core: Core, entry: Entry): void {
   core.log.append(entry);
   core.persist.markAppended(entry.index);
@@ -187,7 +185,7 @@ export function announceMembers(core: Core): void {
   core.outEvents.push({ type: 'members-changed', members, index });
 }
 
-/** Notes that entries up to `index` are committed, as far as this log reaches. */
+/** Advances the commit index to `index`, which must be within this member's log. */
 export function advanceCommit(core: Core, index: number): void {
   if (index <= core.commitIndex) return;
   assert(index <= core.log.lastIndex, 'only entries of the own log are committed here', {
@@ -196,8 +194,8 @@ export function advanceCommit(core: Core, index: number): void {
   });
   const list = core.log.members;
   if (list.index > core.commitIndex && list.index <= index) {
-    // After a restart this member must still know that the old list does not count any more: those who were
-    // on it may be gone for good. So the change is not reported done before that knowledge is on disk.
+    // After a restart this member must still know that the old list is obsolete, because its voters may be gone
+    // permanently. The change is therefore not reported as committed until the commit index is on disk.
     core.membersSettling = { index: list.index, token: core.persist.markCommit() };
   }
   core.commitIndex = index;
@@ -205,13 +203,13 @@ export function advanceCommit(core: Core, index: number): void {
 }
 
 /**
- * Part of the election timeout for which a member keeps to the candidate that it has encouraged: enough for a vote to
- * reach two disks and for the first heartbeat to come back. Longer: a candidate that dies costs more. Shorter: slow
- * disks and links split votes.
+ * Fraction of the election timeout for which a member prefers the candidate it granted a pre-vote to. It must cover two
+ * disk writes of the vote and the first heartbeat. A larger value delays the election if the candidate dies; a smaller
+ * one causes split votes with slow disks or links.
  */
 const TURN_PART = 0.2;
 
-/** Time that one candidate has its turn: twice as long after each election that came to nothing. Milliseconds. */
+/** Returns the length of a candidate's turn in milliseconds. It doubles after each failed election. */
 export function turnMs(core: Core): number {
   const { electionTimeoutMinMs } = core.options;
   const failed = Math.min(3, Math.max(0, core.term - core.ledTerm - 1));

@@ -4,10 +4,10 @@ import { majorityValue, type Tally, tally } from './quorum/quorum.ts';
 import { findVoter, type Voter } from './quorum/voters.ts';
 
 /**
- * While a change of the list is not known to be committed, every decision needs a majority of the old list
- * as well: a demotion is committed by those it is taken from (rule 13), and one of two voters can not get
- * rid of the other without its consent or proof (rule 9). Undefined when only the list in force counts,
- * which includes the two ways of going on without a majority of the old list, rules 9 and 10.
+ * Returns the voters of the previous member list while a membership change is not known to be committed. Until then
+ * every decision also needs a majority of that list: a demotion is committed by the voters it shrinks (rule 13), and
+ * one of two voters cannot remove the other without its consent or a fencing confirmation (rule 9). Returns undefined
+ * if only the active list counts, as it does after the two changes that bypass the old majority (rules 9 and 10).
  */
 function previousVoters(core: Core): readonly Voter[] | undefined {
   const { index, reason } = core.log.members;
@@ -16,14 +16,14 @@ function previousVoters(core: Core): readonly Voter[] | undefined {
   return members.voters.length === 0 ? undefined : members.voters;
 }
 
-/** The highest value that a majority of every list that counts has reached. */
+/** Returns the highest value reached by a majority of the active and, if needed, the previous voters. */
 export function decidedValue(core: Core, reachedBy: (name: string) => number): number {
   const value = majorityValue(core.log.members.members.voters, reachedBy);
   const previous = previousVoters(core);
   return previous === undefined ? value : Math.min(value, majorityValue(previous, reachedBy));
 }
 
-/** The outcome of an election by every list that counts. */
+/** Tallies an election over the active voters and, during a membership change, the previous ones. */
 export function decidedTally(core: Core, voteOf: (name: string) => boolean | undefined): Tally {
   const result = tally(core.log.members.members.voters, voteOf);
   const previous = previousVoters(core);
@@ -32,7 +32,7 @@ export function decidedTally(core: Core, voteOf: (name: string) => boolean | und
   return other === 'won' ? result : other;
 }
 
-/** Everybody whose vote may count, without this member. */
+/** Returns the names of all other members whose votes may count. */
 export function otherVoters(core: Core): string[] {
   const names = new Set<string>();
   for (const { name } of core.log.members.members.voters) names.add(name);
@@ -42,12 +42,12 @@ export function otherVoters(core: Core): string[] {
 }
 
 /**
- * True if this member may stand for election: it has a vote in a list that counts. Also one that is about
- * to lose its vote may, for it may be the only one that has the entry that says so; it leads just long
- * enough to commit it.
+ * Returns whether this member may campaign: it must be a voter in the active list or, during a membership change, in
+ * the previous one. A voter that is being removed may be the only member with the entry that removes it, so it may lead
+ * long enough to commit that entry (Raft thesis §4.2.2).
  */
 export function mayStand(core: Core): boolean {
-  // Its own vote would never be on disk, and the others would wait for it.
+  // With a hung disk its own vote would never be persisted, and the others would wait for it in the election.
   if (isDiskHung(core)) return false;
   const { self } = core.options;
   if (findVoter(core.log.members.members, self) !== undefined) return true;

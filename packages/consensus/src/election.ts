@@ -15,16 +15,16 @@ import { encourage, takeTurn, waitForTurnMs } from './election-turn.ts';
 import { becomeLeader } from './leadership.ts';
 import type { PreVoteReply, PreVoteRequest, TimeoutNow, VoteReply, VoteRequest } from './message.ts';
 
-/** Part of the election timeout after which a disk that has not taken a vote is slow. */
+/** A disk is slow if persisting a vote takes longer than this fraction of the election timeout. */
 const SLOW_DISK_PART = 0.25;
 
-/** True if this member must not help to replace the leader yet (rule 5). */
+/** Returns whether the leader lease forbids granting votes (Raft thesis §4.2.3; rule 5). */
 export function isLoyal(core: Core): boolean {
-  // A leader that lost its majority steps down by itself; until then it is its own proof of life.
+  // A leader is always within its own lease, because CheckQuorum makes it step down when it loses its majority.
   return core.role === 'leader' || core.nowMs < core.loyalUntilMs;
 }
 
-/** A leader of this term was heard. */
+/** Records a message from the current leader: renews the leader lease and resets the election timer. */
 export function noteLeaderContact(core: Core, leader: string): void {
   core.lastLeaderContactMs = core.nowMs;
   core.loyalUntilMs = core.nowMs + core.options.electionTimeoutMinMs;
@@ -34,10 +34,10 @@ export function noteLeaderContact(core: Core, leader: string): void {
   resetElectionDeadline(core);
 }
 
-/** The election deadline has passed. */
+/** Handles an election timeout by starting a pre-vote, if this member may campaign (Raft thesis §9.6). */
 export function electionTimedOut(core: Core): void {
   if (core.role !== 'leader' && !core.persist.hardStateStored) {
-    // The vote of the last election is still on its way to a slow disk: another one would begin the wait anew.
+    // The previous vote is still being written to a slow disk. A new election would only restart that wait.
     setLeader(core, undefined);
     core.electionDeadlineMs = core.nowMs + core.options.electionTimeoutMinMs * SLOW_DISK_PART;
     return;
@@ -66,12 +66,12 @@ function beginAsking(core: Core): void {
   askVoters(core);
 }
 
-/** Time at which those who have not answered are asked again; Infinity while this member does not stand. */
+/** Returns when unanswered vote requests are next resent, or Infinity if this member is not campaigning. */
 export function askAgainAtMs({ role, asking }: Core): number {
   return role === 'pre-candidate' || role === 'candidate' ? asking.atMs : Number.POSITIVE_INFINITY;
 }
 
-/** Asks everybody who has not answered for a vote, or whether there would be one. */
+/** Sends a vote or pre-vote request to every voter that has not replied yet. */
 export function askVoters(core: Core): void {
   const { asking, log, role } = core;
   asking.atMs = core.nowMs + asking.gapMs;
@@ -90,7 +90,7 @@ function countPreVotes(core: Core): void {
   else if (result === 'lost') setRole(core, 'follower');
 }
 
-/** Raises the term and votes for this member; that counts once it is on disk (rule 3). */
+/** Increments the term and votes for itself (Raft thesis §3.4). The vote counts once on disk (rule 3). */
 export function stand(core: Core): void {
   if (core.role === 'leader') becomeFollower(core, core.term, undefined);
   core.term++;
@@ -110,12 +110,12 @@ function startElection(core: Core, transfer: boolean): void {
   beginAsking(core);
 }
 
-/** Called whenever something reached the disk. */
+/** Counts the candidate's own vote once it is on disk. Called after every completed write. */
 export function countOwnVote(core: Core): void {
   if (core.role !== 'candidate' || core.votes.has(core.options.self) || !core.persist.hardStateStored) return;
   core.votes.set(core.options.self, true);
   const tookMs = core.nowMs - core.stoodAtMs;
-  // The others' disks may be as slow, and some begin later.
+  // The other voters' disks may be equally slow, and some of them start writing later.
   if (tookMs > core.options.electionTimeoutMinMs * SLOW_DISK_PART) waitForOutcome(core, 2 * tookMs);
   countVotes(core);
 }
@@ -129,8 +129,9 @@ function countVotes(core: Core): void {
 export function onPreVoteRequest(core: Core, from: string, message: PreVoteRequest): void {
   const { log } = core;
   const loyal = isLoyal(core);
-  // Rule 12, a preference only: with equal logs a data member is the better leader and will stand soon. One that does
-  // not know its list to be committed also needs a majority of the list before, which may be gone.
+  // A data member refuses a witness with an equal log, since it is the better leader and will campaign soon (rule 12;
+  // not needed for safety). It does not refuse while its member list may be uncommitted, because its own campaign would
+  // then also need a majority of the previous list, which may be gone.
   const stepBack =
     message.witness &&
     isVoter(core) &&
@@ -140,6 +141,7 @@ export function onPreVoteRequest(core: Core, from: string, message: PreVoteReque
     message.lastIndex === log.lastIndex;
   const fit =
     message.term > core.term && !loyal && !stepBack && log.isUpToDate(message.lastTerm, message.lastIndex);
+  // A pre-vote changes neither term nor vote, so a partitioned member cannot disrupt the cluster (Raft thesis §9.6).
   const turnInMs = fit ? waitForTurnMs(core, from, message) : 0;
   const granted = fit && turnInMs === 0;
   const until = core.role === 'leader' ? core.quorumDeadlineMs : core.loyalUntilMs;
@@ -151,7 +153,7 @@ export function onPreVoteRequest(core: Core, from: string, message: PreVoteReque
   };
   emit(core, from, reply);
   if (!granted) return;
-  // Two that ask at the same moment would both stand and split the votes.
+  // Yield to this candidate, because two simultaneous campaigns would split the vote.
   encourage(core, from);
   if (core.role === 'pre-candidate') setRole(core, 'follower');
   if (mayStand(core)) waitForOutcome(core, turnMs(core));
@@ -159,6 +161,7 @@ export function onPreVoteRequest(core: Core, from: string, message: PreVoteReque
 
 export function onPreVoteReply(core: Core, from: string, message: PreVoteReply): void {
   if (core.role !== 'pre-candidate') return;
+  // A pre-vote granted for any other term is a stale reply to an earlier campaign.
   if (message.granted && message.term !== core.term + 1) return;
   if (!core.votes.has(from)) core.votes.set(from, message.granted);
   if (message.waitMs > 0) {
@@ -169,11 +172,14 @@ export function onPreVoteReply(core: Core, from: string, message: PreVoteReply):
 }
 
 export function onVoteRequest(core: Core, from: string, message: VoteRequest): void {
+  // A member votes for at most one candidate per term, first come, first served (Raft thesis §3.4).
   const free = core.votedFor === from || (core.votedFor === null && core.leader === undefined);
+  // Election restriction: the candidate's log must be at least as up to date as this one (Raft thesis §3.6.1).
   const granted = free && core.log.isUpToDate(message.lastTerm, message.lastIndex);
   const early = core.nowMs < core.leasesUntilMs;
   if (granted && core.votedFor === null) {
     becomeFollower(core, core.term, undefined);
+    // The reply is held until the vote is on disk, so a restart cannot cause a second vote (Raft thesis §3.8).
     core.votedFor = from;
     core.persist.markHardState();
     encourage(core, from);
@@ -192,7 +198,7 @@ export function onVoteReply(core: Core, from: string, message: VoteReply): void 
   if (core.role !== 'candidate') return;
   if (!core.votes.has(from)) core.votes.set(from, message.granted);
   if (message.granted && message.early) core.electedEarly = true;
-  // Somebody else has that vote. If nobody has a majority the next try is soon.
+  // The voter supports another candidate. Retry soon in case the vote is split.
   if (!message.granted) {
     const retryMs = core.nowMs + turnMs(core) * (1 + core.random());
     core.electionDeadlineMs = Math.min(core.electionDeadlineMs, retryMs);
@@ -202,5 +208,6 @@ export function onVoteReply(core: Core, from: string, message: VoteReply): void 
 
 export function onTimeoutNow(core: Core, _message: TimeoutNow): void {
   if (core.role === 'leader' || !mayStand(core)) return;
+  // A leadership transfer skips the pre-vote and overrides the voters' leader lease (Raft thesis §3.10, §4.2.3).
   startElection(core, true);
 }

@@ -1,16 +1,16 @@
 import type { Members } from './quorum/voters.ts';
 
-/** Why a member list changed; recorded with it for people and for the audit trail. */
+/** The reason for a membership change, recorded in its entry for operators and the audit trail. */
 export interface MembersChangeNote {
   /** `bootstrap`, the kind of change, `sole-voter` (rule 9) or `forced` (rule 10). */
   readonly reason: string;
-  /** The member concerned. */
+  /** The member that the change applies to. */
   readonly member?: string;
-  /** Proof, operator and the like: opaque here, JSON. */
+  /** Fencing confirmation, operator name or similar. JSON, opaque to this package. */
   readonly details?: unknown;
 }
 
-/** Payload of an entry of kind `voters`. It takes effect where it is appended, not where it is committed. */
+/** Payload of a `voters` entry. It takes effect when appended, not when committed (Raft thesis §4.1). */
 export interface VotersPayload {
   readonly members: Members;
   readonly note: MembersChangeNote;
@@ -20,23 +20,23 @@ interface EntryPosition {
   /** 1 for the first entry of a cluster. */
   readonly index: number;
   readonly term: number;
-  /** Size of the encoded payload as the proposer gave it; bounds messages and the uncommitted tail. */
+  /** Encoded payload size as given by the proposer; used to limit message size and uncommitted bytes. */
   readonly bytes: number;
 }
 
-/** Opens a leader's term (rule 4). */
+/** The no-op entry that a leader appends at the start of its term (rule 4). */
 export interface NoopEntry extends EntryPosition {
   readonly kind: 'noop';
   readonly payload: null;
 }
 
-/** Changes the member list (rules 1, 4, 9, 10, 13). */
+/** A membership change entry (rules 1, 4, 9, 10, 13). */
 export interface VotersEntry extends EntryPosition {
   readonly kind: 'voters';
   readonly payload: VotersPayload;
 }
 
-/** The caller's business: opaque here, JSON. */
+/** A state machine command. The payload is JSON and opaque to this package. */
 export interface CommandEntry extends EntryPosition {
   readonly kind: 'command';
   readonly payload: unknown;
@@ -45,15 +45,15 @@ export interface CommandEntry extends EntryPosition {
 /** One entry of the replicated log. Assignable to `StoredEntry` of @holdfast/ports. */
 export type Entry = NoopEntry | VotersEntry | CommandEntry;
 
-/** The state after all entries up to `index`, replacing them. */
+/** A snapshot of the state machine, which replaces all entries up to `index`. */
 export interface Snapshot {
   readonly index: number;
   readonly term: number;
   /** The member list as of `index`. */
   readonly members: Members;
-  /** The caller's state as text: opaque here. It travels in parts. */
+  /** The caller's serialized state, opaque to this package. It is sent in parts. */
   readonly data: string;
 }
 
-/** Size charged for entries without a payload of the caller. */
+/** The size in bytes accounted for entries that have no caller payload. */
 export const smallEntryBytes = 64;

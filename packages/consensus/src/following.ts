@@ -3,18 +3,19 @@ import { advanceCommit, announceMembers, appendEntry, type Core, emit } from './
 import { noteLeaderContact } from './election.ts';
 import type { AppendRequest, CommitNotice, Heartbeat } from './message.ts';
 
-/** A leader of the current term sends entries. */
+/** Handles AppendEntries from the leader of the current term (Raft thesis §3.5). */
 export function onAppendRequest(core: Core, from: string, message: AppendRequest): void {
   noteLeaderContact(core, from);
   const { log } = core;
   const lastNew = message.previousIndex + message.entries.length;
   if (message.previousIndex < core.commitIndex) {
-    // Committed entries need no comparing; without this, a log that begins later could not answer.
+    // Committed entries always match, and may have been compacted, so the consistency check is skipped.
     if (lastNew <= core.commitIndex) {
       acknowledge(core, from, core.commitIndex);
       return;
     }
   } else if (log.termAt(message.previousIndex) !== message.previousTerm) {
+    // The consistency check failed. The hint lets the leader skip whole conflicting terms (Raft thesis §3.5).
     const hintIndex = log.lastIndexWithTermAtMost(message.previousTerm, message.previousIndex);
     emit(core, from, {
       type: 'append-refusal',
@@ -27,9 +28,11 @@ export function onAppendRequest(core: Core, from: string, message: AppendRequest
   }
   for (const entry of message.entries) {
     if (entry.index <= core.commitIndex || log.termAt(entry.index) === entry.term) continue;
+    // A conflicting entry is deleted together with all that follow it (Raft thesis §3.5).
     if (entry.index <= log.lastIndex) truncate(core, entry.index);
     appendEntry(core, entry);
   }
+  // Entries after `lastNew` may differ from the leader's, so they cannot be committed yet (Raft thesis §3.5).
   advanceCommit(core, Math.min(message.commitIndex, lastNew));
   acknowledge(core, from, lastNew);
 }
@@ -45,7 +48,7 @@ function truncate(core: Core, index: number): void {
   if (core.log.members.index !== before) announceMembers(core);
 }
 
-/** Tells the leader what is stored here, once it is. */
+/** Acknowledges the entries up to `matchIndex` to the leader, once they are on disk. */
 export function acknowledge(core: Core, leader: string, matchIndex: number): void {
   const { term, matched } = core;
   if (matched.term !== term || matched.index < matchIndex) core.matched = { term, index: matchIndex };
@@ -71,6 +74,6 @@ export function onCommitNotice(core: Core, from: string, message: CommitNotice):
 }
 
 function learnCommit(core: Core, index: number, term: number): void {
-  // The same term at the same index means the same log up to there, so it is committed here too.
+  // By the Log Matching Property, equal terms at an index imply equal logs up to it (Raft thesis §3.5).
   if (index > core.commitIndex && core.log.termAt(index) === term) advanceCommit(core, index);
 }

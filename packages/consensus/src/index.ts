@@ -1,4 +1,8 @@
-/** @holdfast/consensus: terms, elections, replicated log, quorum. See README.md. */
+/**
+ * @holdfast/consensus: an implementation of Raft with pre-vote, CheckQuorum, ReadIndex, leader leases, learners and
+ * weighted votes. "Raft thesis" in comments refers to Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
+ * See README.md.
+ */
 export { Consensus, type Proposal } from './consensus.ts';
 export type { MemberProgress } from './consensus-view.ts';
 export {

@@ -18,7 +18,7 @@ import { findVoter } from './quorum/voters.ts';
 import { confirmReads, sendToMember } from './replication.ts';
 import { resumeSnapshot } from './snapshot-sending.ts';
 
-/** A majority voted for this member. */
+/** Becomes the leader after winning an election. */
 export function becomeLeader(core: Core): void {
   assert(core.persist.hardStateStored, 'a leader has its own vote on disk (rule 3)');
   const supporters = [...core.votes].filter(([, granted]) => granted);
@@ -37,14 +37,14 @@ export function becomeLeader(core: Core): void {
     const progress = core.peers.get(name);
     if (progress) progress.lastReplyMs = core.nowMs;
   }
-  // Entries of older terms count as committed only together with one of the own term; this one opens the way.
+  // Entries of earlier terms commit only along with one of the current term, so append a no-op (Raft thesis §3.6.2).
   const index = core.log.lastIndex + 1;
   appendEntry(core, { index, term: core.term, kind: 'noop', payload: null, bytes: smallEntryBytes });
   core.replicationDue = true;
   sendHeartbeats(core);
 }
 
-/** Brings the list of peers in line with the member list in force. */
+/** Adds and removes progress records so that they match the active member list. */
 export function syncPeers(core: Core): void {
   const { members } = core.log.members;
   const wanted = new Set<string>(members.learners);
@@ -57,7 +57,7 @@ export function syncPeers(core: Core): void {
   core.replicationDue = true;
 }
 
-/** Starts a new round; its answers feed CheckQuorum, ReadIndex and the lease. */
+/** Starts a heartbeat round. The replies drive CheckQuorum, ReadIndex and the leader lease. */
 export function sendHeartbeats(core: Core): void {
   core.round++;
   core.nextHeartbeatMs = core.nowMs + core.options.heartbeatIntervalMs;
@@ -91,8 +91,8 @@ export function onHeartbeatReply(core: Core, from: string, message: HeartbeatRep
   if (progress.mode === 'snapshot') {
     resumeSnapshot(core, progress);
   } else if (progress.mode === 'replicate' && progress.inflight.length > 0) {
-    // It answers what was sent later than the entries. They are lost if its log ends before them, and if it
-    // does not acknowledge them for some rounds, then its answer is.
+    // If the heartbeat was sent after the in-flight entries and the follower's log ends before them, they were lost. If
+    // they stay unacknowledged for several rounds, the acknowledgement was lost.
     progress.silentReplies++;
     const lost = message.round > progress.sentRound && message.lastIndex < progress.nextIndex - 1;
     if (lost || progress.silentReplies > 2) startProbing(progress, progress.matchIndex + 1);
@@ -102,20 +102,20 @@ export function onHeartbeatReply(core: Core, from: string, message: HeartbeatRep
   if (progress.matchIndex < core.log.lastIndex) sendToMember(core, progress);
 }
 
-/** It answers what was sent after its acknowledgement had come, and says that its log ends before it (rule 16). */
+/** Returns whether a later heartbeat reply shows that the member lost acknowledged entries (rule 16). */
 function hasRegressed({ matchIndex, matchRound }: Progress, { round, lastIndex }: HeartbeatReply): boolean {
   return round > matchRound && lastIndex < matchIndex;
 }
 
-/** The member's word counts no more in this term: not as acknowledgement, nor as contact, nor for a lease. */
+/** Ignores a member for the rest of the term: its replies count for neither commit, quorum nor lease. */
 function forgetMember(core: Core, progress: Progress): void {
   core.outEvents.push({ type: 'member-regressed', member: progress.name, acknowledged: progress.matchIndex });
   Object.assign(progress, newProgress(progress.name, core.log.lastIndex + 1), { regressed: true });
 }
 
 /**
- * The last moment at which a majority certainly followed this leader: every member of it has answered
- * something sent then or later. Send times, so that a slow answer never makes a lease longer (rule 5).
+ * Returns the latest time such that a majority has acknowledged a heartbeat sent then or later. Send times are used so
+ * that a delayed reply never extends a lease (Raft thesis §6.4.1; rule 5).
  */
 export function quorumContactMs(core: Core): number {
   return decidedValue(core, (name) =>
@@ -126,8 +126,8 @@ export function quorumContactMs(core: Core): number {
 }
 
 /**
- * CheckQuorum (rule 5): a leader that a majority does not answer steps down. Returns whether it still
- * leads.
+ * CheckQuorum: steps down if no majority has replied within the election timeout (Raft thesis §6.2; rule 5). Returns
+ * whether this member is still the leader.
  */
 export function checkQuorum(core: Core): boolean {
   if (core.nowMs < core.quorumDeadlineMs) return true;
@@ -139,12 +139,14 @@ export function checkQuorum(core: Core): boolean {
   return false;
 }
 
-/** Counts what a majority has on disk, and hands leadership over where that was waiting for it. */
+/** Advances the commit index to the highest entry of the current term that a majority has on disk. */
 export function maybeCommit(core: Core): void {
   if (core.role !== 'leader') return;
   const stored = decidedValue(core, (name) =>
+    // The leader writes in parallel with replication and counts only what is on its disk (Raft thesis §10.2.1).
     name === core.options.self ? core.log.stableIndex : (core.peers.get(name)?.matchIndex ?? 0),
   );
+  // Entries of earlier terms are never committed by counting replicas (Raft thesis §3.6.2).
   if (stored <= core.commitIndex || core.log.termAt(stored) !== core.term) return;
   for (let index = core.commitIndex + 1; index <= stored; index++) {
     core.uncommittedBytes -= core.log.entryAt(index)?.bytes ?? 0;
@@ -156,22 +158,20 @@ export function maybeCommit(core: Core): void {
   core.replicationDue = true;
 }
 
-/** True if the leader has committed an entry of its own term (rule 4; also needed before reads). */
+/** Returns whether the leader has committed an entry of its own term (rule 4; also required for reads). */
 export function hasCommittedOwnTerm(core: Core): boolean {
   return core.log.termAt(core.commitIndex) === core.term;
 }
 
 /**
- * True if this leader takes no more work: it was asked to hand over, is a witness (rule 12), or has no
- * vote.
+ * Returns whether the leader must give up leadership and so rejects proposals: a transfer was requested, or it is a
+ * witness (rule 12), or it is not a voter.
  */
 export function handsOver(core: Core): boolean {
   return core.transfer !== undefined || isWitness(core) || !isVoter(core);
 }
 
-/**
- * Hands over when the receiver has everything: on request, or because this member does not keep leadership.
- */
+/** Transfers leadership to `member` if a transfer is due and `member` has the whole log. */
 export function maybeHandOver(core: Core, member: string): void {
   if (core.role !== 'leader' || !handsOver(core)) return;
   const progress = core.peers.get(member);
@@ -180,14 +180,15 @@ export function maybeHandOver(core: Core, member: string): void {
   if (receiver === undefined) return;
   if (core.transfer === undefined) {
     if (isWitness(core) && receiver.witness) return;
+    // A leader that is being removed continues to lead until its removal is committed (Raft thesis §4.2.2).
     if (!isVoter(core) && core.log.members.index > core.commitIndex) return;
   } else if (core.transfer.to !== member) return;
-  // A leader that has lost its vote may exit next. The others must first learn that its removal is committed, or they
-  // would still need its vote.
+  // A leader that is no longer a voter may exit next. The others must first learn that its removal is committed, or
+  // they would still need its vote.
   if (!isVoter(core)) sendHeartbeats(core);
   emit(core, member, { type: 'timeout-now', term: core.term });
   core.transfer = undefined;
   core.outEvents.push({ type: 'transfer-ended', to: member, outcome: 'handed-over' });
-  // Stepping down before anybody can be elected ends the lease: the receiver may be elected at once (rule 5).
+  // Stepping down first revokes the lease, so the target can safely be elected at once (rule 5).
   becomeFollower(core, core.term, undefined);
 }

@@ -5,12 +5,12 @@ import { isMajority } from './quorum/quorum.ts';
 import { findVoter, type Members, makeMembers, voter, type WitnessObject } from './quorum/voters.ts';
 import type { Refused } from './refusal.ts';
 
-/** One step of the member list (rules 4 and 13). `details` (proof, operator ...) is stored with it. */
+/** A single-server membership change (rules 4 and 13). `details` is stored in its log entry. */
 export type MembershipChange =
-  /** A new member begins to receive the log, without a vote. */
+  /** Adds a member that receives the log but does not vote (Raft thesis §4.2.1). */
   | { readonly type: 'add-learner'; readonly member: string; readonly details?: unknown }
   | { readonly type: 'remove-learner'; readonly member: string; readonly details?: unknown }
-  /** A learner that has caught up gets a vote of weight 1. */
+  /** Makes a learner that has caught up a voter of weight 1. */
   | {
       readonly type: 'promote';
       readonly member: string;
@@ -18,28 +18,28 @@ export type MembershipChange =
       readonly details?: unknown;
     }
   /**
-   * A voter of weight 1 becomes a learner: after proof of death, a clean leave, or by the operator (rule
-   * 13). Committed by a majority of the old list too. To remove it for good, remove the learner then.
+   * Makes a voter of weight 1 a learner, after it was fenced or left cleanly, or at an operator's request (rule 13). A
+   * majority of the old list must also commit this. To remove it permanently, then remove the learner.
    */
   | { readonly type: 'demote'; readonly member: string; readonly details?: unknown }
-  /** Of two equal voters the one that creates this object wins a tie from here on (rule 19); null: none does. */
+  /** Sets the witness object that breaks a tie between two equal voters (rule 19); null removes it. */
   | { readonly type: 'object'; readonly object: WitnessObject | null; readonly details?: unknown };
 
-/** Place in the log of something that was proposed. It counts once it comes back committed with this very term. */
+/** The log position of a proposal. It has succeeded once it appears in `committed` with this term. */
 export interface Proposed {
   readonly ok: true;
-  /** Of the last proposed entry. */
+  /** Index of the last proposed entry. */
   readonly index: number;
   readonly firstIndex: number;
   readonly term: number;
 }
 
-/** Proposes one step. The caller sees it done when it comes back in `committed`. */
+/** Proposes a membership change. The change is complete when its entry appears in `committed`. */
 export function proposeMembershipChange(core: Core, change: MembershipChange): Proposed | Refused {
   if (core.role !== 'leader') return { ok: false, reason: 'not-leader', leader: core.leader };
   if (handsOver(core)) return { ok: false, reason: 'transferring' };
-  // Both barriers of rule 4. Without the second, leaders of two terms can each change the same list, and
-  // the two outcomes have majorities that do not meet.
+  // Allow one change at a time (Raft thesis §4.1), and only after an entry of this term is committed (rule 4).
+  // Otherwise leaders of two terms could change the same list into two whose majorities do not overlap.
   if (core.log.members.index > core.commitIndex) return { ok: false, reason: 'change-in-progress' };
   if (!hasCommittedOwnTerm(core)) return { ok: false, reason: 'own-term-not-committed' };
   const next = applyChange(core, change);
@@ -105,13 +105,14 @@ function hasMajority(core: Core, { voters }: Members): boolean {
 function mayPromote(core: Core, member: string, next: Members): Refused | undefined {
   const progress = core.peers.get(member);
   const lag = core.log.lastIndex - (progress?.matchIndex ?? 0);
+  // A new voter that lags far behind could stall commits until it has caught up (Raft thesis §4.2.1).
   if (!isReachable(core, member) || lag > core.options.promotionLagEntries) {
     return { ok: false, reason: 'not-caught-up' };
   }
   return hasMajority(core, next) ? undefined : { ok: false, reason: 'no-majority-after' };
 }
 
-/** True if a member has answered within the election timeout. */
+/** Returns whether a member has replied within the election timeout. */
 export function isReachable(core: Core, member: string): boolean {
   if (member === core.options.self) return true;
   const progress = core.peers.get(member);

@@ -3,9 +3,9 @@ import type { Message } from './message.ts';
 
 const { accepts, byField, count, flag, lenient, list, number, oneOf, optional, string, where } = codec;
 
-/** Most members that one list may name. */
+/** The maximum number of members in a member list. */
 const maxMembers = 10_000;
-/** Bounds what a snapshot can make a member hold: 256 Mi characters, below the longest text there can be. */
+/** Limits a received snapshot to 256 Mi characters, which is below the maximum string length. */
 const maxSnapshotParts = 1024;
 const maxSnapshotPartChars = 256 * 1024;
 
@@ -82,8 +82,8 @@ const message = byField('type', {
 } satisfies Record<Message['type'], unknown>);
 
 /**
- * True if something that came over the network has the form of a consensus message. Costs no more than
- * reading it once; payloads of commands and the data of snapshots are the caller's to check.
+ * Returns whether a value received from the network is a well-formed Raft message. Runs in linear time. The caller must
+ * validate command payloads and snapshot data.
  */
 export function isConsensusMessage(value: unknown): value is Message {
   return accepts(message, value);

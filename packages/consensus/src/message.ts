@@ -1,70 +1,64 @@
 import type { Entry } from './entry.ts';
 import type { Members } from './quorum/voters.ts';
 
-/**
- * Asks whether an election would succeed, without raising anybody's term (rule 5). `term` is the one after
- * ours.
- */
+/** Tests whether an election in `term`, the sender's next, would succeed (Raft thesis §9.6; rule 5). */
 export interface PreVoteRequest {
   readonly type: 'pre-vote';
   readonly term: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The asker is a witness and steps back for data members with an equal log (rule 12). */
+  /** Whether the sender is a witness, which yields to data members with an equal log (rule 12). */
   readonly witness: boolean;
 }
 
-/** Answer to a `PreVoteRequest`. */
+/** The reply to a `PreVoteRequest`. */
 export interface PreVoteReply {
   readonly type: 'pre-vote-reply';
-  /** The asked term when granted, the answering member's own term when refused. */
+  /** The requested term if granted; otherwise the responder's current term. */
   readonly term: number;
   readonly granted: boolean;
-  /** Milliseconds after which to ask again, if refused because a leader was heard lately. Else 0. */
+  /** Milliseconds to wait before retrying, if refused for a leader lease or another's turn; otherwise 0. */
   readonly waitMs: number;
 }
 
-/** Asks for the vote in a term that the sender has entered. */
+/** Raft's RequestVote, sent by a candidate that has entered `term`. */
 export interface VoteRequest {
   readonly type: 'vote';
   readonly term: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /**
-   * The old leader handed over and has given up its lease already, so a member that just heard it may
-   * answer.
-   */
+  /** Set in a leadership transfer. The old leader has given up its lease, so voters may disregard it. */
   readonly transfer: boolean;
 }
 
-/** Answer to a `VoteRequest`; on the disk of the sender when it goes out (rule 3). */
+/** The reply to a `VoteRequest`. The vote is on the sender's disk before this is sent (rule 3). */
 export interface VoteReply {
   readonly type: 'vote-reply';
   readonly term: number;
   readonly granted: boolean;
-  /** Given within the election timeout of hearing the old leader, so its leases may not have run out. */
+  /** Set if the vote was granted while the previous leader's leases could still be valid. */
   readonly early?: true;
 }
 
-/** Brings entries, and how far the log is committed. */
+/** Raft's AppendEntries: carries log entries and the leader's commit index. */
 export interface AppendRequest {
   readonly type: 'append';
   readonly term: number;
-  /** Position of the entry before `entries`. */
+  /** Index of the entry that precedes `entries`. */
   readonly previousIndex: number;
   readonly previousTerm: number;
   readonly entries: readonly Entry[];
   readonly commitIndex: number;
 }
 
-/** Everything up to `matchIndex` is stored durably and equals the leader's log. */
+/** Confirms that the sender's log is on disk and matches the leader's up to `matchIndex`. */
 export interface AppendReply {
   readonly type: 'append-reply';
   readonly term: number;
   readonly matchIndex: number;
 }
 
-/** The logs differ at `previousIndex`; they may agree at or before the hint. */
+/** Rejects an append: the logs differ at `previousIndex`, but may match at or before `hintIndex`. */
 export interface AppendRefusal {
   readonly type: 'append-refusal';
   readonly term: number;
@@ -73,31 +67,28 @@ export interface AppendRefusal {
   readonly hintTerm: number;
 }
 
-/**
- * One object serves all receivers of a round: `commitIndex` counts only where the entry of `commitTerm` is
- * there.
- */
+/** A leader's heartbeat. `commitIndex` applies only if the receiver's entry there has `commitTerm`. */
 export interface Heartbeat {
   readonly type: 'heartbeat';
   readonly term: number;
   readonly round: number;
-  /** The leader's clock, echoed; means nothing to anybody else. */
+  /** Send time on the leader's clock. Followers only echo it. */
   readonly sentAtMs: number;
   readonly commitIndex: number;
   readonly commitTerm: number;
 }
 
-/** Answer to a `Heartbeat`; feeds CheckQuorum, ReadIndex and leases (rule 5). */
+/** The reply to a `Heartbeat`. It drives CheckQuorum, ReadIndex and leases (rule 5). */
 export interface HeartbeatReply {
   readonly type: 'heartbeat-reply';
   readonly term: number;
   readonly round: number;
   readonly sentAtMs: number;
-  /** End of the log (not necessarily on disk): shows the leader what was lost on the way or in a crash. */
+  /** The sender's last log index, on disk or not. It reveals entries lost in transit or in a crash. */
   readonly lastIndex: number;
 }
 
-/** Tells a new commit index without asking for an answer. */
+/** Announces a new commit index. There is no reply. */
 export interface CommitNotice {
   readonly type: 'commit';
   readonly term: number;
@@ -106,27 +97,25 @@ export interface CommitNotice {
 }
 
 /**
- * One part of what replaces a log that ends before the leader's begins. Parts are small and few are under way at a
- * time, so that heartbeats and votes on the same link do not wait for a large snapshot.
+ * One chunk of Raft's InstallSnapshot, for a member that needs compacted entries. Parts are small and only a few are in
+ * flight, so that a large snapshot does not delay heartbeats and votes on the same link.
  */
 export interface SnapshotPart {
   readonly type: 'snapshot-part';
   readonly term: number;
-  /** Position of the snapshot, and the member list there. */
+  /** The last log index that the snapshot covers; `snapshotTerm` and `members` are as of that index. */
   readonly index: number;
   readonly snapshotTerm: number;
   readonly members: Members;
-  /** Number of this part, from 0, and of all parts. */
+  /** Zero-based number of this part, out of `parts`. */
   readonly part: number;
   readonly parts: number;
   readonly text: string;
-  /** Over this part and all before it. */
+  /** Running checksum over this part and all earlier ones. */
   readonly checksum: number;
 }
 
-/**
- * Number of parts of the snapshot at `index` that have come in order. The last part is answered by an `AppendReply`.
- */
+/** Reports how many snapshot parts have arrived in order. The last part gets an `AppendReply` instead. */
 export interface SnapshotPartReply {
   readonly type: 'snapshot-part-reply';
   readonly term: number;
@@ -134,19 +123,19 @@ export interface SnapshotPartReply {
   readonly next: number;
 }
 
-/** The leader has stepped down in favour of the receiver, which has the whole log: be elected now. */
+/** Makes the up-to-date target of a leadership transfer start an election at once (Raft thesis §3.10). */
 export interface TimeoutNow {
   readonly type: 'timeout-now';
   readonly term: number;
 }
 
-/** Answer to a leader of an older term. */
+/** Informs the leader of an older term of the current term. */
 export interface StaleTerm {
   readonly type: 'stale-term';
   readonly term: number;
 }
 
-/** Everything that consensus cores say to each other. */
+/** Any Raft message. */
 export type Message =
   | PreVoteRequest
   | PreVoteReply
@@ -163,7 +152,7 @@ export type Message =
   | TimeoutNow
   | StaleTerm;
 
-/** A message and its receiver. */
+/** A message and its recipient. */
 export interface OutboundMessage {
   readonly to: string;
   readonly message: Message;

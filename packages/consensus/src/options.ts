@@ -1,57 +1,57 @@
 import { assert } from '@holdfast/ports';
 
-/** Settings of a consensus core. Times are in ms. */
+/** Raft settings. Times are in milliseconds. */
 export interface ConsensusOptions {
   /** This member's name. */
   readonly self: string;
   /**
-   * Time that a member keeps faith with a leader it has heard: it neither stands for election nor votes for another one
-   * before. Also the leader's CheckQuorum limit and the upper bound of any lease. Longer = fewer needless elections,
-   * slower failover. At least 3 x heartbeatIntervalMs + one round trip, so that one lost heartbeat means nothing.
+   * How long after contact with a leader a member neither campaigns nor votes for another candidate. Also the
+   * CheckQuorum timeout and the upper bound of any lease. A larger value means fewer spurious elections but slower
+   * failover. Use at least 3 x heartbeatIntervalMs + one round trip, so that one lost heartbeat is harmless.
    * @default 1000
    */
   readonly electionTimeoutMinMs?: number;
   /**
-   * Upper end of the random wait without a hint from membership. The span (max - min) should be at least 5
-   * round trips + disk syncs, or elections split.
+   * Upper bound of the randomized election timeout, unless the failure detector shortens it. To avoid split votes, max
+   * - min should be at least 5 round trips plus disk syncs.
    * @default 2000
    */
   readonly electionTimeoutMaxMs?: number;
   /**
-   * Each heartbeat costs two small messages per member; a commit index travels sooner by itself.
+   * Time between heartbeats, which cost two small messages per member. New commit indexes are sent sooner.
    * @default 200
    */
   readonly heartbeatIntervalMs?: number;
-  /** Random wait after `suspectLeader`, so that those who noticed at once do not collide. @default 60 */
+  /** Maximum jitter after `suspectLeader`, so that members do not all campaign at once. @default 60 */
   readonly suspicionSpreadMs?: number;
   /**
-   * Voters that have not answered are asked again after this long, then after twice as long, and so on: what a link
-   * loses must not cost an election. At least one round trip. @default a quarter of heartbeatIntervalMs
+   * Delay before an unanswered vote request is resent; it doubles with each retry. This keeps a lost message from
+   * failing an election. At least one round trip. @default a quarter of heartbeatIntervalMs
    */
   readonly askAgainMs?: number;
   /** @default 256 */
   readonly maxEntriesPerMessage?: number;
-  /** At least one entry is sent however large it is. @default 131072 */
+  /** Size limit of an append message, which always holds at least one entry. @default 131072 */
   readonly maxBytesPerMessage?: number;
-  /** Append messages under way to one member without an answer. @default 32 */
+  /** Maximum number of unacknowledged append messages per member. @default 32 */
   readonly maxInflight?: number;
   /**
-   * Bytes of entries under way to one member, beyond which no further message is sent. Heartbeats wait behind them; the
-   * product of this and the round trip bounds how fast a member catches up: 25 MB/s at 20 ms. @default 524288
+   * Maximum unacknowledged entry bytes per member. Heartbeats queue behind them. This value divided by the round-trip
+   * time limits how fast a member catches up: 25 MB/s at 20 ms. @default 524288
    */
   readonly maxInflightBytes?: number;
-  /** Proposals are refused above it. @default 16777216 */
+  /** Size of uncommitted entries above which proposals are rejected. @default 16777216 */
   readonly maxUncommittedBytes?: number;
-  /** Reads waiting for confirmation; more are refused. @default 10000 */
+  /** Maximum number of reads awaiting confirmation; further reads are rejected. @default 10000 */
   readonly maxPendingReads?: number;
   /**
-   * Characters of a snapshot in one message. Heartbeats wait behind two of them: on a link of 10 Mbit/s two of 128 Ki
-   * take a fifth of a second. Smaller costs more messages. @default 131072
+   * Characters per snapshot part. Heartbeats queue behind up to two parts, which at 128 Ki each take 200 ms on a 10
+   * Mbit/s link. Smaller parts need more messages. @default 131072
    */
   readonly maxSnapshotPartChars?: number;
-  /** After this long without progress, parts of a snapshot are sent again; several round trips. @default 1000 */
+  /** Time without progress after which snapshot parts are resent; several round trips. @default 1000 */
   readonly snapshotRetryMs?: number;
-  /** A learner may be promoted when it lacks at most this many entries (rule 4). @default 64 */
+  /** Maximum number of entries by which a learner may lag and still be promoted (rule 4). @default 64 */
   readonly promotionLagEntries?: number;
 }
 
@@ -59,9 +59,9 @@ export interface ConsensusOptions {
 export type ResolvedConsensusOptions = Required<ConsensusOptions>;
 
 /**
- * Fills in defaults and checks.
+ * Applies defaults and validates the options.
  *
- * @throws AssertionFailure when the values contradict each other
+ * @throws AssertionFailure if the values are inconsistent
  */
 export function resolveOptions(options: ConsensusOptions): ResolvedConsensusOptions {
   const resolved: ResolvedConsensusOptions = {

@@ -4,45 +4,41 @@ import type { PersistBatch } from './persistent-state.ts';
 import type { Members } from './quorum/voters.ts';
 
 /**
- * Part that this member plays. `pre-candidate` asks whether an election would succeed and has not raised its
- * term; members without a vote stay `follower`.
+ * A member's Raft role. A `pre-candidate` is running a pre-vote and has not incremented its term. Learners are always
+ * `follower`.
  */
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** Answer to `requestRead`: once everything up to `index` is applied here, the state is fit to read. */
+/** The result of `requestRead`. The read may be served once all entries up to `index` are applied. */
 export interface ReadState {
   readonly token: unknown;
-  /** Undefined when leadership ended before it was confirmed: ask again, at the new leader. */
+  /** Undefined if leadership was lost before the read was confirmed; retry at the new leader. */
   readonly index: number | undefined;
 }
 
-/** Something the caller may want to react to or log. */
+/** An event for the caller to handle or log. */
 export type ConsensusEvent =
   | { readonly type: 'role-changed'; readonly role: Role; readonly term: number }
   | { readonly type: 'leader-changed'; readonly leader: string | undefined; readonly term: number }
-  /** This leader stepped down because a majority did not answer (CheckQuorum, rule 5). */
+  /** The leader stepped down because no majority replied (CheckQuorum, rule 5). */
   | { readonly type: 'quorum-lost'; readonly term: number }
-  /** This leader handed over because its own disk confirms nothing any more, and a majority could go on. */
+  /** The leader stepped down because its disk is hung and a majority can continue without it. */
   | { readonly type: 'disk-hung'; readonly term: number }
-  /** The list in force changed; it is final once `committedMembers` shows it. */
+  /** The active member list changed. The change is final once it appears in `committedMembers`. */
   | { readonly type: 'members-changed'; readonly members: Members; readonly index: number }
-  /** A member's log ends before what it had acknowledged to this leader: its store went back (rule 16). */
+  /** A member has lost entries that it acknowledged to this leader: its store was rolled back (rule 16). */
   | { readonly type: 'member-regressed'; readonly member: string; readonly acknowledged: number }
   | { readonly type: 'transfer-ended'; readonly to: string; readonly outcome: 'handed-over' | 'given-up' };
 
-/** Effects that the core wants. Everything in one `Outputs` may start at once, in any order. */
+/** Effects for the caller to execute. Those in one `Outputs` may start concurrently, in any order. */
 export interface Outputs {
-  /**
-   * To send now; whatever depends on a disk write is held back until `persisted`. May be lost or repeated.
-   */
+  /** Messages to send now; loss and duplication are safe. Those that need a write come after `persisted`. */
   readonly messages: readonly OutboundMessage[];
-  /** To be written; then call `persisted(token)`. At most one per call, several may be under way. */
+  /** A batch to write, followed by a call to `persisted(token)`. Several batches may be in flight. */
   readonly persist: PersistBatch | undefined;
-  /** Replace the caller's state by this one before applying `committed`. It is on disk already. */
+  /** A snapshot, already on disk, that replaces the caller's state before `committed` is applied. */
   readonly install: Snapshot | undefined;
-  /**
-   * Newly committed entries in order, all of them on this member's disk. Each entry is given once per run.
-   */
+  /** Newly committed entries, in order and on the local disk. Each is delivered once per incarnation. */
   readonly committed: readonly Entry[];
   readonly reads: readonly ReadState[];
   readonly events: readonly ConsensusEvent[];

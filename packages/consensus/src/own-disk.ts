@@ -2,29 +2,30 @@ import { becomeFollower, type Core, emit } from './core.ts';
 import { findVoter } from './quorum/voters.ts';
 
 /**
- * Election timeouts for which a disk may confirm nothing before it counts as hung. Shorter: a disk that is merely slow
- * costs an election. Longer: nothing is decided in the cluster meanwhile, if it is its leader's.
+ * Number of election timeouts without a completed write after which the disk is considered hung. A lower value lets a
+ * merely slow disk cause an election; a higher one stalls the cluster for longer if the leader's disk hangs.
  */
 const HUNG_AFTER = 5;
 
-/** Notes that something is under way to the disk. */
+/** Records that a disk write is in flight. */
 export function noteWriting(core: Core): void {
   core.writingSinceMs ??= core.nowMs;
 }
 
-/** A batch is on disk: what is left has as much time as it had. */
+/** Records a completed write, and restarts the hung-disk timer for any writes still in flight. */
 export function noteWritten(core: Core): void {
   core.writingSinceMs = core.persist.isIdle ? undefined : core.nowMs;
 }
 
-/** True if this member's disk has confirmed nothing for long: it can neither vote nor apply anything. */
+/** Returns whether the disk has completed no write for so long that this member cannot vote or apply. */
 export function isDiskHung({ writingSinceMs, nowMs, options }: Core): boolean {
   return writingSinceMs !== undefined && nowMs - writingSinceMs >= HUNG_AFTER * options.electionTimeoutMinMs;
 }
 
 /**
- * A leader applies only what is on its own disk (rule 3). Where a majority has more, it is this disk alone that keeps
- * the cluster from going on: the leader hands over to one that has it all. Returns whether it still leads.
+ * Steps down if the leader's hung disk is all that stalls the cluster: a leader applies only entries on its own disk
+ * (rule 3), even when a majority has more. Leadership passes to a voter that has every committed entry. Returns whether
+ * this member is still the leader.
  */
 export function checkOwnDisk(core: Core): boolean {
   if (core.commitIndex <= core.log.stableIndex || !isDiskHung(core)) return true;
@@ -37,7 +38,7 @@ export function checkOwnDisk(core: Core): boolean {
   );
   core.outEvents.push({ type: 'disk-hung', term });
   if (heir) emit(core, heir.name, { type: 'timeout-now', term });
-  // As with any transfer, the lease ends before anybody can be elected.
+  // As in any leadership transfer, the lease is revoked before another member can be elected.
   becomeFollower(core, term, undefined);
   return false;
 }

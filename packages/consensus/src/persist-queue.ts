@@ -14,8 +14,8 @@ interface HeldMessage extends OutboundMessage {
 }
 
 /**
- * Rule 3, persist before promise. Collects what has to go to disk, hands it out as numbered batches, and
- * holds back each message until the batch that it depends on is known to be on disk.
+ * Collects state changes into numbered write batches, and holds each outgoing message until the batch that it depends
+ * on is on disk (Raft thesis §3.8; rule 3).
  */
 export class PersistQueue {
   #nextToken = 1;
@@ -32,25 +32,25 @@ export class PersistQueue {
   readonly #written: WrittenTo[] = [];
   #held: HeldMessage[] = [];
 
-  /** Term or vote changed: nothing leaves this member before that is on disk. */
+  /** Records a change of term or vote. No message is sent until the change is on disk. */
   markHardState(): void {
     this.#hardStateDirty = true;
     this.#hardStateToken = this.#nextToken;
   }
 
-  /** Entries from `index` to the end of the log are new. */
+  /** Records that the entries from `index` to the end of the log are new. */
   markAppended(index: number): void {
     this.#changedFrom = Math.min(this.#changedFrom ?? index, index);
     this.#entriesToken = this.#nextToken;
   }
 
-  /** Stored entries with an index >= `index` are void. */
+  /** Records that stored entries with an index >= `index` must be deleted. */
   markTruncated(index: number): void {
     this.#truncatedFrom = Math.min(this.#truncatedFrom ?? index, index);
     this.markAppended(index);
   }
 
-  /** The leader's snapshot replaces the log. */
+  /** Records that a snapshot from the leader replaces the log. */
   markInstalled(snapshot: Snapshot): void {
     this.#snapshot = snapshot;
     this.#replacesLog = true;
@@ -60,29 +60,29 @@ export class PersistQueue {
     this.#entriesToken = this.#nextToken;
   }
 
-  /** A local snapshot allows to drop entries up to `compactTo`. */
+  /** Records a local snapshot, which allows entries up to `compactTo` to be deleted. */
   markCompacted(snapshot: Snapshot, compactTo: number): void {
     this.#snapshot = snapshot;
     this.#compactTo = compactTo;
   }
 
-  /** The commit index is worth a write of its own. Returns the token of the batch that will hold it. */
+  /** Forces a write of the commit index. Returns the token of the batch that will contain it. */
   markCommit(): number {
     this.#commitDirty = true;
     return this.#nextToken;
   }
 
-  /** True if term and vote, as they are now, are on disk. */
+  /** Whether the current term and vote are on disk. */
   get hardStateStored(): boolean {
     return this.#hardStateToken <= this.#doneToken;
   }
 
-  /** True if everything that was handed out is on disk. */
+  /** Whether every batch returned by `take` is on disk. */
   get isIdle(): boolean {
     return this.#doneToken === this.#nextToken - 1;
   }
 
-  /** True if something waits to be written. */
+  /** Whether there are changes that `take` has not returned yet. */
   get dirty(): boolean {
     return (
       this.#hardStateDirty ||
@@ -93,8 +93,8 @@ export class PersistQueue {
   }
 
   /**
-   * Returns true when the message may go at once; else it is kept until its batch is written. Every message
-   * waits for the term and vote; with `afterEntries` it also waits for the log as it is now.
+   * Returns true if the message can be sent now; otherwise holds it until its batch is written. Every message waits for
+   * the term and vote, and with `afterEntries` also for the current log.
    */
   mayGo(to: string, message: Message, afterEntries: boolean): boolean {
     const token = afterEntries ? Math.max(this.#hardStateToken, this.#entriesToken) : this.#hardStateToken;
@@ -103,7 +103,7 @@ export class PersistQueue {
     return false;
   }
 
-  /** Everything that changed since the last call, or undefined. */
+  /** Returns a batch of all changes since the last call, or undefined if there are none. */
   take(
     log: ReplicatedLog,
     term: number,
@@ -142,17 +142,13 @@ export class PersistQueue {
     return batch;
   }
 
-  /**
-   * Batches up to `token` are on disk: moves the log's stable index on and releases messages into
-   * `released`.
-   */
+  /** Marks batches up to `token` as written, advances the stable index and adds held messages to `released`. */
   done(token: number, log: ReplicatedLog, released: OutboundMessage[]): void {
     if (token <= this.#doneToken) return;
     this.#doneToken = token;
     let head = this.#written[0];
     while (head !== undefined && head.token <= token) {
-      // A tail that was replaced in the meantime is not in the log any more; its successor has a batch of
-      // its own.
+      // Skip entries that were overwritten in the meantime; their replacements are in a later batch.
       if (log.termAt(head.lastIndex) === head.lastTerm && head.lastIndex > log.stableIndex) {
         log.stableIndex = head.lastIndex;
       }
@@ -168,12 +164,12 @@ export class PersistQueue {
     this.#held = waiting;
   }
 
-  /** The token that the newest entries wait for; see `installedToken` in the core. */
+  /** The token of the batch that contains the latest entries or the snapshot being installed. */
   get newestEntriesToken(): number {
     return this.#entriesToken;
   }
 
-  /** True if everything up to `token` is on disk. */
+  /** Returns whether all batches up to `token` are on disk. */
   isDone(token: number): boolean {
     return token <= this.#doneToken;
   }

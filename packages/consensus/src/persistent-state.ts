@@ -9,51 +9,47 @@ import {
 } from './entry.ts';
 import { findVoter, type Members, makeMembers, voter } from './quorum/voters.ts';
 
-/** State that a member must remember over a restart (rule 3). JSON. */
+/** The state that must survive a restart (Raft thesis §3.8; rule 3). JSON. */
 export interface PersistentState {
   readonly term: number;
-  /** Whom this member voted for in `term`. */
+  /** The candidate that this member voted for in `term`. */
   readonly votedFor: string | null;
   readonly snapshot: Snapshot | null;
-  /** Consecutive; may begin before the snapshot's end. */
+  /** Consecutive entries; the first ones may also be covered by the snapshot. */
   readonly entries: readonly StoredEntry[];
-  /**
-   * A lower bound of what is known to be committed. Must not be lost: it tells that an older member list
-   * does not count any more.
-   */
+  /** A lower bound of the commit index. It is persisted because it shows that older member lists are obsolete. */
   readonly commitIndex: number;
 }
 
-/** Something to write to disk, in this order, as one atomic and synced batch. */
+/** Changes to write to disk in field order, as one atomic, synced batch. */
 export interface PersistBatch {
-  /** Goes back through `persisted(token)`. Batches are written in order of their tokens. */
+  /** The value to pass to `persisted`. Batches must be written in token order. */
   readonly token: number;
-  /** Term and vote, when they changed. */
+  /** Term and vote, if they changed. */
   readonly hardState?: { readonly term: number; readonly votedFor: string | null };
-  /** A new snapshot; with `replacesLog` it came from the leader and every stored entry is to be deleted. */
+  /** A new snapshot. With `replacesLog` it came from the leader, and all stored entries must be deleted. */
   readonly snapshot?: Snapshot;
   readonly replacesLog: boolean;
-  /** Delete stored entries with an index >= this. */
+  /** Index of the first stored entry to delete; all later entries are deleted too. */
   readonly truncateFrom?: number;
-  /** Then append these. */
+  /** Entries to append after the truncation. */
   readonly entries: readonly Entry[];
-  /** Delete stored entries with an index <= this. */
+  /** Index of the last stored entry to delete; all earlier entries are deleted too. */
   readonly compactTo?: number;
-  /** Store it with every batch that has `mustSync`. */
+  /** The commit index, to be stored with every batch that has `mustSync`. */
   readonly commitIndex: number;
-  /** False when nothing is promised by this batch (log compaction), so that it need not be synced. */
+  /** Whether the batch needs an fsync. False for log compaction, on which no reply depends. */
   readonly mustSync: boolean;
 }
 
-/** A member that has never been part of a cluster: no vote, waits for a leader to find it. */
+/** Returns the state of a member that has never joined a cluster. It waits for a leader to contact it. */
 export function emptyState(): PersistentState {
   return { term: 0, votedFor: null, snapshot: null, entries: [], commitIndex: 0 };
 }
 
 /**
- * The first state of a new cluster (rule 1). Exactly one member is started with it, usually as
- * `[voter(self)]`; the others join with `emptyState()`. Tests and simulations may start several members
- * with the same list.
+ * Returns the initial state of a new cluster (rule 1). Exactly one member starts with it, usually as `[voter(self)]`;
+ * the others join with `emptyState()`. Tests and simulations may start several members with the same list.
  */
 export function bootstrapState(members: Members): PersistentState {
   const payload: VotersPayload = { members, note: { reason: 'bootstrap' } };
@@ -61,26 +57,26 @@ export function bootstrapState(members: Members): PersistentState {
   return { term: 1, votedFor: null, snapshot: null, entries: [entry], commitIndex: 1 };
 }
 
-/** Decision of an operator when a majority is gone for good (rule 10). */
+/** An operator's decision to force recovery after the permanent loss of a majority (rule 10). */
 export interface ForcedRecovery {
   /**
-   * The one member that goes on; must be the one whose state this is. It may be one without a vote: who left cleanly
-   * has none, and may be all that is left.
+   * The only member that continues; it must own this state. It may be a learner, because a member that left cleanly has
+   * no vote and may be the only one remaining.
    */
   readonly survivor: string;
-  /** The new epoch of the cluster identity; the caller refuses messages of older ones. */
+  /** The new epoch of the cluster identity. The caller rejects messages from older epochs. */
   readonly epoch: number;
-  /** Person and reason, for the audit record (S11). */
+  /** The operator's name, stored with `reason` in the audit record (S11). */
   readonly operator: string;
   readonly reason: string;
 }
 
 /**
- * Rule 10: makes the survivor the only voter, on its persisted state, while it is not running. Acknowledged
- * writes that never reached the survivor are lost; the entry written here says so for ever. All other
- * members are out: they may return as wiped learners only, which the caller enforces through the epoch.
+ * Rewrites the persisted state of a stopped member to make it the only voter (rule 10). Acknowledged writes that never
+ * reached it are lost, which the appended entry records permanently. All other members are removed and may rejoin only
+ * as wiped learners; the caller enforces that through the epoch.
  *
- * @throws AssertionFailure when the survivor is not a member in this state
+ * @throws AssertionFailure if the survivor is not a member in this state
  */
 export function forceRecovery(state: PersistentState, decision: ForcedRecovery): PersistentState {
   const entries = state.entries.map(toEntry);
@@ -110,7 +106,7 @@ export function forceRecovery(state: PersistentState, decision: ForcedRecovery):
   return { ...state, term, votedFor: survivor, entries: [...entries, entry] };
 }
 
-/** Turns a stored entry into a typed one; entries written by us carry their size already. */
+/** Converts a stored entry to a typed `Entry`, computing its size if none was stored. */
 export function toEntry(stored: StoredEntry): Entry {
   const known = (stored as Partial<Entry>).bytes;
   const bytes = known ?? Math.max(smallEntryBytes, JSON.stringify(stored.payload ?? null).length);
@@ -134,7 +130,7 @@ export function toEntry(stored: StoredEntry): Entry {
   return { index, term, bytes, kind: 'voters', payload: { members, note: payload.note } };
 }
 
-/** The member list in force at the end of a stored log. */
+/** Returns the member list that is active at the end of a stored log. */
 export function newestMembers({ snapshot, entries }: PersistentState): Members {
   for (let at = entries.length - 1; at >= 0; at--) {
     const stored = entries[at];

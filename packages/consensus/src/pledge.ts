@@ -3,9 +3,9 @@ import type { PersistentState } from './persistent-state.ts';
 import type { ReplicatedLog } from './replicated-log.ts';
 
 /**
- * Promise of a member to others that is on its disk: its vote in `term`, and that its log equals that of the leader of
- * `term` up to `index`, where the entry has the term `entryTerm` (0: not known). A majority may rest on it, so a store
- * that does not hold it any more (it was restored from an older copy) must not be counted again (rule 16).
+ * The durable state that a member has acknowledged to its peers: its vote in `term`, and that its log matches that
+ * term's leader up to `index`, whose entry has the term `entryTerm` (0 if unknown). A majority may depend on it, so a
+ * store that has lost it, for example by a restore from backup, must not be counted again (rule 16).
  */
 export interface Pledge {
   readonly term: number;
@@ -14,7 +14,7 @@ export interface Pledge {
   readonly entryTerm: number;
 }
 
-/** Promise that this member's disk vouches for now; undefined while its term or vote are on their way to the disk. */
+/** Returns this member's current pledge, or undefined while its term or vote is not yet on disk. */
 export function pledgeOf(core: Core): Pledge | undefined {
   if (!core.persist.hardStateStored) return undefined;
   const { log, term, votedFor, matched } = core;
@@ -25,7 +25,7 @@ export function pledgeOf(core: Core): Pledge | undefined {
   return { term, votedFor, index, entryTerm };
 }
 
-/** Both together, as far as they can still be compared: within one term votes and positions only grow. */
+/** Merges two pledges. The newer term wins; within one term, the vote and the index only move forward. */
 export function joinPledges(a: Pledge, b: Pledge): Pledge {
   if (a.term !== b.term) return a.term > b.term ? a : b;
   const { index, entryTerm } = a.index >= b.index ? a : b;
@@ -33,7 +33,7 @@ export function joinPledges(a: Pledge, b: Pledge): Pledge {
   return { term: a.term, votedFor: a.votedFor ?? b.votedFor, index, entryTerm };
 }
 
-/** Position of a store when its member started. */
+/** A summary of a member's persisted state at startup. */
 export interface StartPosition {
   readonly term: number;
   readonly votedFor: string | null;
@@ -53,8 +53,8 @@ export function startPosition({ term, votedFor }: PersistentState, log: Replicat
 }
 
 /**
- * Part of a pledge, given by an earlier life of this member, that its store did not hold when this life began;
- * undefined when nothing is missing. In a newer term than the pledge's the member was released from it.
+ * Describes the part of an earlier incarnation's pledge that the store lacked at startup, or returns undefined if
+ * nothing is missing. A pledge from a term older than the store's no longer applies.
  */
 export function forgottenOf(position: StartPosition, pledge: Pledge): string | undefined {
   if (pledge.term < position.term) return undefined;
@@ -64,7 +64,7 @@ export function forgottenOf(position: StartPosition, pledge: Pledge): string | u
     return `it had voted for ${pledge.votedFor} in term ${pledge.term}`;
   if (pledge.index > position.lastIndex)
     return `it had acknowledged entry ${pledge.index}, the store ends at ${position.lastIndex}`;
-  // Entries in a snapshot were committed; nobody can have acknowledged anything else there.
+  // Entries in a snapshot are committed, so no different entry can have been acknowledged at that index.
   if (pledge.index <= position.baseIndex || pledge.entryTerm === 0) return undefined;
   let entryTerm = 0;
   for (const [first, term] of position.runs) if (first <= pledge.index) entryTerm = term;

@@ -1,55 +1,54 @@
 import type { Snapshot } from './entry.ts';
 import type { SnapshotParts } from './snapshot-parts.ts';
 
-/** A snapshot on its way to one member. */
+/** The state of a snapshot transfer to one member. */
 export interface SnapshotTransfer {
   readonly snapshot: Snapshot;
   readonly parts: SnapshotParts;
-  /** Parts the member has, and the number of the next one to send. */
+  /** Number of parts that the member has acknowledged; `sent` is the next part to send. */
   acked: number;
   sent: number;
-  /** Time at which a part was acknowledged last, or sent again. */
+  /** Time of the last acknowledgement or retransmission of a part. */
   progressMs: number;
 }
 
 /**
- * Progress of a member, as its leader sees it. `probe`: one message at a time until the point where the logs agree is
- * found. `replicate`: messages flow without waiting. `snapshot`: nothing is sent until the snapshot has arrived.
+ * The leader's view of one member's replication progress. In `probe` mode it sends one append at a time until it finds
+ * where the logs match. In `replicate` mode it pipelines appends. In `snapshot` mode it sends no entries until the
+ * snapshot has arrived.
  */
 export interface Progress {
   readonly name: string;
   mode: 'probe' | 'replicate' | 'snapshot';
-  /** Highest index known to be stored there. */
+  /** The highest log index known to be on the member's disk. */
   matchIndex: number;
-  /** The heartbeat round in which that came to be known. */
+  /** The heartbeat round in which `matchIndex` last advanced. */
   matchRound: number;
-  /** Its log ends before `matchIndex`: it has forgotten what it acknowledged, and counts for nothing any more. */
+  /** Whether the member has lost entries that it acknowledged. If so, its replies are ignored. */
   regressed: boolean;
   /** Next index to send. */
   nextIndex: number;
-  /** In `probe`: a message is under way. */
+  /** In `probe` mode: whether an append is in flight. */
   waiting: boolean;
-  /** The heartbeat round after which entries were sent last. */
+  /** The heartbeat round that was current when entries were last sent. */
   sentRound: number;
-  /** In `replicate`: each message under way, oldest first. */
+  /** In `replicate` mode: the appends in flight, oldest first. */
   readonly inflight: { readonly lastIndex: number; readonly bytes: number }[];
-  /** Of all of them. */
+  /** Total size of the appends in `inflight`. */
   inflightBytes: number;
-  /** Heartbeat replies since `matchIndex` last moved while messages were under way. */
+  /** Number of heartbeat replies received with appends in flight since `matchIndex` last advanced. */
   silentReplies: number;
-  /** In `snapshot`: what is being sent. */
+  /** In `snapshot` mode: the transfer in progress. */
   snapshot: SnapshotTransfer | undefined;
-  /**
-   * The newest heartbeat round that was answered, when that was sent, and when the answer came (own clock).
-   */
+  /** The latest acknowledged heartbeat round. The send and reply times below are on the leader's clock. */
   ackedRound: number;
   ackedSentAtMs: number;
   lastReplyMs: number;
-  /** Last time that something new was stored there, or that it lacked nothing (own clock). */
+  /** The last time the member persisted new entries or was up to date, on the leader's clock. */
   storedMs: number;
 }
 
-/** A member about which nothing is known yet. */
+/** Returns the initial progress record for a member whose log is unknown. */
 export function newProgress(name: string, nextIndex: number): Progress {
   return {
     name,
@@ -71,7 +70,7 @@ export function newProgress(name: string, nextIndex: number): Progress {
   };
 }
 
-/** Starts to look for the point of agreement again, from what is certain. */
+/** Switches to `probe` mode to find where the logs match, starting no earlier than `matchIndex` + 1. */
 export function startProbing(progress: Progress, nextIndex: number): void {
   progress.mode = 'probe';
   progress.snapshot = undefined;
@@ -82,7 +81,7 @@ export function startProbing(progress: Progress, nextIndex: number): void {
   progress.silentReplies = 0;
 }
 
-/** Notes in heartbeat round `round` that everything up to `matchIndex` is stored there. Returns whether that is news. */
+/** Records that the member has persisted entries up to `matchIndex`. Returns whether the index advanced. */
 export function advanceMatch(progress: Progress, matchIndex: number, round: number): boolean {
   const { inflight } = progress;
   for (let first = inflight[0]; first && first.lastIndex <= matchIndex; first = inflight[0]) {

@@ -14,7 +14,7 @@ import { onAppendRefusal, onAppendReply } from './replication.ts';
 import { onSnapshotPart } from './snapshot-receiving.ts';
 import { onSnapshotPartReply } from './snapshot-sending.ts';
 
-/** Takes in one message: first the terms are compared, then each kind has its own function. */
+/** Handles one message: compares terms (Raft thesis §3.3), then dispatches on the message type. */
 export function receive(core: Core, from: string, message: Message): void {
   if (message.term > core.term && !adoptTerm(core, from, message)) return;
   if (message.term < core.term) {
@@ -24,7 +24,7 @@ export function receive(core: Core, from: string, message: Message): void {
   dispatch(core, from, message);
 }
 
-/** A newer term ends ours, except where nobody has really entered it yet. Returns whether to go on. */
+/** Adopts a message's newer term, except for pre-votes. Returns whether to dispatch the message. */
 function adoptTerm(core: Core, from: string, message: Message): boolean {
   switch (message.type) {
     case 'pre-vote':
@@ -37,7 +37,7 @@ function adoptTerm(core: Core, from: string, message: Message): boolean {
       }
       break;
     case 'vote':
-      // Without this, a member that cannot hear the leader could depose it again and again (rule 5).
+      // Otherwise a member cut off from the leader could depose it repeatedly (Raft thesis §4.2.3; rule 5).
       if (isLoyal(core) && !message.transfer) return false;
       break;
     default:
@@ -53,6 +53,7 @@ function answerOldTerm(core: Core, from: string, message: Message): void {
     case 'heartbeat':
     case 'commit':
     case 'snapshot-part':
+      // The newer term in the reply makes the deposed leader step down (Raft thesis §3.3).
       emit(core, from, { type: 'stale-term', term: core.term });
       break;
     case 'pre-vote':
@@ -73,7 +74,7 @@ function dispatch(core: Core, from: string, message: Message): void {
       break;
     case 'heartbeat-reply':
       onHeartbeatReply(core, from, message);
-      // The leader's own write may have committed the last entry after the last append was answered.
+      // The leader's own write may have committed the last entry after the last append was acknowledged.
       maybeHandOver(core, from);
       break;
     case 'append':

@@ -1,16 +1,16 @@
 /**
- * Why something was not done. Nothing has been changed.
+ * The reason a request was rejected. A rejected request changes nothing.
  *
- * - `not-leader`: ask `leader`, if it is known.
- * - `transferring`: leadership is being handed over (a witness always does); try again at the next leader.
- * - `overloaded`: too much is uncommitted or waiting already; try again later.
- * - `own-term-not-committed`, `change-in-progress`: rule 4; try again after the next commit.
- * - `not-caught-up`: the member lacks too much of the log, or did not answer lately.
- * - `no-majority-after`: the members that answer are no majority of the new list, or of the old one.
+ * - `not-leader`: retry at `leader`, if it is known.
+ * - `transferring`: a leadership transfer is in progress (always, on a witness); retry at the next leader.
+ * - `overloaded`: too many uncommitted entries or pending reads; retry later.
+ * - `own-term-not-committed`, `change-in-progress`: rule 4; retry after the next commit.
+ * - `not-caught-up`: the member lags too far behind or has not replied recently.
+ * - `no-majority-after`: the reachable members are not a majority of both the new and the old list.
  * - `is-leader`: transfer leadership first.
- * - `not-half`, `list-not-committed`: the conditions of rule 9 are not met by this log.
- * - `not-claimed`: a witness object decides, and this member has not created it (rule 19).
- * - `still-loyal`: the other one led a moment ago, and may have authority still; try again soon.
+ * - `not-half`, `list-not-committed`: the log does not meet the conditions of rule 9.
+ * - `not-claimed`: a witness object breaks the tie, and this member has not created it (rule 19).
+ * - `still-loyal`: the other voter's leader lease may still be valid; retry shortly.
  */
 export type RefusalReason =
   | 'not-leader'
@@ -29,7 +29,7 @@ export type RefusalReason =
   | 'not-claimed'
   | 'still-loyal';
 
-/** A refused request. */
+/** A rejected request. */
 export interface Refused {
   readonly ok: false;
   readonly reason: RefusalReason;

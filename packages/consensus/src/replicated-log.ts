@@ -6,27 +6,27 @@ import type { Members } from './quorum/voters.ts';
 export interface MembersAt {
   readonly index: number;
   readonly members: Members;
-  /** Why it was set; see `MembersChangeNote`. */
+  /** The reason for the membership change; see `MembersChangeNote`. */
   readonly reason: string;
 }
 
 const noMembers: MembersAt = { index: 0, members: { voters: [], learners: [] }, reason: 'none' };
 
 /**
- * The log in memory: a snapshot and the consecutive entries after (or, kept for slow members, partly
- * before) it. Knows which member list is in force at its end, and how much of it is on disk.
+ * The in-memory Raft log: a snapshot and the consecutive entries after it, plus some earlier entries retained for slow
+ * members. Tracks the active member list and how much of the log is on disk.
  */
 export class ReplicatedLog {
   snapshot: Snapshot | undefined;
-  /** Everything up to here is on this member's disk. */
+  /** The highest index up to which the log is on this member's disk. */
   stableIndex = 0;
   #entries: Entry[] = [];
-  /** The position before the first kept entry. */
+  /** The index just before the first retained entry. */
   #baseIndex = 0;
   #baseTerm = 0;
   #lists: MembersAt[] = [];
 
-  /** Takes over what was on disk. */
+  /** Restores the log from the persisted snapshot and entries. */
   constructor(snapshot: Snapshot | undefined, entries: readonly Entry[]) {
     const first = entries[0];
     this.snapshot = snapshot;
@@ -45,7 +45,7 @@ export class ReplicatedLog {
       this.#baseIndex = snapshot.index;
       this.#baseTerm = snapshot.term;
     } else if (first !== undefined && first.index > 1) {
-      // The term before the first kept entry is not known; that entry itself becomes the base.
+      // The term preceding the first retained entry is unknown, so that entry itself becomes the base.
       this.#baseIndex = first.index;
       this.#baseTerm = first.term;
       entries = entries.slice(1);
@@ -68,17 +68,17 @@ export class ReplicatedLog {
     return this.#entries.at(-1)?.term ?? this.#baseTerm;
   }
 
-  /** Entries in memory. */
+  /** The number of entries in memory. */
   get length(): number {
     return this.#entries.length;
   }
 
-  /** The list in force at the end of the log; empty on a member that was never told. */
+  /** The member list that is active at the end of the log; empty if none has been received yet. */
   get members(): MembersAt {
     return this.#lists.at(-1) ?? noMembers;
   }
 
-  /** The list in force at `index`, which must not lie before the snapshot or the newest committed list. */
+  /** Returns the member list active at `index`, which must not precede the snapshot or latest committed list. */
   membersAt(index: number): MembersAt {
     for (let at = this.#lists.length - 1; at >= 0; at--) {
       const list = this.#lists[at];
@@ -87,13 +87,13 @@ export class ReplicatedLog {
     return noMembers;
   }
 
-  /** The list in force at `index` and all newer ones, the oldest first. */
+  /** Returns the member list active at `index` and all later ones, oldest first. */
   listsFrom(index: number): readonly MembersAt[] {
     const first = this.membersAt(index).index;
     return this.#lists.filter((list) => list.index >= first);
   }
 
-  /** Undefined where the log has nothing (any more). */
+  /** Returns the term of the entry at `index`, or undefined if it is compacted or beyond the end. */
   termAt(index: number): number | undefined {
     if (index === this.#baseIndex) return this.#baseTerm;
     return this.#entries[index - this.#baseIndex - 1]?.term;
@@ -103,7 +103,7 @@ export class ReplicatedLog {
     return this.#entries[index - this.#baseIndex - 1];
   }
 
-  /** Entries from `from` up to `to` (inclusive) within the limits; the first one is always included. */
+  /** Returns the entries from `from` to `to` inclusive, within the limits but always at least one. */
   slice(from: number, to: number, maxEntries: number, maxBytes: number): Entry[] {
     assert(from > this.#baseIndex, 'entries before the kept log were asked for', {
       from,
@@ -134,7 +134,7 @@ export class ReplicatedLog {
     }
   }
 
-  /** Drops every entry with an index >= `index`; the member list goes back to the one before. */
+  /** Deletes all entries with an index >= `index`, and reverts any membership changes among them. */
   truncateFrom(index: number): void {
     assert(index > this.#baseIndex, 'only the tail is dropped', { index, base: this.#baseIndex });
     this.#entries.length = Math.min(this.#entries.length, index - this.#baseIndex - 1);
@@ -142,7 +142,7 @@ export class ReplicatedLog {
     this.stableIndex = Math.min(this.stableIndex, index - 1);
   }
 
-  /** Makes `snapshot` the newest one and forgets entries up to `keepAfter` (at most the snapshot's index). */
+  /** Adopts `snapshot` and discards entries up to `keepAfter`, which must not exceed the snapshot's index. */
   compact(snapshot: Snapshot, keepAfter: number): void {
     const term = this.termAt(keepAfter);
     assert(term !== undefined && keepAfter <= snapshot.index, 'compaction stays inside the log', {
@@ -156,7 +156,7 @@ export class ReplicatedLog {
     this.#lists = this.#lists.filter((list) => list.index >= current.index);
   }
 
-  /** Forgets everything and starts after a snapshot of the leader, which is not on disk yet. */
+  /** Replaces the whole log with a snapshot from the leader that is not on disk yet. */
   reset(snapshot: Snapshot): void {
     this.#entries = [];
     this.#baseIndex = snapshot.index;
@@ -166,12 +166,12 @@ export class ReplicatedLog {
     this.stableIndex = 0;
   }
 
-  /** True if a log that ends at (`term`, `index`) has at least everything that this one has. */
+  /** Returns whether a log ending at (`term`, `index`) is at least as up to date (Raft thesis §3.6.1). */
   isUpToDate(term: number, index: number): boolean {
     return term > this.lastTerm || (term === this.lastTerm && index >= this.lastIndex);
   }
 
-  /** The last index <= `index` whose term is <= `term`: where two differing logs may agree again. */
+  /** Returns the last index <= `index` with a term <= `term`: the latest at which diverged logs may match. */
   lastIndexWithTermAtMost(term: number, index: number): number {
     let at = Math.min(index, this.lastIndex);
     while (at > this.#baseIndex && (this.termAt(at) ?? 0) > term) at--;

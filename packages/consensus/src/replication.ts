@@ -4,12 +4,13 @@ import type { AppendRefusal, AppendReply, CommitNotice } from './message.ts';
 import { advanceMatch, type Progress, startProbing } from './progress.ts';
 import { startSnapshot } from './snapshot-sending.ts';
 
-/** Sends what a member lacks, as far as its window allows. */
+/** Sends a member the entries that it is missing, as far as its in-flight window allows. */
 export function sendToMember(core: Core, progress: Progress): void {
   const { log, options } = core;
   while (canSend(core, progress)) {
     const previousIndex = progress.nextIndex - 1;
     const previousTerm = log.termAt(previousIndex);
+    // The entries that the member needs have been compacted, so it gets a snapshot (Raft thesis §5.1).
     if (previousTerm === undefined) {
       startSnapshot(core, progress);
       return;
@@ -33,6 +34,7 @@ export function sendToMember(core: Core, progress: Progress): void {
       progress.waiting = true;
       return;
     }
+    // Pipelining: advance `nextIndex` without waiting for the acknowledgement (Raft thesis §10.2.2).
     progress.nextIndex += entries.length;
     const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
     progress.inflight.push({ lastIndex: progress.nextIndex - 1, bytes });
@@ -48,7 +50,7 @@ function canSend(core: Core, progress: Progress): boolean {
   return progress.nextIndex <= core.log.lastIndex;
 }
 
-/** Sends everything that is due: entries first, then the commit index to those who got none. */
+/** Sends pending entries, then announces a new commit index to the members that were sent none. */
 export function flushReplication(core: Core): void {
   core.replicationDue = false;
   const announce = core.commitIndex > core.announcedCommit;
@@ -68,7 +70,7 @@ export function flushReplication(core: Core): void {
   }
 }
 
-/** Returns true when more is known to be stored there. */
+/** Handles a successful AppendEntries reply. Returns whether the member's match index advanced. */
 export function onAppendReply(core: Core, from: string, message: AppendReply): boolean {
   const progress = core.peers.get(from);
   if (progress === undefined || progress.regressed || message.matchIndex > core.log.lastIndex) return false;
@@ -90,17 +92,17 @@ export function onAppendRefusal(core: Core, from: string, message: AppendRefusal
   const progress = core.peers.get(from);
   if (progress === undefined || progress.regressed) return;
   progress.lastReplyMs = core.nowMs;
-  // Old news: it has stored that position since, or this is not the question under way.
+  // Ignore a stale rejection: the follower has since matched this index, or it replies to an earlier probe.
   if (progress.mode === 'snapshot' || message.previousIndex <= progress.matchIndex) return;
   if (progress.mode === 'probe' && message.previousIndex !== progress.nextIndex - 1) return;
   const agreed = core.log.lastIndexWithTermAtMost(message.hintTerm, message.hintIndex);
-  // An index before the kept log has no term: sending then falls back to a snapshot.
+  // If this index has been compacted, `sendToMember` falls back to a snapshot.
   const next = Math.min(agreed + 1, message.previousIndex);
   startProbing(progress, next);
   core.replicationDue = true;
 }
 
-/** Releases the reads whose heartbeat round a majority has answered (ReadIndex, rule 5). */
+/** Releases the reads whose heartbeat round a majority has acknowledged (Raft thesis §6.4; rule 5). */
 export function confirmReads(core: Core): void {
   const confirmed = decidedValue(core, (name) =>
     name === core.options.self ? core.round : (core.peers.get(name)?.ackedRound ?? 0),

@@ -1,26 +1,26 @@
-/** Start of a running checksum. */
+/** The initial value of a running checksum. */
 export const emptyChecksum = 0x811c9dc5;
 
-/** FNV-1a over what came before and `text`: tells mixed-up or damaged parts, no protection against forgery. */
+/** Extends an FNV-1a checksum with `text`. It detects mixed-up or corrupt parts, but not forgery. */
 export function continueChecksum(checksum: number, text: string): number {
   let sum = checksum;
   for (let at = 0; at < text.length; at++) sum = Math.imul(sum ^ text.charCodeAt(at), 0x01000193);
   return sum >>> 0;
 }
 
-/** One piece of a snapshot's text. */
+/** One part of a serialized snapshot. */
 export interface Part {
   readonly text: string;
-  /** Over this part and all before it. */
+  /** Running checksum over this part and all earlier ones. */
   readonly checksum: number;
 }
 
 /**
- * A snapshot's text cut into parts of equal length. What a part costs is spent when it is first asked for: a large
- * snapshot is never gone through in one piece.
+ * A serialized snapshot split into parts of equal length. Checksums are computed lazily, part by part, so that a large
+ * snapshot is never processed in one step.
  */
 export class SnapshotParts {
-  /** At least 1. */
+  /** The number of parts; at least 1. */
   readonly count: number;
   readonly #text: string;
   readonly #partChars: number;

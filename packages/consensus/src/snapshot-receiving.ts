@@ -5,10 +5,11 @@ import { acknowledge } from './following.ts';
 import type { SnapshotPart } from './message.ts';
 import { continueChecksum, emptyChecksum } from './snapshot-parts.ts';
 
-/** Collects the parts of a snapshot in order; nothing of it counts before all are there. */
+/** Collects snapshot parts in order, and installs the snapshot once all have arrived (Raft thesis §5.1). */
 export function onSnapshotPart(core: Core, from: string, message: SnapshotPart): void {
   noteLeaderContact(core, from);
   const { index, snapshotTerm, members } = message;
+  // The snapshot covers a prefix of this log, so the log is kept (Raft thesis §5.1).
   if (index <= core.commitIndex || core.log.termAt(index) === snapshotTerm) {
     core.incoming = undefined;
     if (index > core.commitIndex) advanceCommit(core, index);
@@ -26,7 +27,7 @@ export function onSnapshotPart(core: Core, from: string, message: SnapshotPart):
   emit(core, from, { type: 'snapshot-part-reply', term: core.term, index, next });
 }
 
-/** Messages of another leader, term or snapshot are thrown away: parts of two are never put together. */
+/** Returns the buffer for this snapshot, discarding any parts from another leader, term or snapshot. */
 function incomingFor(core: Core, from: string, message: SnapshotPart): IncomingSnapshot {
   const { term, index, parts } = message;
   const known = core.incoming;
@@ -45,7 +46,7 @@ function incomingFor(core: Core, from: string, message: SnapshotPart): IncomingS
   return fresh;
 }
 
-/** Returns whether the part continues what is there. */
+/** Appends a part to the buffer. Returns whether the running checksum still matches. */
 function take(incoming: IncomingSnapshot, { text, checksum }: SnapshotPart): boolean {
   incoming.checksum = continueChecksum(incoming.checksum, text);
   incoming.texts.push(text);

@@ -4,12 +4,12 @@ import type { Progress } from './progress.ts';
 import { SnapshotParts } from './snapshot-parts.ts';
 
 /**
- * Parts under way to one member. Heartbeats and votes share the link and wait behind at most so many: two keep the link
- * busy while the answer to the first comes back.
+ * Maximum snapshot parts in flight per member. Heartbeats and votes share the link and queue behind them. Two are
+ * enough to keep the link busy while the first is being acknowledged.
  */
 const partsUnderWay = 2;
 
-/** Begins to send the newest snapshot to a member that lacks more than the log still holds. */
+/** Starts sending the latest snapshot to a member that needs entries that have been compacted. */
 export function startSnapshot(core: Core, progress: Progress): void {
   const { snapshot } = core.log;
   if (snapshot === undefined) return;
@@ -24,7 +24,7 @@ export function startSnapshot(core: Core, progress: Progress): void {
   sendParts(core, progress);
 }
 
-/** The member tells how many parts it has: the next ones may go, or it has lost what it had. */
+/** Handles a member's count of received parts: sends the next ones, or rewinds if it has lost some. */
 export function onSnapshotPartReply(core: Core, from: string, message: SnapshotPartReply): void {
   const progress = core.peers.get(from);
   if (progress === undefined) return;
@@ -32,7 +32,7 @@ export function onSnapshotPartReply(core: Core, from: string, message: SnapshotP
   const transfer = progress.snapshot;
   if (progress.mode !== 'snapshot' || transfer === undefined) return;
   const { acked, parts, snapshot } = transfer;
-  // An answer without progress is one to a repeated part; what was lost is sent again after a pause.
+  // A reply without progress acknowledges a duplicate part. Lost parts are resent after a timeout.
   if (message.index !== snapshot.index || message.next === acked || message.next > parts.count) return;
   if (message.next < acked) transfer.sent = message.next;
   transfer.acked = message.next;
@@ -41,13 +41,13 @@ export function onSnapshotPartReply(core: Core, from: string, message: SnapshotP
   sendParts(core, progress);
 }
 
-/** With each heartbeat that is answered: parts that brought no answer for long are sent again. */
+/** Resends snapshot parts that have been unacknowledged for too long. Called on every heartbeat reply. */
 export function resumeSnapshot(core: Core, progress: Progress): void {
   const transfer = progress.snapshot;
   if (transfer === undefined || core.nowMs - transfer.progressMs < core.options.snapshotRetryMs) return;
   transfer.sent = transfer.acked;
   transfer.progressMs = core.nowMs;
-  // The last part is answered only once the whole snapshot is on disk there.
+  // The last part is acknowledged only once the whole snapshot is on the member's disk.
   if (transfer.sent === transfer.parts.count) transfer.sent--;
   sendParts(core, progress);
 }

@@ -6,48 +6,48 @@ import { isExactlyHalf } from './quorum/quorum.ts';
 import { findVoter, makeMembers, type WitnessObject } from './quorum/voters.ts';
 import type { Refused } from './refusal.ts';
 
-/** The verified facts on which one of two voters goes on alone (rules 9 and 19). The caller vouches for them. */
+/** Evidence, verified by the caller, that lets one of two voters continue alone (rules 9 and 19). */
 export interface SoleVoterFacts {
-  /** This member's incarnation now. */
+  /** This member's current incarnation. */
   readonly incarnation: number;
-  /** Conditions of rule 9; not needed where witness objects alone decide. */
+  /** With `proof`, the conditions of rule 9. Not needed if witness objects alone break the tie. */
   readonly authority?: Authority;
   readonly proof?: PowerProof;
-  /** Names of the witness objects that this member has created, in any of its lives. Default: none. */
+  /** Names of the witness objects that this member has created, in any incarnation. Default: none. */
   readonly claims?: readonly string[];
 }
 
-/** Condition (i): when this member last had authority together with the other one. */
+/** Rule 9, condition (i): the state when this member last had authority together with the other voter. */
 interface Authority {
-  /** Its incarnation at that time; must be the present one. */
+  /** This member's incarnation at the time; must equal its current incarnation. */
   readonly incarnation: number;
-  /** `committedMembers.index` at that time; must be the same now. */
+  /** `committedMembers.index` at the time; must be unchanged. */
   readonly membersIndex: number;
-  /** Newest incarnation of the other member that this one has joined with. */
+  /** The latest incarnation of the other voter that this member has joined with. */
   readonly peerIncarnation: number;
 }
 
-/** Condition (ii). */
+/** Rule 9, condition (ii): confirmation that the other voter was powered off or reset. */
 interface PowerProof {
   readonly target: string;
   readonly targetIncarnation: number;
-  /** Power, virtual machine or a person's word. Fabric fencing and watchdog time never count here (rules 11, 18). */
+  /** How the target was fenced. Fabric and watchdog fencing never break a tie (rules 11, 18). */
   readonly method: 'off' | 'reset' | 'operator';
   readonly device: string;
-  /** For the record only. */
+  /** Time of the confirmation; for the audit record only. */
   readonly confirmedAt: string;
 }
 
-/** Conditions under which one of two voters may go on alone, by the lists that may count. */
+/** What one of two voters needs to continue alone, given every member list that may be active. */
 export interface SoleVoterNeeds {
   readonly other: string;
-  /** Every one of these has to be this member's (rule 19). */
+  /** The witness objects, all of which this member must have created (rule 19). */
   readonly objects: readonly WitnessObject[];
-  /** A proof that the other one is dead is needed, too: some list that may count has no object (rule 9). */
+  /** Whether the other voter must also be fenced, because one of the lists has no witness object (rule 9). */
   readonly proof: boolean;
 }
 
-/** The list was written; it is in force for others only when it comes back in `committed` (condition iii). */
+/** Position of the sole-voter entry. The caller may act only once it is in `committed` (rule 9 iii). */
 export interface SoleVoterStarted {
   readonly ok: true;
   readonly index: number;
@@ -55,21 +55,22 @@ export interface SoleVoterStarted {
 }
 
 /**
- * Reads from the log what this one of two voters needs so as to go on alone. Each list from the last one known to be
- * committed up to the newest may be the one by which the other one decides: claimed was only the newest, two could win.
+ * Determines from the log what one of two voters needs to continue alone. The other voter may be using any member list
+ * from the last one known to be committed up to the latest. If only the latest list's witness object were claimed, both
+ * voters could win.
  */
 export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
   const { self } = core.options;
   const { members } = core.log.membersAt(core.commitIndex);
-  // It goes on alone already, as soon as that is on disk.
+  // This member is already becoming the sole voter and is only waiting for the disk write.
   if (core.log.members.reason === 'sole-voter' && core.log.members.index > core.commitIndex) {
     return { ok: false, reason: 'change-in-progress' };
   }
   if (members.voters.length !== 2 || !isVoter(core) || isWitness(core))
     return { ok: false, reason: 'not-half' };
   if (!isExactlyHalf(members.voters, (name) => name === self)) return { ok: false, reason: 'not-half' };
-  // A list that is not known to be committed may be the one by which others decide, unless nobody but these
-  // two has a vote in it.
+  // Other members may be forming a quorum under a list that is not known to be committed, unless these two are its only
+  // voters.
   const latest = core.log.members.members;
   if (latest.voters.some(({ name }) => findVoter(members, name) === undefined)) {
     return { ok: false, reason: 'list-not-committed' };
@@ -86,13 +87,13 @@ export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
 }
 
 /**
- * Rules 9 and 19: with exactly two voters of equal weight, makes this member the only voter, after proof that the
- * other is dead, or as it has created every object that decides between the two. The other one becomes a learner.
- * Everything acknowledged under two of two voters is in this log, so nothing is lost. Opens a new term and stands for
- * election in it; leadership and commit follow once term, vote and list are on disk.
+ * Makes this member the sole voter in place of two voters of equal weight, after the other has been fenced (rule 9) or
+ * this member has created every relevant witness object (rule 19). The other voter becomes a learner. No data is lost,
+ * because with two voters every committed entry is on both. This member becomes a candidate in a new term; it wins and
+ * commits once term, vote and list are on disk.
  *
- * @returns a refusal when the log does not allow it (now)
- * @throws AssertionFailure when the facts contradict each other: acting on them could make two sole voters
+ * @returns a refusal if the log does not currently allow the change
+ * @throws AssertionFailure if the facts are inconsistent, since acting on them could cause split brain
  */
 export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterStarted | Refused {
   const needs = soleVoterNeeds(core);
@@ -100,7 +101,7 @@ export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterSta
   const { other, objects, proof } = needs;
   if (!objects.every(({ name }) => facts.claims?.includes(name))) return { ok: false, reason: 'not-claimed' };
   if (proof) checkProof(core, other, facts);
-  // Rule 5: the other one is alive, as far as anybody knows.
+  // Without fencing the other voter may still be alive, so its leader lease must expire first (rule 5).
   else if (isLoyal(core)) return { ok: false, reason: 'still-loyal' };
   const latest = core.log.members.members;
   core.electedEarly = core.nowMs < core.leasesUntilMs;

@@ -5,7 +5,7 @@ import { PersistQueue } from './persist-queue.ts';
 import { type PersistentState, toEntry } from './persistent-state.ts';
 import { ReplicatedLog } from './replicated-log.ts';
 
-/** The state of a member that has just started: what its disk holds, and nothing heard yet. */
+/** Builds a member's initial Raft state from its persisted state. */
 export function startingCore(
   options: ConsensusOptions,
   state: PersistentState,
@@ -39,7 +39,7 @@ export function startingCore(
     installing: undefined,
     incoming: undefined,
     electionDeadlineMs: Number.POSITIVE_INFINITY,
-    // A restart forgets when a leader was heard last, so it counts as just now: a lease may rest on it.
+    // A restart loses the time of the last leader contact. Assume it was just now, as a lease may depend on it.
     loyalUntilMs: nowMs + resolved.electionTimeoutMinMs,
     leasesUntilMs: nowMs + resolved.electionTimeoutMinMs,
     electedEarly: false,

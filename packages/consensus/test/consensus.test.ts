@@ -9,8 +9,8 @@ function cluster(...names: string[]): World {
   return world;
 }
 
-describe('a consensus core', () => {
-  it('elects one leader of three and commits on all', () => {
+describe('the Raft core', () => {
+  it('elects one leader among three voters and commits an entry on all of them', () => {
     const world = cluster('a', 'b', 'c');
     world.advance(3000);
     const leader = world.leader();
@@ -21,14 +21,14 @@ describe('a consensus core', () => {
     for (const machine of world.machines.values()) expect(machine.applied).toEqual(['x']);
   });
 
-  it('is its own leader at once when it is the only voter', () => {
+  it('becomes leader immediately if it is the only voter', () => {
     const world = cluster('a');
     world.advance(1);
     expect(world.running('a').role).toBe('leader');
     expect(world.running('a').hasCommittedOwnTerm).toBe(true);
   });
 
-  it('brings a new member in as a learner and then gives it a vote', () => {
+  it('adds a new member as a learner and then promotes it to voter', () => {
     const world = cluster('a');
     world.advance(10);
     world.add('b', emptyState());
@@ -42,7 +42,7 @@ describe('a consensus core', () => {
     expect(world.running('b').committedMembers.members.voters.map(({ name }) => name)).toEqual(['a', 'b']);
   });
 
-  it('has so many bytes of entries under way to a member that heartbeats never wait long behind them', () => {
+  it('limits the bytes in flight to each follower, so that heartbeats are not delayed', () => {
     const world = cluster('a', 'b', 'c');
     world.advance(3000);
     const leader = world.leader()?.core;
@@ -58,7 +58,7 @@ describe('a consensus core', () => {
     }
     expect(sent.size).toBe(2);
     for (const bytes of sent.values()) expect(bytes).toBeLessThan(640 * 1024);
-    // Those messages were taken away, so they are lost: everything follows all the same.
+    // The test consumed those messages, so they count as lost. Replication must still complete.
     leader?.persisted(outputs?.persist?.token ?? 0, world.nowMs);
     world.advance(3000);
     for (const machine of world.machines.values()) expect(machine.applied).toHaveLength(100);

@@ -14,7 +14,7 @@ fc.configureGlobal({ seed: 20_261_226 });
 
 const state = bootstrapState(makeMembers(['a', 'b', 'c'].map((name) => voter(name))));
 
-/** Everything that three members say in a busy minute. */
+/** Returns every message that three members send through elections, a transfer, a crash and a snapshot. */
 function realMessages(): Message[] {
   const world = new World();
   const said: Message[] = [];
@@ -34,23 +34,23 @@ function realMessages(): Message[] {
   return said;
 }
 
-describe('message check', () => {
+describe('consensus message validation', () => {
   const messages = realMessages();
 
-  it('accepts everything that is really said, also after a trip through JSON', () => {
+  it('accepts every message of a real run after a JSON round trip', () => {
     const types = new Set(messages.map(({ type }) => type));
     expect(types.size).toBeGreaterThan(9);
     for (const message of messages)
       expect(isConsensusMessage(JSON.parse(JSON.stringify(message)))).toBe(true);
   });
 
-  it('refuses nonsense', () => {
+  it('rejects values that are not messages', () => {
     for (const value of [null, 1, 'x', [], {}, { type: 'vote' }, { type: 'toString', term: 1 }]) {
       expect(isConsensusMessage(value)).toBe(false);
     }
   });
 
-  it('refuses parts of a snapshot that is larger than any text can be (S13)', () => {
+  it('rejects snapshot parts that exceed the size limits (S13)', () => {
     const part = messages.find(({ type }) => type === 'snapshot-part');
     expect(isConsensusMessage(part)).toBe(true);
     expect(isConsensusMessage({ ...part, parts: 1025 })).toBe(false);
@@ -58,8 +58,8 @@ describe('message check', () => {
     expect(isConsensusMessage({ ...part, text: 'x'.repeat(256 * 1024 + 1) })).toBe(false);
   });
 
-  it('lets nothing through that stops a member (S13)', () => {
-    // One field of a real message replaced by something else: refused, or harmless.
+  it('accepts no message that crashes a member (S13)', () => {
+    // A real message with one field replaced by junk must be either rejected or harmless.
     const junk = fc.oneof(
       fc.constant(undefined),
       fc.jsonValue(),

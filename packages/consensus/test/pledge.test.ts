@@ -14,7 +14,7 @@ import { ReplicatedLog } from '../src/replicated-log.ts';
 const members = makeMembers(['a', 'b', 'c'].map((name) => voter(name)));
 const note = { reason: 'bootstrap' };
 
-/** A store in which entries have these terms. */
+/** Returns a persistent state whose log entries have the given terms. */
 function store(term: number, votedFor: string | null, ...terms: number[]): PersistentState {
   const entries = terms.map((entryTerm, at) =>
     at === 0
@@ -31,35 +31,36 @@ function forgotten(state: PersistentState, pledge: Pledge): string | undefined {
 
 const pledge: Pledge = { term: 4, votedFor: 'b', index: 3, entryTerm: 4 };
 
-describe('what a store has forgotten (rule 16)', () => {
-  it('is nothing when it holds what was promised, or more', () => {
+describe('comparing a store with its acknowledged term, vote and log position (rule 16)', () => {
+  it('finds no rollback if the store holds everything acknowledged, or more', () => {
     expect(forgotten(store(4, 'b', 1, 2, 4), pledge)).toBeUndefined();
     expect(forgotten(store(4, 'b', 1, 2, 4, 4), pledge)).toBeUndefined();
   });
 
-  it('is nothing in a newer term, which released it from what it had promised', () => {
+  it('finds no rollback in a newer term, which supersedes the earlier acknowledgements', () => {
     expect(forgotten(store(5, null, 1, 2), pledge)).toBeUndefined();
   });
 
-  it('is a term', () => expect(forgotten(store(3, 'b', 1, 2, 3), pledge)).toMatch(/term 4/));
+  it('detects a lost term', () => expect(forgotten(store(3, 'b', 1, 2, 3), pledge)).toMatch(/term 4/));
 
-  it('is a vote, or whom it was for', () => {
+  it('detects a lost or changed vote', () => {
     expect(forgotten(store(4, null, 1, 2, 4), pledge)).toMatch(/voted for b/);
     expect(forgotten(store(4, 'c', 1, 2, 4), pledge)).toMatch(/voted for b/);
   });
 
-  it('is an entry at the end', () => expect(forgotten(store(4, 'b', 1, 2), pledge)).toMatch(/entry 3/));
+  it('detects a lost entry at the end of the log', () =>
+    expect(forgotten(store(4, 'b', 1, 2), pledge)).toMatch(/entry 3/));
 
-  it('is an entry in whose place there is another one', () => {
+  it('detects an entry that was replaced by another', () => {
     expect(forgotten(store(4, 'b', 1, 2, 3, 3), pledge)).toMatch(/another entry 3/);
   });
 
-  it('is nothing where nobody knows which entry it was', () => {
+  it('checks only the index if the term of the entry is unknown', () => {
     expect(forgotten(store(4, 'b', 1, 2, 4), { ...pledge, entryTerm: 0 })).toBeUndefined();
     expect(forgotten(store(4, 'b', 1, 2), { ...pledge, entryTerm: 0 })).toMatch(/entry 3/);
   });
 
-  it('is nothing that a snapshot holds', () => {
+  it('treats entries covered by a snapshot as present', () => {
     const snapshot = { index: 3, term: 4, members, data: '' };
     const state = { ...store(4, 'b'), snapshot, commitIndex: 3 };
     expect(forgotten(state, { ...pledge, index: 2, entryTerm: 2 })).toBeUndefined();
@@ -67,14 +68,14 @@ describe('what a store has forgotten (rule 16)', () => {
   });
 });
 
-describe('two pledges of one member', () => {
-  it('of different terms: the newer one', () => {
+describe('merging two pledges (durable states) of one member', () => {
+  it('keeps the newer one if the terms differ', () => {
     const newer = { term: 5, votedFor: null, index: 0, entryTerm: 0 };
     expect(joinPledges(pledge, newer)).toBe(newer);
     expect(joinPledges(newer, pledge)).toBe(newer);
   });
 
-  it('of one term: the vote that was given and the further position', () => {
+  it('keeps the vote and the higher log position if the terms are equal', () => {
     const further = { term: 4, votedFor: null, index: 7, entryTerm: 4 };
     const both = { term: 4, votedFor: 'b', index: 7, entryTerm: 4 };
     expect(joinPledges(pledge, further)).toEqual(both);

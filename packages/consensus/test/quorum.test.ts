@@ -24,7 +24,7 @@ const votersAndTwoSets = voters.chain((list) => {
 });
 
 describe('quorum', () => {
-  it('any two majorities share a voter (rule 2)', () => {
+  it('any two majorities intersect (rule 2)', () => {
     fc.assert(
       fc.property(votersAndTwoSets, ([list, one, other]) => {
         fc.pre(isMajority(list, (name) => one.has(name)) && isMajority(list, (name) => other.has(name)));
@@ -33,7 +33,7 @@ describe('quorum', () => {
     );
   });
 
-  it('a majority of a list and one of the list with one vote more or less share a voter (rule 4)', () => {
+  it('majorities of two voter lists that differ by one vote intersect (rule 4)', () => {
     fc.assert(
       fc.property(votersAndTwoSets, fc.boolean(), ([list, one, other], joins) => {
         const larger = [...list, voter('new')];
@@ -44,7 +44,7 @@ describe('quorum', () => {
     );
   });
 
-  it('a set and the rest are never both a majority, and half is one only for neither', () => {
+  it('either a set is a majority, or its complement is, or it is exactly half', () => {
     fc.assert(
       fc.property(votersAndTwoSets, ([list, set]) => {
         const inside = isMajority(list, (name) => set.has(name));
@@ -55,7 +55,7 @@ describe('quorum', () => {
     );
   });
 
-  it('counts a vote like a set', () => {
+  it('tallies an election as won, lost or pending according to the vote weights', () => {
     fc.assert(
       fc.property(votersAndTwoSets, ([list, yes, answered]) => {
         const vote = (name: string) => (yes.has(name) ? true : answered.has(name) ? false : undefined);
@@ -84,13 +84,13 @@ describe('quorum', () => {
     );
   });
 
-  it('decides nothing without voters', () => {
+  it('has no majority without voters', () => {
     expect(isMajority([], () => true)).toBe(false);
     expect(tally([], () => true)).toBe('lost');
     expect(majorityValue([], () => 1)).toBe(Number.NEGATIVE_INFINITY);
   });
 
-  it('refuses lists that name a member twice or weigh nothing', () => {
+  it('rejects a member list with a duplicate name or a weight of zero', () => {
     expect(() => makeMembers([voter('a'), voter('a')])).toThrow('listed once');
     expect(() => makeMembers([voter('a')], ['a'])).toThrow('listed once');
     expect(() => makeMembers([voter('a', 0)])).toThrow('above 0');

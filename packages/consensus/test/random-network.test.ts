@@ -34,13 +34,13 @@ function runSeed(seed: number): FaultyWorld {
   world.run(20_000);
   world.heal();
   world.run(5000);
-  // The last moment may lie inside a transfer of leadership, which belongs to the work and not to the faults.
+  // The run may stop in the middle of a leadership transfer, which is part of the workload and not a fault.
   for (let turn = 0; turn < 100 && world.leader() === undefined; turn++) world.run(10);
   return world;
 }
 
-describe('any faults', () => {
-  it(`never break a promise, and the cluster works again after them (${seedCount} seeds)`, () => {
+describe('random faults', () => {
+  it(`violate no safety invariant, and the cluster recovers afterwards (${seedCount} seeds)`, () => {
     let committed = 0;
     let elections = 0;
     let reads = 0;

@@ -22,8 +22,8 @@ function list(index: number, term: number, ...names: string[]): Entry {
 
 const everything = Number.POSITIVE_INFINITY;
 
-describe('the log in memory', () => {
-  it('goes back to the older member list when the newer one is cut off', () => {
+describe('the in-memory log', () => {
+  it('reverts to the previous member list when the entry of the newer one is truncated', () => {
     const log = new ReplicatedLog(undefined, [
       list(1, 1, 'a', 'b', 'c'),
       command(2, 1),
@@ -35,7 +35,7 @@ describe('the log in memory', () => {
     expect(log.members.members.voters.length).toBe(3);
   });
 
-  it('does not take a replaced tail for stored', () => {
+  it('does not treat a replaced tail as persisted when the write of the old tail completes', () => {
     const log = new ReplicatedLog(undefined, [list(1, 1, 'a'), command(2, 1)]);
     const queue = new PersistQueue();
     log.append(command(3, 1));
@@ -54,7 +54,7 @@ describe('the log in memory', () => {
     expect(log.stableIndex).toBe(3);
   });
 
-  it('keeps the latest list and the asked entries over a compaction, and loads what is left', () => {
+  it('keeps the latest member list and the requested entries across a compaction and a reload', () => {
     const entries = [
       list(1, 1, 'a', 'b', 'c'),
       command(2, 1),
@@ -68,12 +68,12 @@ describe('the log in memory', () => {
     expect([log.firstIndex, log.lastIndex, log.members.index]).toEqual([3, 5, 3]);
     expect(log.slice(3, 5, everything, everything).length).toBe(3);
     const loaded = new ReplicatedLog(snapshot, entries.slice(2));
-    // The term before the first stored entry is not known any more, so that entry only marks the beginning.
+    // The term preceding the first stored entry is unknown, so that entry serves only as the log's base.
     expect([loaded.firstIndex, loaded.lastIndex, loaded.termAt(3)]).toEqual([4, 5, 1]);
     expect(loaded.members.members.voters.length).toBe(2);
   });
 
-  it('gives at least one entry however large it is, and never more than the limits', () => {
+  it('returns at least one entry however large it is, and otherwise respects the limits', () => {
     const log = new ReplicatedLog(undefined, [
       list(1, 1, 'a'),
       command(2, 1, 1000),
@@ -85,15 +85,15 @@ describe('the log in memory', () => {
     expect(log.slice(3, 4, 1, 100).map(({ index }) => index)).toEqual([3]);
   });
 
-  it('refuses holes and terms that go back', () => {
+  it('rejects gaps and decreasing terms', () => {
     const log = new ReplicatedLog(undefined, [list(1, 2, 'a')]);
     expect(() => log.append(command(3, 2))).toThrow('no holes');
     expect(() => log.append(command(2, 1))).toThrow('never go back');
   });
 });
 
-describe('messages and the disk (rule 3)', () => {
-  it('holds back what depends on a write, and lets it go in order', () => {
+describe('persisting before sending (rule 3)', () => {
+  it('holds messages that depend on a write and releases them in order', () => {
     const log = new ReplicatedLog(undefined, [list(1, 1, 'a')]);
     const queue = new PersistQueue();
     const message = { type: 'vote-reply', term: 2, granted: true } as const;
@@ -114,7 +114,7 @@ describe('messages and the disk (rule 3)', () => {
 });
 
 describe('forced recovery (rule 10)', () => {
-  it('names only a member, with a vote or without one', () => {
+  it('accepts only a voter or a learner as the survivor', () => {
     const state = bootstrapState(makeMembers([voter('a'), voter('b')]));
     const decision = { survivor: 'x', epoch: 2, operator: 'somebody', reason: 'fire' };
     expect(() => forceRecovery(state, decision)).toThrow('is a member');

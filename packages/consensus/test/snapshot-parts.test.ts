@@ -20,7 +20,7 @@ function part(of: string, at: number, term = 2, partChars = 50): Extract<Message
   return { type: 'snapshot-part', term, ...position, part: at, parts: parts.count, text: piece, checksum };
 }
 
-/** A new member, and what it says to each part. */
+/** A new member that receives snapshot parts and reports its reply to each. */
 class Receiver {
   readonly core = new Consensus({ self: 'b' }, emptyState(), () => 0.5, 0);
   installed: string | undefined;
@@ -42,23 +42,23 @@ class Receiver {
   }
 }
 
-describe('parts of a snapshot', () => {
+describe('a snapshot sent in parts', () => {
   const { count } = new SnapshotParts(text, 50);
 
-  it('give the text again, character by character', () => {
+  it('is reassembled exactly', () => {
     const receiver = new Receiver();
     for (let at = 0; at < count - 1; at++) expect(receiver.take(part(text, at))).toBe(at + 1);
     expect(receiver.take(part(text, count - 1))).toBe('installed');
     expect(receiver.installed).toBe(text);
   });
 
-  it('an empty text is one part', () => {
+  it('has a single part if it is empty', () => {
     const receiver = new Receiver();
     expect(receiver.take(part('', 0))).toBe('installed');
     expect(receiver.installed).toBe('');
   });
 
-  it('repeated and early parts change nothing', () => {
+  it('ignores duplicate and out-of-order parts', () => {
     const receiver = new Receiver();
     expect(receiver.take(part(text, 0))).toBe(1);
     expect(receiver.take(part(text, 0))).toBe(1);
@@ -66,7 +66,7 @@ describe('parts of a snapshot', () => {
     expect(receiver.take(part(text, 1))).toBe(2);
   });
 
-  it('a damaged part throws everything away', () => {
+  it('is discarded entirely if a part is corrupt', () => {
     const receiver = new Receiver();
     receiver.take(part(text, 0));
     const damaged = { ...part(text, 1), text: part(text, 1).text.replace('value', 'valve') };
@@ -74,14 +74,14 @@ describe('parts of a snapshot', () => {
     expect(receiver.installed).toBeUndefined();
   });
 
-  it('parts of two texts of one length are never put together', () => {
+  it('is never assembled from parts of two different snapshots of equal length', () => {
     const receiver = new Receiver();
     const other = text.replace('value 0', 'value 9');
     receiver.take(part(text, 0));
     expect(receiver.take(part(other, 1))).toBe(0);
   });
 
-  it('a newer leader begins anew', () => {
+  it('starts over under a newer leader', () => {
     const receiver = new Receiver();
     receiver.take(part(text, 0));
     receiver.take(part(text, 1));
@@ -89,7 +89,7 @@ describe('parts of a snapshot', () => {
     expect(receiver.take(part(text, 0, 3))).toBe(1);
   });
 
-  it('large entries are not kept beside the snapshot that covers them', () => {
+  it('replaces the large entries that it covers, which are not retained in the log', () => {
     const core = new Consensus({ self: 'a' }, bootstrapState(makeMembers([voter('a')])), () => 0.5, 0);
     const carryOut = () => {
       while (core.hasOutputs()) {

@@ -32,7 +32,7 @@ function runSeed(seed: number, leftOut: LeftOut, hasObjects: boolean): TwoVoterW
   return world;
 }
 
-/** The first broken promise within so many seeds. */
+/** Returns the first invariant violation found within the given number of seeds. */
 function firstFailure(leftOut: LeftOut, seeds: number, hasObjects: boolean): string | undefined {
   for (let seed = 1; seed <= seeds; seed++) {
     try {
@@ -56,7 +56,7 @@ describe.each([
     leftOut: ['older-objects', 'honest-store'],
   },
 ] as const)('$name', ({ hasObjects, leftOut: conditions }) => {
-  it('never makes two sole voters and never loses what was acknowledged', () => {
+  it('never produces two sole voters and never loses an acknowledged entry', () => {
     let soleStarts = 0;
     let committed = 0;
     for (let seed = 1; seed <= seedCount; seed++) {
@@ -70,7 +70,7 @@ describe.each([
   }, 120_000);
 
   it.each(conditions)(
-    'breaks without the condition on %s, so the checkers see it',
+    'violates an invariant if the condition on %s is omitted, and the checkers detect it',
     (leftOut) => {
       const failure = firstFailure(leftOut, 3000, hasObjects);
       console.log(`without the condition on ${leftOut}: ${failure}`);

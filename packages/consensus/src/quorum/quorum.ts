@@ -1,41 +1,39 @@
 import type { Voter } from './voters.ts';
 
-/** Result of a set of votes. */
+/** The outcome of a vote count. */
 export type Tally = 'won' | 'pending' | 'lost';
 
-/** Sum of all weights. */
+/** Returns the total weight of the voters. */
 export function totalWeight(voters: readonly Voter[]): number {
   let total = 0;
   for (const { weight } of voters) total += weight;
   return total;
 }
 
-/** The weight a decision needs: strictly more than half (rule 2). With no voters nothing can be decided. */
+/** Returns the weight needed for a quorum: more than half (rule 2). An empty list never has a quorum. */
 export function majorityWeight(voters: readonly Voter[]): number {
   return Math.floor(totalWeight(voters) / 2) + 1;
 }
 
-/** Weight of the voters that `includes` accepts. */
+/** Returns the total weight of the voters that `includes` selects. */
 export function weightOf(voters: readonly Voter[], includes: (name: string) => boolean): number {
   let weight = 0;
   for (const candidate of voters) if (includes(candidate.name)) weight += candidate.weight;
   return weight;
 }
 
-/** True if the accepted voters hold strictly more than half of the weight (rule 2). */
+/** Returns whether the selected voters hold more than half of the weight (rule 2). */
 export function isMajority(voters: readonly Voter[], includes: (name: string) => boolean): boolean {
   return weightOf(voters, includes) >= majorityWeight(voters);
 }
 
-/**
- * True if the accepted voters hold exactly half: no majority, but neither can the others have one (rule 9).
- */
+/** Returns whether the selected voters hold exactly half, so that neither side has a majority (rule 9). */
 export function isExactlyHalf(voters: readonly Voter[], includes: (name: string) => boolean): boolean {
   const total = totalWeight(voters);
   return total > 0 && weightOf(voters, includes) * 2 === total;
 }
 
-/** Counts votes; `voteOf` gives true for granted, false for refused, undefined for no answer yet. */
+/** Counts votes. `voteOf` returns true if granted, false if rejected, and undefined if still pending. */
 export function tally(voters: readonly Voter[], voteOf: (name: string) => boolean | undefined): Tally {
   const needed = majorityWeight(voters);
   let granted = 0;
@@ -50,16 +48,15 @@ export function tally(voters: readonly Voter[], voteOf: (name: string) => boolea
 }
 
 /**
- * The highest value that a majority has reached. With log positions it is the highest index stored on a
- * majority; with send times of acknowledged heartbeats it is the last moment at which a majority certainly
- * followed.
+ * Returns the highest value that a majority has reached. For match indexes, that is the highest index stored on a
+ * majority; for send times of acknowledged heartbeats, the latest time at which a majority followed the leader.
  *
- * @returns -Infinity when there are no voters
+ * @returns -Infinity if there are no voters
  */
 export function majorityValue(voters: readonly Voter[], reachedBy: (name: string) => number): number {
   const needed = majorityWeight(voters);
   let best = Number.NEGATIVE_INFINITY;
-  // Each voter is looked up once; the rest is quadratic on purpose, for there are at most about nine of them.
+  // Each voter is looked up once. The quadratic loop is deliberate, since there are at most about nine voters.
   const values = voters.map(({ name }) => reachedBy(name));
   for (const value of values) {
     if (value <= best) continue;

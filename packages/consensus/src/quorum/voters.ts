@@ -1,49 +1,46 @@
 import { assert } from '@holdfast/ports';
 
-/** One member with a vote (rules 1 and 12). */
+/** A voting member (rules 1 and 12). */
 export interface Voter {
   readonly name: string;
-  /** Whole number, at least 1. */
+  /** An integer, at least 1. */
   readonly weight: number;
-  /** A full voter with the whole log that never hosts resources and hands leadership away (rule 12). */
+  /** Whether the voter is a witness: it has the whole log but never runs resources or stays leader (rule 12). */
   readonly witness: boolean;
 }
 
 /**
- * An object outside of the cluster that can be created only once (rule 19). Of two voters that are cut off from each
- * other the one that has created it may go on alone.
+ * A tiebreaker: an object in an external object store that can be created only once (rule 19). When two voters are
+ * partitioned, the one that creates it may continue alone.
  */
 export interface WitnessObject {
-  /** Address of the store that has it: the caller's business. */
+  /** Address of the object store; opaque to this package. */
   readonly store: string;
-  /** Never used again, neither by this cluster nor by another one. */
+  /** A unique name that is never reused, by this or any other cluster. */
   readonly name: string;
-  /** The two voters, each of which has a marker beside the object. Absent in objects of feature level 6. */
+  /** The two voters, each of which has a marker next to the witness object. Absent at feature level 6. */
   readonly voters?: readonly string[];
 }
 
-/**
- * Everybody who receives the log: those who vote and those who only listen. Names are unique across both
- * lists.
- */
+/** The Raft member list (cluster configuration): voters and learners. Names are unique across both. */
 export interface Members {
   /** Sorted by name. */
   readonly voters: readonly Voter[];
-  /** Sorted. Members without a vote: new ones that are catching up, and the many that only run resources. */
+  /** Non-voting members, sorted: new members that are catching up, and nodes that only run resources. */
   readonly learners: readonly string[];
-  /** Absent: only a proof decides a tie (rule 9). Belongs to these very voters. */
+  /** The tiebreaker for exactly these voters. If absent, only fencing breaks a tie (rule 9). */
   readonly object?: WitnessObject;
 }
 
-/** A voter with weight 1 that is not a witness. */
+/** Creates a voter, by default with weight 1 and not a witness. */
 export function voter(name: string, weight = 1, witness = false): Voter {
   return { name, weight, witness };
 }
 
 /**
- * Builds a member list in its one canonical order, so that equal lists are equal byte for byte.
+ * Builds a member list in canonical order, so that equal lists serialize identically.
  *
- * @throws AssertionFailure on a weight that is not a whole number above 0, or on a repeated name
+ * @throws AssertionFailure if a weight is not a positive integer or a name is repeated
  */
 export function makeMembers(
   voters: readonly Voter[],
@@ -70,7 +67,7 @@ export function makeMembers(
   };
 }
 
-/** The voter of that name, if it has a vote. */
+/** Returns the voter with the given name, or undefined if there is none. */
 export function findVoter(members: Members, name: string): Voter | undefined {
   for (const candidate of members.voters) if (candidate.name === name) return candidate;
   return undefined;

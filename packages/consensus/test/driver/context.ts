@@ -10,7 +10,7 @@ import type {
 } from '../../src/index.ts';
 import { World } from '../support/world.ts';
 
-/** Cores that the commands of one script work on, and the lines they have to show. */
+/** The state of one test script: its simulated cluster and its output lines. */
 export class Context {
   readonly world = new World();
   lines: string[] = [];
@@ -41,12 +41,12 @@ export class Context {
     };
   }
 
-  /** One line of output, with the time. */
+  /** Appends a line of output, prefixed with the current time. */
   say(text: string): void {
     this.lines.push(`  ${String(Math.round(this.world.nowMs)).padStart(6)}  ${text}`);
   }
 
-  /** The outcome of a request. */
+  /** Prints `done` if a request succeeded, or the reason why it was refused. */
   outcome(result: { readonly ok: boolean }, done: string): void {
     if (result.ok) this.say(done);
     else {
@@ -55,7 +55,7 @@ export class Context {
     }
   }
 
-  /** A member tries to become the only voter on these facts. */
+  /** Makes a member try to become the sole voter, given these facts (rules 9 and 19). */
   goOnAlone(name: string, facts: SoleVoterFacts): void {
     const { world } = this;
     try {
@@ -72,15 +72,15 @@ export class Context {
   }
 }
 
-/** A command of the script language; one file each. */
+/** A command of the test script language. Each command is in its own file. */
 export interface Command {
   readonly name: string;
-  /** Usage of the command, and what it does. */
+  /** Usage line and description. */
   readonly help: string;
   run(context: Context, words: readonly string[]): void;
 }
 
-/** The word at a place, or an error that names what is missing. */
+/** Returns the argument at index `at`, or throws an error that names the missing argument. */
 export function word(words: readonly string[], at: number, what: string): string {
   const found = words[at];
   if (found === undefined) throw new Error(`${what} is missing`);

@@ -1,6 +1,6 @@
 import type { PersistBatch, PersistentState } from '../../src/index.ts';
 
-/** A disk that writes batches in order; a crash loses what was not finished. */
+/** A simulated disk that writes batches in order and loses unfinished ones in a crash. */
 export class Disk {
   state: PersistentState;
   #waiting: PersistBatch[] = [];
@@ -17,7 +17,7 @@ export class Disk {
     this.#waiting.push(batch);
   }
 
-  /** Finishes the oldest batch; its token, or undefined when idle. */
+  /** Completes the oldest pending batch and returns its token, or undefined if there is none. */
   finishOne(): number | undefined {
     const batch = this.#waiting.shift();
     if (batch === undefined) return undefined;
@@ -25,14 +25,14 @@ export class Disk {
     return batch.token;
   }
 
-  /** Keeps the first `surviving` of the unfinished batches, as a disk may that was about to answer. */
+  /** Drops the pending batches except the first `surviving`, which were written but not yet acknowledged. */
   crash(surviving = 0): void {
     for (let at = 0; at < surviving; at++) this.finishOne();
     this.#waiting = [];
   }
 }
 
-/** Store as it is after a batch. */
+/** Returns the persistent state after a batch is applied. */
 export function applyBatch(state: PersistentState, batch: PersistBatch): PersistentState {
   let entries = batch.replacesLog ? [] : [...state.entries];
   const { truncateFrom, compactTo } = batch;

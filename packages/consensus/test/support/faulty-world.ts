@@ -17,7 +17,7 @@ interface Flight {
   readonly message: Message;
 }
 
-/** One machine: a disk that survives and a core that does not. */
+/** A simulated host. Its disk survives a crash; its Raft core does not. */
 export interface Machine {
   readonly name: string;
   readonly disk: Disk;
@@ -28,19 +28,19 @@ export interface Machine {
   rate: number;
 }
 
-/** Faults of the world; each value is drawn per seed, so that seeds differ in kind (swarm). */
+/** Fault rates. Each is drawn per seed, so that seeds exercise different kinds of fault (swarm testing). */
 export interface FaultPlan {
   readonly loss: number;
   readonly duplication: number;
   readonly maxDelayMs: number;
   readonly crashPerSecond: number;
-  /** Power cut: everybody at once. */
+  /** Rate of power cuts, which crash almost all hosts at once. */
   readonly blackoutPerSecond: number;
-  /** Members that suspect a healthy leader. */
+  /** Rate at which the members wrongly suspect a healthy leader. */
   readonly suspicionPerSecond: number;
   readonly partitionPerSecond: number;
   readonly diskMaxMs: number;
-  /** Part of the work that changes the member list. */
+  /** Fraction of the workload that changes the member list. */
   readonly membersChange: number;
 }
 
@@ -56,9 +56,9 @@ const options: Omit<ConsensusOptions, 'self'> = {
 };
 
 /**
- * Several cores over a network that loses, repeats, delays and reorders messages and is cut in any shape,
- * on disks that are slow and lose what was not finished when their machine crashes. Clocks differ in rate.
- * Everything from one seed.
+ * Runs several Raft cores under faults derived from one seed. The network drops, duplicates, delays and reorders
+ * messages and partitions arbitrarily. Disks are slow and lose unfinished writes in a crash. Clocks run at different
+ * rates.
  */
 export class FaultyWorld {
   nowMs = 0;
@@ -92,7 +92,7 @@ export class FaultyWorld {
     this.boot(machine);
   }
 
-  /** Faults for `durationMs`, with work going on. */
+  /** Runs the workload for `durationMs`, injecting faults unless the world has been healed. */
   run(durationMs: number): void {
     const endMs = this.nowMs + durationMs;
     while (this.nowMs < endMs) {
@@ -104,14 +104,14 @@ export class FaultyWorld {
     }
   }
 
-  /** Ends all faults and brings everybody back. */
+  /** Stops injecting faults, clears all partitions and restarts the crashed hosts. */
   heal(): void {
     this.calm = true;
     this.cuts.clear();
     for (const machine of this.machines.values()) if (machine.core === undefined) this.boot(machine);
   }
 
-  /** Commands applied by each running machine. */
+  /** Returns the applied index of each host. */
   appliedIndexes(): number[] {
     return [...this.machines.values()].map(({ appliedIndex }) => appliedIndex);
   }
@@ -124,7 +124,7 @@ export class FaultyWorld {
     return best;
   }
 
-  /** Rule 5: while one leader's lease runs, nobody else leads. Clocks differ by up to 5 % each way. */
+  /** Checks that no newer leader exists during a leader lease (rule 5). Clocks drift by up to ±5%. */
   #checkLeases(): void {
     let holder: string | undefined;
     for (const machine of this.machines.values()) {
@@ -176,7 +176,7 @@ export class FaultyWorld {
     if (this.chance(this.#plan.partitionPerSecond)) {
       this.cuts.clear();
       const shape = this.draw();
-      // Any matrix, a clean split, or nothing.
+      // Pick arbitrary one-way cuts, a clean split in two, or no partition.
       const side = new Set(names.filter(() => this.draw() < 0.5));
       for (const from of names) {
         for (const to of names) {
@@ -249,7 +249,7 @@ export class FaultyWorld {
     for (const read of outputs.reads) this.checker.readAnswered(read);
   }
 
-  /** For worlds in which commands mean something. */
+  /** Hook for subclasses that interpret the committed entries. */
   protected applied(_machine: Machine, _entry: Entry): void {}
 
   #send(from: string, to: string, message: Message): void {

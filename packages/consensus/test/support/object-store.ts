@@ -4,7 +4,7 @@ interface Request {
   readonly atMs: number;
 }
 
-/** Objects that can be created once, behind a network that loses and delays requests and answers. */
+/** A store of create-once objects behind a network that drops and delays requests and responses. */
 export class ObjectStore {
   readonly #draw: () => number;
   readonly #isHonest: boolean;
@@ -13,7 +13,7 @@ export class ObjectStore {
   #requests: Request[] = [];
   #answers: Request[] = [];
 
-  /** @param isHonest false: it ignores the condition, and tells everybody that the object is theirs */
+  /** @param isHonest if false, the store ignores the create-once condition and reports success to every writer */
   constructor(draw: () => number, isHonest: boolean) {
     this.#draw = draw;
     this.#isHonest = isHonest;
@@ -24,7 +24,7 @@ export class ObjectStore {
     if (!this.isKnownBy(by, object)) this.#requests.push({ object, by, atMs: nowMs + this.#draw() * 800 });
   }
 
-  /** True if an answer told this member that the object is its own. */
+  /** Returns true if the member has received a response that it created the object. */
   isKnownBy(name: string, object: string): boolean {
     return this.#known.has(`${name} ${object}`);
   }

@@ -4,9 +4,9 @@ function describe(entry: Entry): string {
   return `${entry.term} ${entry.kind} ${JSON.stringify(entry.payload)}`;
 }
 
-/** Watches a run from outside and throws at the first broken promise. Names as in the reliability targets. */
+/** Observes a run and throws at the first violated invariant. S3 to S6 refer to the reliability targets. */
 export class SafetyChecker {
-  /** The one true log: index to content, as first committed anywhere. */
+  /** The reference log: the content of each index as it was first committed on any member. */
   readonly #log: string[] = [''];
   readonly #terms: number[] = [0];
   readonly #leaders = new Map<number, string>();
@@ -17,7 +17,7 @@ export class SafetyChecker {
   readsAnswered = 0;
   elections = 0;
 
-  /** S6: one leader per term. Leader completeness: it has everything that was committed. */
+  /** Checks Raft's election safety (S6: one leader per term) and leader completeness. */
   leads(name: string, term: number, core: Consensus): void {
     const known = this.#leaders.get(term);
     if (known !== undefined && known !== name)
@@ -26,7 +26,7 @@ export class SafetyChecker {
     this.elections++;
     this.#leaders.set(term, name);
     for (let index = Math.max(1, core.firstIndex); index < this.#log.length; index++) {
-      // By a late vote somebody may still be elected in a term that is over: it lacks what came after, decides nothing.
+      // A delayed vote can elect a leader for a term that is already over. It lacks later entries but cannot commit.
       const isLater = (this.#terms[index] ?? 0) > term;
       if (!isLater && core.termAt(index) !== this.#terms[index]) {
         throw new Error(`leader completeness: ${name} leads term ${term} without committed entry ${index}`);
@@ -34,7 +34,7 @@ export class SafetyChecker {
     }
   }
 
-  /** S3, S5: the same entry at the same index everywhere and for ever; nothing is skipped. */
+  /** Checks that every member applies the same entry at each index and skips none (S3, S5). */
   committed(name: string, entry: Entry): void {
     const last = this.#applied.get(name) ?? 0;
     if (entry.index !== last + 1) throw new Error(`S5: ${name} applies ${entry.index} after ${last}`);
@@ -61,12 +61,12 @@ export class SafetyChecker {
     this.#applied.set(name, index);
   }
 
-  /** Stands for the state machine's content at an index. */
+  /** Returns a stand-in for the state machine's content at an index. */
   stateAt(index: number): string {
     return `${index}: ${this.#log[index]}`;
   }
 
-  /** S4: a read sees at least everything that anybody knew to be committed when it was asked. */
+  /** Registers a read, which must see every entry that was committed when it was requested (S4). */
   readAsked(): number {
     const token = this.#nextRead++;
     this.#reads.set(token, this.#log.length - 1);

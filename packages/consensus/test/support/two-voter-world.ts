@@ -2,10 +2,10 @@ import type { Consensus, Entry } from '../../src/index.ts';
 import { type FaultPlan, FaultyWorld, type Machine } from './faulty-world.ts';
 import { ObjectStore } from './object-store.ts';
 
-/** Knowledge of a member in one of its lives. */
+/** The state that a member has in one incarnation. */
 interface Life {
   incarnation: number;
-  /** Newest committed incarnation of each member, as applied here. */
+  /** The latest committed incarnation of each member, as applied on this member. */
   readonly joined: Map<string, number>;
 }
 
@@ -13,19 +13,19 @@ interface FenceOrder {
   readonly by: string;
   readonly byIncarnation: number;
   readonly target: string;
-  /** Incarnation of the target as the orderer knew it. */
+  /** The target's incarnation as known to the member that ordered the fencing. */
   readonly targetIncarnation: number;
   readonly atMs: number;
   readonly confirms: boolean;
 }
 
-/** A condition of rule 9 or 19 that is left out, to see that the checkers notice. */
+/** A condition of rule 9 or 19 to omit, in order to verify that the checkers detect the violation. */
 export type LeftOut = 'nothing' | 'authority' | 'incarnation' | 'older-objects' | 'honest-store';
 
 /**
- * Two voters that fence each other over power switches whose orders and confirmations may be lost or late,
- * and then go on alone under rule 9. Each life is acknowledged through the log ("joins") before it has
- * authority (rule 6). With witness objects the lists have one, or none, by turns (rule 19).
+ * Two voters that fence each other through power switches and then continue as sole voter (rule 9). Fence commands and
+ * confirmations may be lost or delayed. An incarnation has authority only after it is admitted through the log (rule
+ * 6). If witness objects are enabled, some voter lists have one and some do not (rule 19).
  */
 export class TwoVoterWorld extends FaultyWorld {
   soleStarts = 0;
@@ -43,8 +43,7 @@ export class TwoVoterWorld extends FaultyWorld {
 
   protected override boot(machine: Machine): void {
     super.boot(machine);
-    // The fields of a subclass do not exist while the base class is constructed; members are added after
-    // that.
+    // `#lives` exists here, because members are booted only after construction is complete.
     const life = this.#lives.get(machine.name) ?? { incarnation: 0, joined: new Map<string, number>() };
     this.#lives.set(machine.name, life);
     life.incarnation++;
@@ -90,7 +89,7 @@ export class TwoVoterWorld extends FaultyWorld {
     for (const order of due) if (this.draw() < 0.9) this.#carryOutOrder(order);
   }
 
-  /** Each member without a leader creates what decides, and goes on alone once all of it is its own. */
+  /** Makes each leaderless member claim the witness objects, and become sole voter once it has them all. */
   #claimObjects(): void {
     const store = this.#store;
     if (store === undefined) return;
@@ -172,7 +171,7 @@ export class TwoVoterWorld extends FaultyWorld {
     core.proposeMembershipChange({ type: 'object', object }, nowMs);
   }
 
-  /** The leader acknowledges lives that it can reach, and then gives them their vote back. */
+  /** Makes the leader admit the reachable incarnations and then promote them to voters again. */
   #admit(machine: Machine, core: Consensus): void {
     const { joined } = this.#life(machine.name);
     for (const { name, core: other } of this.machines.values()) {

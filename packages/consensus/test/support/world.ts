@@ -18,7 +18,7 @@ interface Flight {
   readonly message: Message;
 }
 
-/** Listeners for tests; all optional. */
+/** Optional callbacks through which a test observes a run. */
 export interface Watcher {
   sent?(from: string, to: string, message: Message, lost: boolean): void;
   event?(member: string, event: ConsensusEvent): void;
@@ -27,25 +27,22 @@ export interface Watcher {
   read?(member: string, read: ReadState): void;
 }
 
-/** One machine: a disk that survives and a core that does not. */
+/** A simulated host. Its disk survives a crash; its Raft core does not. */
 export interface Machine {
   readonly name: string;
   readonly disk: Disk;
   core: Consensus | undefined;
-  /** Writes finish only on command. */
+  /** Whether writes stay pending until the test completes them. */
   holdDisk: boolean;
-  /** No time and no messages. */
+  /** Whether the host is paused, so that it gets no ticks and no messages. */
   paused: boolean;
-  /** Committed command payloads, in order: the state machine. */
+  /** The state machine: the payloads of the committed commands, in order. */
   applied: unknown[];
   appliedIndex: number;
   starts: number;
 }
 
-/**
- * Several cores with a shared virtual clock, a network and disks. The plain one: nothing is random but the
- * cores.
- */
+/** Several Raft cores with a shared virtual clock, a network and disks. Injects no random faults. */
 export class World {
   nowMs = 0;
   readonly machines = new Map<string, Machine>();
@@ -71,7 +68,7 @@ export class World {
     return machine;
   }
 
-  /** The member of that name; `leader` is whoever leads. */
+  /** Returns the named host. The name `leader` selects the current leader. */
   machine(name: string): Machine {
     const machine = name === 'leader' ? this.leader() : this.machines.get(name);
     if (machine === undefined) throw new Error(`no member ${name}`);
@@ -113,7 +110,7 @@ export class World {
     this.cuts.clear();
   }
 
-  /** Carries out what a core asks for. */
+  /** Processes a core's outputs until there are none left. */
   settle(machine: Machine): void {
     const { core } = machine;
     if (core === undefined || machine.paused) return;
@@ -156,7 +153,7 @@ export class World {
     if (!lost) this.#flights.push({ atMs: this.nowMs + this.latencyMs, from, to, message });
   }
 
-  /** Lets `durationMs` pass: messages, deadlines and disk writes in order of time. */
+  /** Advances the clock by `durationMs`, processing messages, deadlines and disk writes in time order. */
   advance(durationMs: number, until?: () => boolean): void {
     const endMs = this.nowMs + durationMs;
     for (const machine of this.machines.values()) this.settle(machine);
@@ -200,7 +197,7 @@ export class World {
     }
   }
 
-  /** The one leader with the highest term, if any. */
+  /** Returns the leader with the highest term, if any. */
   leader(): Machine | undefined {
     let best: Machine | undefined;
     for (const machine of this.machines.values()) {
