@@ -1,7 +1,7 @@
 import type { FenceAction } from './fence-device.ts';
 import type { DeviceLevel } from './fence-topology.ts';
 
-/** Subject of a failed request. */
+/** The target, action and node attributes of an attempted fence request. */
 export interface TriedOrder {
   readonly target: string;
   readonly action: FenceAction;
@@ -10,24 +10,24 @@ export interface TriedOrder {
 
 interface Target {
   readonly order: TriedOrder;
-  /** Way that was tried, as text. */
+  /** The fencing levels that were tried, serialized for comparison. */
   way: string;
   count: number;
   failedAtMs: number;
   retryAtMs: number;
 }
 
-/** After a changed device no target is tried sooner than this after its last failure. Milliseconds. */
+/** Minimum delay between a failure and the retry after a device is reconfigured. Milliseconds. */
 const CHANGED_WAIT_MS = 2000;
 
 /**
- * When a target may be tried again after failed requests: waits that double up to a bound, and after many failures one
- * of `cluster-recheck-interval`. Nothing is given up for good, since devices come back.
+ * Per-target backoff after failed fence requests. The delay doubles up to a limit, and after many failures becomes
+ * `cluster-recheck-interval`. Retries never stop, because a device may recover.
  */
 export class BackOff {
-  /** `fencing-max-attempts`: failed requests in a row after which the long waits begin. */
+  /** `fencing-max-attempts`: the number of consecutive failures after which `recheckMs` applies. */
   maxAttempts = 10;
-  /** The long wait. Milliseconds. */
+  /** The delay after `maxAttempts` failures. Milliseconds. */
   recheckMs = 15 * 60_000;
   readonly #firstMs: number;
   readonly #longestMs: number;
@@ -42,12 +42,12 @@ export class BackOff {
     return this.#targets.get(target)?.retryAtMs ?? 0;
   }
 
-  /** Number of requests in a row that have failed. */
+  /** Returns the number of consecutive failed requests for the target. */
   failures(target: string): number {
     return this.#targets.get(target)?.count ?? 0;
   }
 
-  /** A request begins. */
+  /** Records the start of a request and the levels that it uses. */
   trying(order: TriedOrder, levels: readonly DeviceLevel[]): void {
     const { count = 0, failedAtMs = 0, retryAtMs = 0 } = this.#targets.get(order.target) ?? {};
     this.#targets.set(order.target, { order, way: textOf(levels), count, failedAtMs, retryAtMs });
@@ -66,7 +66,7 @@ export class BackOff {
     this.#targets.delete(target);
   }
 
-  /** Whoever would be fenced in another way now need not wait for long. Other changes are no news to a device. */
+  /** Resets the backoff of targets whose devices or levels have changed. Other targets keep their delay. */
   reconfigured(levelsOf: (order: TriedOrder) => readonly DeviceLevel[]): void {
     for (const known of this.#targets.values()) {
       const way = textOf(levelsOf(known.order));

@@ -1,19 +1,19 @@
 /**
- * Meaning of the success of an agent's `off`. `power`: the machine has ended. `fabric`: it is cut off from storage or
- * network and may still run (rule 18). `nothing`: the agent looks at something, or tells somebody else.
+ * What a successful `off` achieves. `power`: the host is powered off. `fabric`: it is cut off from storage or network
+ * but may still be running (rule 18). `nothing`: the agent only runs a check or notifies another system.
  */
 export type FenceEffect = 'power' | 'fabric' | 'nothing';
 
-/** Traits that the use of a fence agent depends on, beside the configuration of its devices. */
+/** Properties of a fence agent that determine how it is used, apart from device configuration. */
 export interface FenceAgentTraits {
   readonly effect: FenceEffect;
-  /** It knows `reboot`. Else the target is switched off, and on again. */
+  /** Whether the agent supports `reboot`. If not, the target is powered off and then on. */
   readonly reboots: boolean;
-  /** Its `on` switches a machine on that was switched off. False: it has none, or that is unfencing. */
+  /** Whether `on` powers a host on. False if the agent has no `on` action or uses it for unfencing. */
   readonly switchesOn: boolean;
-  /** A member has to be let in again by `on` before it may run anything (`automatic` in the metadata). */
+  /** Whether a node must be unfenced with `on` before it runs resources (`automatic` in the metadata). */
   readonly unfences: boolean;
-  /** That `on` is run by the member itself (`on_target` in the metadata). */
+  /** Whether the `on` action must run on the target itself (`on_target` in the metadata). */
   readonly onTarget: boolean;
 }
 
@@ -33,7 +33,7 @@ const SWITCH: FenceAgentTraits = {
 };
 const RESERVATION: FenceAgentTraits = { ...SWITCH, onTarget: true };
 
-/** By the metadata of fence-agents 4.12 and what its manual pages say; a test compares it with what is installed. */
+/** Traits from the metadata and manual pages of fence-agents 4.12. A test checks the installed agents. */
 const KNOWN: Readonly<Record<string, FenceAgentTraits>> = {
   fence_scsi: RESERVATION,
   fence_mpath: RESERVATION,
@@ -41,19 +41,19 @@ const KNOWN: Readonly<Record<string, FenceAgentTraits>> = {
   fence_cisco_mds: SWITCH,
   fence_ifmib: SWITCH,
   fence_sanbox2: SWITCH,
-  // Hears from the crashed kernel itself that nothing else runs there any more.
+  // The crash kernel itself confirms that nothing else is running on the target.
   fence_kdump: { ...POWER, reboots: false, switchesOn: false },
   fence_heuristics_ping: { ...POWER, effect: 'nothing' },
   fence_compute: { ...SWITCH, effect: 'nothing' },
   fence_evacuate: { ...POWER, effect: 'nothing' },
 };
 
-/** Traits of an agent by its name alone; an agent that nobody knows switches power. */
+/** Returns an agent's traits from its name alone. An unknown agent is assumed to control power. */
 export function traitsByName(agent: string): FenceAgentTraits {
   return KNOWN[agent] ?? POWER;
 }
 
-/** One action as the agent's metadata lists it. */
+/** An action as listed in the agent's metadata. */
 export interface ListedAction {
   readonly name: string;
   readonly automatic: boolean;
@@ -61,8 +61,8 @@ export interface ListedAction {
 }
 
 /**
- * The same with what the agent says of itself. An agent that wants members to be let in again after they were cut off
- * does not switch power: what was switched off comes back by being switched on.
+ * Returns an agent's traits from its name and metadata. An agent that requires unfencing is treated as a fabric agent,
+ * because a host that was powered off needs only to be powered on.
  */
 export function traitsByMetadata(agent: string, actions: readonly ListedAction[]): FenceAgentTraits {
   const known = traitsByName(agent);

@@ -9,48 +9,48 @@ import { type FenceOrder, FenceRequest } from './fence-request.ts';
 import { type DeviceLevel, levelsFor } from './fence-topology.ts';
 import { readDelayByTarget } from './host-argument.ts';
 
-/** One agent run that the caller has to have made. */
+/** A fence agent run that the caller must execute. */
 export interface FenceAttempt {
   readonly attemptId: number;
-  /** The member that is to make it; empty: the caller itself. */
+  /** The node that runs the agent; empty for the caller's own node. */
   readonly host: string;
   readonly target: string;
   readonly targetIncarnation: number;
   readonly device: FenceDevice;
   readonly agentAction: string;
-  /** Name that the device has for the target. */
+  /** The device's name for the target. */
   readonly targetName: string;
-  /** Question that the agent is asked first, so that its success proves something; absent: nothing. */
+  /** The query to run first to verify that the device controls the target; absent if none is needed. */
   readonly targetCheck?: 'list' | 'status';
   readonly timeoutMs: number;
-  /** Present when its success is all that the proof still needs. */
+  /** The fencing method that is confirmed if this run succeeds; absent if further steps are needed. */
   readonly proves?: ProofMethod;
 }
 
-/** Result of a request. `ok` is proof; anything else is not. */
+/** The result of a fence request. Only `ok` confirms that the target is fenced. */
 export interface FenceOutcome {
   readonly order: FenceOrder;
   readonly ok: boolean;
   readonly method: ProofMethod;
   readonly device: string;
   readonly reason: string;
-  /** From the first run of what ended it until the answer. Absent: not known. Milliseconds. */
+  /** Time from the first agent run of the final level to the result; absent if unknown. Milliseconds. */
   readonly tookMs?: number;
 }
 
-/** Draws and waits of a desk. */
+/** Options of a `FenceDesk`. */
 export interface FenceDeskOptions {
-  /** Draw in [0, 1) for `pcmk_delay_max`. */
+  /** Generator of random numbers in [0, 1), for `pcmk_delay_max`. */
   readonly random: () => number;
-  /** Wait before a target is tried again after a failed request; doubles each time. Milliseconds, default 500. */
+  /** Initial backoff after a failed request; doubles with each failure. Milliseconds, default 500. */
   readonly backOffMs?: number;
-  /** Upper bound of that wait. Milliseconds, default 30,000. */
+  /** Maximum backoff. Milliseconds, default 30,000. */
   readonly backOffMaxMs?: number;
-  /** Added to an agent's timeout before its answer counts as lost. Milliseconds, default 2,000. */
+  /** Grace period after an agent's timeout before its result counts as lost. Milliseconds, default 2,000. */
   readonly answerGraceMs?: number;
   /** False if the caller's own delay replaces `pcmk_delay_base` and `pcmk_delay_max`. Default: true. */
   readonly deviceDelays?: boolean;
-  /** Members that may run the agent of a step about a target now, the best first. Default: the caller itself. */
+  /** Returns the nodes that can run a step against a target, best first. Default: the caller's own node. */
   readonly hostsOf?: (step: FenceStep, target: string) => readonly string[];
 }
 
@@ -59,20 +59,20 @@ interface Running {
   readonly device: string;
   readonly host: string;
   readonly deadlineMs: number;
-  /** From here on the agent itself has run out of time. */
+  /** Time at which the agent's own timeout expires. */
   readonly timeoutAtMs: number;
 }
 
 const CALLER: readonly string[] = [''];
 
-/** All fence requests of one leader: delays, retries, action limits, back-off. Pure; time comes in as arguments. */
+/** Schedules a leader's fence requests: delays, retries, action limits and backoff. No I/O or clock. */
 export class FenceDesk {
   readonly #options: Required<FenceDeskOptions>;
   #devices: readonly FenceDevice[] = [];
   #levels: readonly FencingLevel[] = [];
   readonly #requests = new Map<string, FenceRequest>();
   readonly #running = new Map<number, Running>();
-  /** Waits after failed requests. */
+  /** Per-target backoff after failed requests. */
   readonly backOff: BackOff;
   #outcomes: FenceOutcome[] = [];
   #nextAttempt = 1;
@@ -89,7 +89,7 @@ export class FenceDesk {
     this.backOff = new BackOff(this.#options.backOffMs, this.#options.backOffMaxMs);
   }
 
-  /** Takes over a changed configuration. Only a target about which something else would be done now is tried sooner. */
+  /** Applies a new configuration. Backoff is reset only for targets whose devices or levels changed. */
   configure(devices: readonly FenceDevice[], levels: readonly FencingLevel[]): void {
     if (this.#devices === devices && this.#levels === levels) return;
     this.#devices = devices;
@@ -101,7 +101,7 @@ export class FenceDesk {
     return this.#devices.length > 0;
   }
 
-  /** Requests not ended yet. */
+  /** Returns the orders of all unfinished requests. */
   pending(): readonly FenceOrder[] {
     return [...this.#requests.values()].map(({ order }) => order);
   }
@@ -110,17 +110,17 @@ export class FenceDesk {
     return this.#requests.has(target);
   }
 
-  /** Action under way against a target; undefined: none. */
+  /** Returns the action of the pending request for a target, or undefined if there is none. */
   pendingAction(target: string): FenceOrder['action'] | undefined {
     return this.#requests.get(target)?.order.action;
   }
 
-  /** After failures: when this target may be tried again. */
+  /** Returns the earliest time at which fencing of the target may be retried. */
   retryAtMs(target: string): number {
     return this.backOff.retryAtMs(target);
   }
 
-  /** Takes an order. One request per target at a time: returns false when one is under way or it must wait. */
+  /** Starts a fence request. Returns false if the target already has one or is in backoff. */
   request(
     order: FenceOrder,
     attributes: ReadonlyMap<string, string>,
@@ -142,7 +142,7 @@ export class FenceDesk {
     return true;
   }
 
-  /** Gives up a request: the target proved itself gone some other way, or this member leads no more. */
+  /** Cancels a request, because the target is confirmed down by other means or leadership was lost. */
   cancel(target: string): void {
     this.#requests.delete(target);
     for (const [id, running] of this.#running) {
@@ -150,12 +150,12 @@ export class FenceDesk {
     }
   }
 
-  /** Forgets past failures of a target, as an operator's cleanup does. */
+  /** Clears the failure history of a target, as an operator's cleanup does. */
   forgive(target: string): void {
     this.backOff.forget(target);
   }
 
-  /** Runs that are due now. */
+  /** Returns the agent runs that are due, and marks them as running. */
   takeAttempts(nowMs: number): FenceAttempt[] {
     const attempts: FenceAttempt[] = [];
     for (const request of [...this.#requests.values()]) {
@@ -194,31 +194,31 @@ export class FenceDesk {
     };
   }
 
-  /** The answer to an attempt. Unknown attempts are ignored: late answers prove nothing about a newer request. */
+  /** Handles the result of an attempt. Late results are ignored, as they say nothing about a newer request. */
   answer(attemptId: number, ok: boolean, problem: string, nowMs: number): void {
     const running = this.#running.get(attemptId);
     if (!running) return;
     this.#running.delete(attemptId);
     const { request, host, timeoutAtMs } = running;
-    // Whoever was to end itself and still answers has not ended.
+    // A node that was to fence itself but still responds has not been fenced.
     const alive = ok && host === request.order.target && request.order.action !== 'on';
     request.answered(ok && !alive, alive ? `${host} still answers` : problem, nowMs >= timeoutAtMs);
     this.#settle(request, nowMs);
   }
 
-  /** True if the target was told to end itself, so that its next life may come before any answer. */
+  /** Returns whether the target is fencing itself, so that it may restart before any result arrives. */
   endsItself(target: string): boolean {
     for (const { request, host } of this.#running.values())
       if (host === target && request.order.target === target) return true;
     return false;
   }
 
-  /** Devices that an order would use, level by level. */
+  /** Returns the devices that an order would use, grouped by level. */
   levelsOf(tried: TriedOrder): DeviceLevel[] {
     return levelsFor({ ...tried, levels: this.#levels, devices: this.#devices });
   }
 
-  /** Counts runs without an answer as failed. */
+  /** Fails the attempts whose results are overdue. */
   tick(nowMs: number): void {
     for (const [id, { deadlineMs }] of [...this.#running]) {
       if (deadlineMs <= nowMs) this.answer(id, false, 'the fence agent gave no answer in time', nowMs);

@@ -11,55 +11,55 @@ import {
 import { type FenceAgentTraits, traitsByName } from './fence-agent-traits.ts';
 import { readHostList, readHostMap } from './host-argument.ts';
 
-/** Action that a cluster asks of a device. */
+/** A fencing action. */
 export type FenceAction = 'off' | 'reboot' | 'on';
 
-/** Way in which a device carries out one action. */
+/** How a device executes one action. */
 export interface DeviceAction {
-  /** Name the agent knows (`pcmk_reboot_action` may turn reboot into off). */
+  /** The action name passed to the agent (`pcmk_reboot_action` may map reboot to off). */
   readonly agentAction: string;
   readonly timeoutMs: number;
-  /** Attempts in all, at least 1 (`pcmk_reboot_retries`). */
+  /** Total number of attempts, at least 1 (`pcmk_reboot_retries`). */
   readonly attempts: number;
 }
 
-/** A fence device: a resource of class `stonith`. Parameters that begin with `pcmk_` are ours, the rest the agent's. */
+/** A fence device: a `stonith` resource. All parameters except `pcmk_*` are passed to the agent. */
 export interface FenceDevice {
   readonly id: string;
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
-  /** Targets by name, in small letters. Empty together with an empty map: the device is asked for any target. */
+  /** Target names in lower case. If this and `hostMap` are empty, the device is tried for any target. */
   readonly hostList: readonly string[];
-  /** From names in small letters to what the device calls them. */
+  /** Map from lower-case node names to the device's names for them. */
   readonly hostMap: ReadonlyMap<string, string>;
   readonly hostCheck: 'static-list' | 'dynamic-list' | 'status' | 'none';
-  /** Name of the agent's target argument; `none`: it takes no target. Absent: as its metadata says. */
+  /** Name of the agent's target argument, or `none` if it takes none. Default: from the agent's metadata. */
   readonly targetArgument?: string;
   readonly delayBase?: string;
   readonly delayMaxMs: number;
-  /** Actions at once; -1 for no limit (`pcmk_action_limit`, default 1). */
+  /** Maximum number of concurrent actions; -1 for no limit (`pcmk_action_limit`, default 1). */
   readonly actionLimit: number;
   readonly actions: Readonly<Record<FenceAction, DeviceAction>>;
-  /** Question whether the device answers; it does nothing to anybody. */
+  /** The `monitor` action, which checks that the device responds and affects no node. */
   readonly monitor: DeviceAction;
-  /** Names that the agent has for `list` and `status`, by `pcmk_list_action` and `pcmk_status_action`. */
+  /** The agent's action names for `list` and `status` (`pcmk_list_action`, `pcmk_status_action`). */
   readonly questions: Readonly<Record<'list' | 'status', string>>;
   readonly traits: FenceAgentTraits;
-  /** Higher is tried first. */
+  /** Devices with a higher priority are tried first. */
   readonly priority: number;
 }
 
-/** Facts that devices are made of beside their own configuration. */
+/** Inputs needed to build devices, in addition to their own configuration. */
 export interface DeviceSurroundings {
-  /** Traits of an agent. Default: what its name tells. */
+  /** Returns the traits of an agent. Default: `traitsByName`. */
   readonly traitsOf?: (agent: string) => FenceAgentTraits;
-  /** `fencing-timeout`, for devices that give no time of their own. Milliseconds, default 60,000. */
+  /** `fencing-timeout`, used for devices without their own timeout. Milliseconds, default 60,000. */
   readonly timeoutMs?: number;
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
 
-/** All fence devices of a configuration that are not disabled, in configuration order. */
+/** Returns all enabled fence devices, in configuration order. */
 export function fenceDevices(
   configuration: Configuration,
   { traitsOf = traitsByName, timeoutMs = DEFAULT_TIMEOUT_MS }: DeviceSurroundings = {},
@@ -71,7 +71,7 @@ export function fenceDevices(
     const agentClass = primitive.class ?? template?.class;
     const type = primitive.type ?? template?.type;
     if ((agentClass !== 'stonith' && agentClass !== 'fence') || !type) continue;
-    // A device is also disabled through its clone or group.
+    // A device also inherits `target-role=Stopped` from its clone or group.
     if (/^stopped$/i.test(metaValues(configuration)(primitive.id, 'target-role') ?? '')) continue;
     const parameters = plainPairs([primitive.params, template?.params ?? []], blockById);
     devices.push(makeDevice(primitive.id, { agent: type, traits: traitsOf(type), parameters, timeoutMs }));
@@ -79,7 +79,7 @@ export function fenceDevices(
   return devices;
 }
 
-/** True if the device can act on this target as far as its own configuration says. */
+/** Returns whether the device's configuration allows it to fence the target. */
 export function canFence(device: FenceDevice, target: string): boolean {
   return device.hostCheck !== 'static-list' || isNamed(device, target);
 }
@@ -90,17 +90,17 @@ function isNamed({ hostMap, hostList }: FenceDevice, target: string): boolean {
 }
 
 /**
- * Way to find out that the device acts on this target and on nothing else, before it acts: by the targets that its
- * agent lists, or by the state that it tells of this one. Undefined: the configuration vouches for it, by a host list
- * or map that names the target, or by `pcmk_host_check=none`. Some agents take any target and act on their own machine
- * all the same (fence_ipmilan): their success would prove the end of the wrong one.
+ * Returns the query (`list` or `status`) that verifies, before fencing, that the device controls this target. Returns
+ * undefined if the host list or host map names the target, or with `pcmk_host_check=none`. The check is needed because
+ * some agents (fence_ipmilan) accept any target but always act on the one host they are configured for, so their
+ * success would confirm the wrong node as fenced.
  */
 export function targetCheck(device: FenceDevice, target: string): 'list' | 'status' | undefined {
   if (device.hostCheck === 'none' || isNamed(device, target)) return undefined;
   return device.hostCheck === 'status' ? 'status' : 'list';
 }
 
-/** Name that the device has for the target. */
+/** Returns the device's name for the target. */
 export function targetName(device: FenceDevice, target: string): string {
   return device.hostMap.get(target.toLowerCase()) ?? target;
 }
@@ -149,7 +149,7 @@ interface DeviceParts {
   readonly timeoutMs: number;
 }
 
-/** The time of the action, else that of the device, else that of the cluster. */
+/** Reads an action's settings. The timeout is the action's, else the device's, else the cluster's. */
 function readAction(
   action: FenceAction | 'monitor',
   parameters: ReadonlyMap<string, string>,
@@ -171,7 +171,7 @@ function readInteger(text: string | undefined, otherwise: number): number {
   return Number.isInteger(value) ? value : otherwise;
 }
 
-/** Values that hold at any time; the first owner's count. */
+/** Collects the unconditional name-value pairs. Earlier owners take precedence. */
 function plainPairs(
   owners: readonly (readonly AttributeBlock[])[],
   blockById: BlockById,

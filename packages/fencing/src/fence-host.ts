@@ -1,27 +1,27 @@
 import type { FenceAction, FenceDevice } from './fence-device.ts';
 
-/** A member that may run fence agents, as the leader sees it. */
+/** The leader's view of a node that can run fence agents. */
 export interface FenceHost {
   readonly name: string;
-  /** Result of the last start or monitor of the device there; undefined: it was not tried there. */
+  /** Whether the device's last start or monitor on this node succeeded; undefined if none has run. */
   readonly reaches: boolean | undefined;
-  /** Location rules keep the device from it. */
+  /** Whether location constraints ban the device from this node. */
   readonly banned: boolean;
 }
 
-/** One run, and who is there to make it. */
+/** A fencing action and the nodes available to run it. */
 export interface HostQuery {
   readonly device: FenceDevice;
   readonly action: FenceAction;
   readonly target: string;
-  /** In the order in which equals are asked. */
+  /** The available nodes, in order of preference among those of equal rank. */
   readonly hosts: readonly FenceHost[];
 }
 
 /**
- * Members that may run the agent, the best first: whose monitor of the device succeeds, then those that have not tried,
- * then those that failed. The target itself comes last, as it hardly lives to tell; and it alone lets itself in again
- * where the agent wants that.
+ * Returns the nodes that may run the agent, best first: those where the device's monitor succeeds, then untested ones,
+ * then those where it failed. The target comes last, because it is unlikely to survive to report the result. If the
+ * agent requires unfencing on the target, only the target is returned.
  */
 export function rankHosts({ device, action, target, hosts }: HostQuery): string[] {
   const { traits } = device;

@@ -1,18 +1,18 @@
 import type { FenceAction, FenceDevice } from './fence-device.ts';
 import type { DeviceLevel } from './fence-topology.ts';
 
-/** One agent run of a plan. */
+/** One agent run within a fencing level. */
 export interface FenceStep {
   readonly device: FenceDevice;
   readonly action: FenceAction;
-  /** Part of the proof; a final `on` is a courtesy and may fail. */
+  /** Whether the step is required to confirm fencing. A final `on` is best effort and may fail. */
   readonly proves: boolean;
 }
 
 /**
- * The runs of one level. A reboot over several devices (two power supplies) must switch all of them off before any is
- * switched on again, or the target never loses power. The same two halves serve an agent that knows no reboot. What
- * cuts off storage or network is not undone here: the member is let in again once it has come back (rule 18).
+ * Returns the steps of one level. A reboot through several devices (redundant power supplies) must turn all of them off
+ * before turning any on, or the target never loses power. An agent without `reboot` also uses `off` and `on`. Fabric
+ * fencing is not undone here: the node is unfenced when it rejoins (rule 18).
  */
 export function levelSteps(level: DeviceLevel, action: FenceAction): FenceStep[] {
   if (action !== 'reboot' || (level.length < 2 && level.every(canReboot))) {
@@ -25,7 +25,7 @@ export function levelSteps(level: DeviceLevel, action: FenceAction): FenceStep[]
   ];
 }
 
-/** An action that the configuration gives for `reboot` is the agent's own business. */
+/** Returns whether the agent supports `reboot`, or `pcmk_reboot_action` configures a replacement. */
 function canReboot({ traits, actions }: FenceDevice): boolean {
   return traits.reboots || actions.reboot.agentAction !== 'reboot';
 }

@@ -1,7 +1,7 @@
-/** Method by which a target was put out of action. */
+/** The method by which a target was fenced. */
 export type ProofMethod = 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator';
 
-/** Rule 9: only a power switch or a virtual machine's reset breaks a tie; rules 11 and 18 exclude the rest. */
+/** Returns whether the method can break a two-voter tie: only power-off or reset (rules 9, 11, 18). */
 export function breaksTie(method: ProofMethod): method is 'off' | 'reset' {
   return method === 'off' || method === 'reset';
 }

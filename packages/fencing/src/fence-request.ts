@@ -5,22 +5,22 @@ import type { ProofMethod } from './fence-proof.ts';
 import type { DeviceLevel } from './fence-topology.ts';
 import { HostRounds } from './host-rounds.ts';
 
-/** Order to put this incarnation of the target out of action. */
+/** An order to fence one incarnation of the target. */
 export interface FenceOrder {
   readonly id: string;
   readonly target: string;
   readonly targetIncarnation: number;
   readonly action: FenceAction;
-  /** Head start for the other side, beside the devices' own delays (`priority-fencing-delay`). Milliseconds. */
+  /** Head start for the target, added to device delays (`priority-fencing-delay`). Milliseconds. */
   readonly delayMs: number;
   readonly requestedBy: string;
   readonly reason: string;
 }
 
-/** Members that may run the agent of a step now, the best first. */
+/** Returns the nodes that can currently run a step, best first. */
 export type HostsOf = (step: FenceStep) => readonly string[];
 
-/** One request on its way through levels, devices, members that run the agent, and retries. Pure. */
+/** State machine of one fence request across levels, devices, executing nodes and retries. No I/O. */
 export class FenceRequest {
   readonly order: FenceOrder;
   readonly #levels: readonly DeviceLevel[];
@@ -31,11 +31,11 @@ export class FenceRequest {
   #at = 0;
   #rounds = new HostRounds();
   #host = '';
-  /** Time at which the first step of the present level was run last. */
+  /** Time at which the first step of the current level was last started. */
   begunAtMs = 0;
-  /** The last thing that went wrong, for people. */
+  /** A human-readable description of the last error. */
   problem = '';
-  /** Not before this moment may the present step run. */
+  /** The earliest time at which the current step may run. */
   notBeforeMs: number;
 
   constructor(
@@ -64,12 +64,12 @@ export class FenceRequest {
     return !this.lifecycle.can('next');
   }
 
-  /** The run that is due, or under way. */
+  /** The step that is due or running. */
   get step(): FenceStep | undefined {
     return this.ended ? undefined : this.#steps[this.#at];
   }
 
-  /** Devices of the level that gave the proof. */
+  /** Comma-separated ids of the devices in the current level, which on success fenced the target. */
   get devices(): string {
     return [...new Set(this.#steps.map(({ device }) => device.id))].join(',');
   }
@@ -79,19 +79,19 @@ export class FenceRequest {
     return this.#steps.some(({ action }) => action === 'reboot') ? 'reset' : 'off';
   }
 
-  /** True if the success of the present step is all that the proof still needs. */
+  /** Whether success of the current step would confirm the fencing. */
   get completes(): boolean {
     const step = this.#steps[this.#at];
     return step?.proves === true && !this.#steps[this.#at + 1]?.proves;
   }
 
-  /** The member that is to run the present step; undefined: nobody is left who could. */
+  /** Returns the node that should run the current step, or undefined if no candidate remains. */
   nextHost(): string | undefined {
     const { step } = this;
     return step && this.#rounds.next(this.#hostsOf(step), step.device.actions[step.action].attempts);
   }
 
-  /** The run of the present step has begun on a member. */
+  /** Records that the current step has started on a node. */
   begun(host: string, nowMs: number): void {
     if (this.#at === 0) this.begunAtMs = nowMs;
     this.#host = host;
@@ -100,8 +100,8 @@ export class FenceRequest {
   }
 
   /**
-   * The run has ended. `ok` only when the agent said so: timeout and unknown are failures (rule 8). `silent`: no answer
-   * came in time.
+   * Records the result of a run. `ok` must be true only if the agent reported success; a timeout or an unknown result
+   * is a failure (rule 8). `silent` means that no result arrived in time.
    */
   answered(ok: boolean, problem: string, silent = false): void {
     if (!this.lifecycle.can('confirmed')) return;
@@ -115,13 +115,13 @@ export class FenceRequest {
     else this.#giveUpStep();
   }
 
-  /** Nobody can run the present step. */
+  /** Abandons the current step because no node can run it. */
   unrunnable(): void {
     if (this.problem === '') this.problem = 'no member can run the fence agent';
     this.#giveUpStep();
   }
 
-  /** With everything off the target is dead; whether it is switched on again does not matter for the proof. */
+  /** Falls back to the next level, unless only a final `on` failed: the target is already fenced by then. */
   #giveUpStep(): void {
     if (this.#steps[this.#at]?.proves) this.#nextLevel();
     else this.lifecycle.send('skipPowerOn');
@@ -150,7 +150,7 @@ export class FenceRequest {
   }
 }
 
-/** To look at something, or to tell somebody, ends no machine, however well it went. */
+/** Returns whether a level really fences. A level that only checks or notifies confirms nothing. */
 function endsSomething(level: DeviceLevel): boolean {
   return level.some(({ traits }) => traits.effect !== 'nothing');
 }

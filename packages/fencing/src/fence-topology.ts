@@ -1,24 +1,24 @@
 import { type FencingLevel, Pattern } from '@holdfast/model';
 import { canFence, type FenceAction, type FenceDevice } from './fence-device.ts';
 
-/** One level: all of its devices must succeed, in this order. */
+/** One fencing level. All of its devices must succeed, in order. */
 export type DeviceLevel = readonly FenceDevice[];
 
-/** Facts that decide who may fence a target. */
+/** The inputs that determine which devices may fence a target. */
 export interface TopologyQuery {
   readonly target: string;
-  /** The target's node attributes, for levels chosen by attribute. */
+  /** The target's node attributes, for levels that select targets by attribute. */
   readonly attributes: ReadonlyMap<string, string>;
   readonly levels: readonly FencingLevel[];
   readonly devices: readonly FenceDevice[];
-  /** Action that is wanted. Default: put the target out of action. */
+  /** The requested action. Default: a fencing action rather than unfencing. */
   readonly action?: FenceAction;
 }
 
 /**
- * The levels to try for one target, in order. With configured levels for the target only these count; without, every
- * device that can act on the target is a level of its own. A level that names a missing device is left out. To let a
- * member in again every device that cut it off has to open, whatever the levels say.
+ * Returns the levels to try for a target, in order. If the fencing topology has levels for the target, only those are
+ * used; otherwise each capable device forms its own level. Levels that name a missing device are skipped. Unfencing
+ * ignores the topology and uses every device that unfences.
  */
 export function levelsFor(query: TopologyQuery): DeviceLevel[] {
   const able = query.devices.filter((device) => canFence(device, query.target));
@@ -38,7 +38,7 @@ export function levelsFor(query: TopologyQuery): DeviceLevel[] {
   return levels;
 }
 
-/** Levels that name the target; without any, those of the first pattern or attribute that fits it. */
+/** Returns the levels that name the target, or else those of the first matching pattern or attribute. */
 function levelsOf({ target, attributes, levels }: TopologyQuery): readonly FencingLevel[] {
   const named = levels.filter((level) => level.target?.toLowerCase() === target.toLowerCase());
   if (named.length > 0) return named;

@@ -1,11 +1,11 @@
 import { parseDurationMs } from '@holdfast/model';
 
-/** Reads `pcmk_host_list`: names between spaces, commas or semicolons. */
+/** Parses `pcmk_host_list`: names separated by spaces, commas or semicolons. */
 export function readHostList(text: string | undefined): string[] {
   return (text ?? '').split(/[\s,;]+/).filter((name) => name !== '');
 }
 
-/** Reads `pcmk_host_map`: `node1:1;node2:2,3` between semicolons or spaces. The value keeps its commas. */
+/** Parses `pcmk_host_map`, e.g. `node1:1;node2:2,3`. Semicolons or spaces separate entries; commas do not. */
 export function readHostMap(text: string | undefined): Map<string, string> {
   const map = new Map<string, string>();
   for (const part of (text ?? '').split(/[\s;]+/)) {
@@ -15,7 +15,7 @@ export function readHostMap(text: string | undefined): Map<string, string> {
   return map;
 }
 
-/** Reads `pcmk_delay_base`: one time, or `node1:1s;node2:5s` for a time by target. */
+/** Parses `pcmk_delay_base`: a single duration, or per-target durations such as `node1:1s;node2:5s`. */
 export function readDelayByTarget(text: string | undefined, target: string): number {
   if (text === undefined) return 0;
   const own = /[:=]/.test(text) ? readHostMap(text).get(target.toLowerCase()) : text;

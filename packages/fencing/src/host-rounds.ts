@@ -1,13 +1,13 @@
 /**
- * Members that run the agent of one step, in turn. Each that may gets one turn, the best first: a device is often in
- * reach of some only; then they begin anew while attempts are left. One that gave no answer in time is not asked again.
+ * Chooses the node that runs a fencing step, round robin. Every eligible node is tried once, best first, because often
+ * only some nodes can reach a device. The rotation repeats while attempts remain, skipping nodes that timed out.
  */
 export class HostRounds {
   readonly #silent = new Set<string>();
   #asked = new Set<string>();
   #runs = 0;
 
-  /** @param hosts who may run it now, the best first  @param attempts runs to be made at least */
+  /** Returns the next node from `hosts` (best first). Nodes are repeated until `attempts` runs are made. */
   next(hosts: readonly string[], attempts: number): string | undefined {
     const answering = hosts.filter((host) => !this.#silent.has(host));
     const fresh = answering.find((host) => !this.#asked.has(host));

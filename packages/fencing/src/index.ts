@@ -1,4 +1,4 @@
-/** @holdfast/fencing: devices, topology, retries, proof of death. See README.md. */
+/** @holdfast/fencing: fence devices, topology, retries and fencing confirmation. See README.md. */
 export * from './back-off.ts';
 export * from './fence-agent-traits.ts';
 export * from './fence-desk.ts';

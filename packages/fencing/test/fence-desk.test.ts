@@ -40,7 +40,7 @@ const shown = (desk: FenceDesk, nowMs: number) =>
     .map((each) => `${each.attemptId} ${each.device.id} ${each.agentAction} ${each.targetName}`);
 
 describe('fencing', () => {
-  test('a device that confirms gives proof', () => {
+  test('a successful device action yields a fencing confirmation', () => {
     const made = desk([device('ipmi')]);
     expect(made.request(order(), none, 0)).toBe(true);
     expect(shown(made, 0)).toEqual(['1 ipmi reboot n2']);
@@ -48,7 +48,7 @@ describe('fencing', () => {
     expect(made.takeOutcomes()).toMatchObject([{ ok: true, method: 'reset', device: 'ipmi' }]);
   });
 
-  test('an agent is asked first for a target that no host list or map names', () => {
+  test('the agent is first asked whether it can fence a target that no host list or map names', () => {
     const check = (params: Record<string, string>) => {
       const made = desk([device('a', params)]);
       made.request(order(), none, 0);
@@ -73,7 +73,7 @@ describe('fencing', () => {
     ]);
   });
 
-  test('rule 8: failure and silence are no proof, retries first, then the next level', () => {
+  test('rule 8: a failure or timeout is no confirmation, and is retried before the next device is used', () => {
     const made = desk([device('a', { pcmk_reboot_retries: '2', pcmk_reboot_timeout: '5s' }), device('b')]);
     made.request(order(), none, 0);
     expect(shown(made, 0)).toEqual(['1 a reboot n2']);
@@ -90,7 +90,7 @@ describe('fencing', () => {
     expect(made.takeOutcomes()).toMatchObject([{ ok: false, reason: 'broken' }]);
   });
 
-  test('a target without a device fails and is tried again with growing waits, then at the recheck interval', () => {
+  test('a target without a device fails, and is retried with backoff and then at the recheck interval', () => {
     const made = desk([device('a', { pcmk_host_list: 'n9' })]);
     made.backOff.maxAttempts = 2;
     made.backOff.recheckMs = 60_000;
@@ -104,7 +104,7 @@ describe('fencing', () => {
     expect(made.request(order(), none, 60_501)).toBe(true);
   });
 
-  test('only a change of what would be done about a target shortens its wait', () => {
+  test("a configuration change shortens a target's backoff only if it affects that target's devices", () => {
     const broken = device('a', { password: 'old' });
     const made = desk([broken, device('b', { pcmk_host_list: 'n9' })]);
     const configure = (...resources: Primitive[]) =>
@@ -123,7 +123,7 @@ describe('fencing', () => {
     expect(made.retryAtMs('n2')).toBe(2000);
   });
 
-  test('the host map names the target for the device and restricts it', () => {
+  test("pcmk_host_map translates the target's name for the device", () => {
     const made = desk([device('pdu', { pcmk_host_map: 'n2:7;n3:8' })]);
     made.request(order(), none, 0);
     expect(shown(made, 0)).toEqual(['1 pdu reboot 7']);
@@ -133,7 +133,7 @@ describe('fencing', () => {
     ]);
   });
 
-  test('a reboot over two devices of one level switches all off before it switches on', () => {
+  test('a reboot with two devices in one level turns both off before turning either on', () => {
     const levels = [{ index: '1', devices: 'p1,p2', target: 'n2' }];
     const made = desk([device('p1'), device('p2')], levels);
     made.request(order(), none, 0);
@@ -157,7 +157,7 @@ describe('fencing', () => {
     expect(made.takeOutcomes()).toMatchObject([{ ok: true, method: 'off' }]);
   });
 
-  test('a partial level is no proof', () => {
+  test('a level in which only some devices succeed yields no confirmation', () => {
     const levels = [{ index: '1', devices: 'p1,p2', target: 'n2' }];
     const once = { pcmk_off_retries: '1' };
     const made = desk([device('p1', once), device('p2', once)], levels);
@@ -177,7 +177,7 @@ describe('fencing', () => {
     expect(shown(made, 3000)).toEqual(['1 a reboot n2']);
   });
 
-  test('one action at a time on a device unless its limit says otherwise', () => {
+  test('a device runs one action at a time unless pcmk_action_limit allows more', () => {
     const made = desk([device('a')]);
     made.request(order('n2'), none, 0);
     made.request(order('n3'), none, 0);

@@ -15,7 +15,7 @@ function order(target: string, action: 'off' | 'on' | 'reboot' = 'reboot') {
   return { id: 'o', target, targetIncarnation: 1, action, delayMs: 0, requestedBy: 'n1', reason: 'lost' };
 }
 
-/** A desk whose device is in reach of some members only; `reach` may change. */
+/** Returns a scheduler whose devices can be reached only from the nodes in `reach`, which may change. */
 function deskOf(
   devices: ReturnType<typeof devicesOf>,
   reach: readonly string[],
@@ -36,22 +36,22 @@ function deskOf(
   return { desk, runs, go };
 }
 
-describe('who runs a fence agent', () => {
-  test('every member gets a turn until one reaches the device', () => {
+describe('choosing the node that runs a fence agent', () => {
+  test('tries each node in turn until one reaches the device', () => {
     const { desk, runs, go } = deskOf(devicesOf(device('d', 'fence_x')), ['n4']);
     desk.request(order('n2'), none, 0);
     expect(go(0)).toMatchObject([{ ok: true, method: 'reset' }]);
     expect(runs).toEqual(['n1 d reboot', 'n3 d reboot', 'n4 d reboot']);
   });
 
-  test('the word of the target that it has ended itself is no proof', () => {
+  test("does not accept a target's own report that it has fenced itself", () => {
     const { desk, runs, go } = deskOf(devicesOf(device('d', 'fence_x')), ['n2']);
     desk.request(order('n2'), none, 0);
     expect(go(0)).toMatchObject([{ ok: false, reason: 'n2 still answers' }]);
     expect(runs.at(-1)).toBe('n2 d reboot');
   });
 
-  test('monitors decide, location rules forbid, the target comes last', () => {
+  test('ranks nodes by monitor results, excludes banned nodes and puts the target last', () => {
     const [d] = devicesOf(device('d', 'fence_x'));
     const host = (name: string, reaches?: boolean, banned = false): FenceHost => ({ name, reaches, banned });
     const hosts = [host('n1', false), host('n2', true), host('n3'), host('n4', true), host('n5', true, true)];
@@ -59,7 +59,7 @@ describe('who runs a fence agent', () => {
     expect(rankHosts({ device: d, action: 'reboot', target: 'n2', hosts })).toEqual(['n4', 'n3', 'n1', 'n2']);
   });
 
-  test('a member lets itself in again where the agent wants that', () => {
+  test('runs unfencing on the target itself if the agent requires that', () => {
     const [scsi, san] = devicesOf(device('s', 'fence_scsi'), device('b', 'fence_brocade'));
     const hosts = ['n1', 'n2'].map((name) => ({ name, reaches: undefined, banned: false }));
     if (!scsi || !san) throw new Error('no device');
@@ -69,8 +69,8 @@ describe('who runs a fence agent', () => {
   });
 });
 
-describe('what agents can do', () => {
-  test('without a reboot a machine is switched off and on, a fabric is only closed', () => {
+describe('fence agent capabilities', () => {
+  test('without a reboot action, a power device is switched off and on, and a fabric device only off', () => {
     const traits = {
       effect: 'power',
       reboots: false,
@@ -94,7 +94,7 @@ describe('what agents can do', () => {
     expect(mapped.runs).toEqual(['n1 k dump']);
   });
 
-  test('to look at a network is no proof, but may come first in a level', () => {
+  test('a heuristic agent cannot confirm fencing alone, but may come first in a level', () => {
     const devices = devicesOf(device('ping', 'fence_heuristics_ping'), device('p', 'fence_x'));
     const alone = deskOf(devices.slice(0, 1), ['n1']);
     alone.desk.request(order('n2'), none, 0);
@@ -106,7 +106,7 @@ describe('what agents can do', () => {
     expect(both.runs).toEqual(['n1 ping off', 'n1 p off']);
   });
 
-  test('the time of the cluster counts where the device has none', () => {
+  test("the cluster's fencing timeout applies if the device has none", () => {
     const resources = [
       device('a', 'fence_x', { pcmk_off_timeout: '9s' }),
       device('b', 'fence_x', { 'stonith-timeout': '5' }),
@@ -120,7 +120,7 @@ describe('what agents can do', () => {
   });
 });
 
-describe('a topology', () => {
+describe('a fencing topology', () => {
   const devices = devicesOf(
     ...['a', 'b', 'c', 's'].map((id) => device(id, id === 's' ? 'fence_scsi' : 'fence_x')),
   );
@@ -129,7 +129,7 @@ describe('a topology', () => {
       level.map(({ id }) => id).join('+'),
     );
 
-  test('names the target without regard to case, before any pattern', () => {
+  test('matches the target name case-insensitively, in preference to any pattern', () => {
     const levels = [
       { index: '1', devices: 'a', targetPattern: 'node.*' },
       { index: '2', devices: 'b', target: 'Node1' },
@@ -138,7 +138,7 @@ describe('a topology', () => {
     expect(ids('node2', levels)).toEqual(['a']);
   });
 
-  test('has POSIX patterns, of which the first that fits counts with all its levels', () => {
+  test('supports POSIX patterns, and uses all levels of the first one that matches', () => {
     const levels = [
       { index: '2', devices: 'a', targetPattern: '^n[[:digit:]]+$' },
       { index: '1', devices: 'b', targetPattern: '^n' },
@@ -149,7 +149,7 @@ describe('a topology', () => {
     expect(ids('x', levels)).toEqual(['b']);
   });
 
-  test('has no say in who lets a member in again', () => {
+  test('is ignored for unfencing', () => {
     expect(ids('n1', [{ index: '1', devices: 'a', target: 'n1' }], 'on')).toEqual(['s']);
   });
 });

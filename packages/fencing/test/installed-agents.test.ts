@@ -4,7 +4,7 @@ import { parseAgentMetadata } from '@holdfast/formats';
 import { expect, test } from 'vitest';
 import { traitsByMetadata, traitsByName } from '../src/index.ts';
 
-/** Agents that count by name until they have answered, and two that only switch power. */
+/** Agents whose traits are assumed from their name until their metadata is read, and two plain power agents. */
 const AGENTS = [
   'fence_scsi',
   'fence_mpath',
@@ -24,7 +24,7 @@ const installed = AGENTS.filter((agent) => existsSync(pathOf(agent)));
 if (installed.length === 0) console.log('skipped: traits of fence agents need fence-agents');
 
 test.skipIf(installed.length === 0).each(installed)(
-  '%s says of itself what its name tells',
+  'the metadata of %s matches the traits assumed from its name',
   (agent) => {
     const { stdout } = spawnSync(pathOf(agent), ['-o', 'metadata'], {
       encoding: 'utf8',

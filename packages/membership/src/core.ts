@@ -5,14 +5,11 @@ import type { OwnHealthMonitor } from './own-health.ts';
 import { directContactMs, type Link, type Peer } from './peer.ts';
 import { noteLoss } from './return-window.ts';
 
-/**
- * The whole state of one member's view, on which the functions of this package work. Private to the
- * package.
- */
+/** The complete failure detector state, on which this package's functions operate. Package-private. */
 export interface Core {
   readonly options: ResolvedMembershipOptions;
   readonly random: () => number;
-  /** Sorted by name, so that outputs have one order. */
+  /** Sorted by name, so that the order of outputs is deterministic. */
   readonly peers: Map<string, Peer>;
   readonly ownHealth: OwnHealthMonitor;
   readonly startedMs: number;
@@ -32,18 +29,18 @@ export function send(core: Core, peer: Peer, link: Link, message: Message): void
   core.messages.push({ to: peer.name, link: link.name, message });
 }
 
-/** An ill member gives others more time before it accuses them: the factor on its timeouts. */
+/** Returns the timeout multiplier. A node in poor health waits longer before it declares peers lost. */
 export function patience(core: Core): number {
   if (core.ownHealth.health === 'good') return 1;
   return core.ownHealth.health === 'lossy' ? 4 : 2;
 }
 
-/** The newest contact, direct or through others. */
+/** Returns the time of the latest contact with a peer, either direct or through other nodes. */
 export function contactMs(core: Core, peer: Peer): number {
   return Math.max(directContactMs(peer, core.options.intervalMs), peer.indirectMs);
 }
 
-/** Changes what is believed about a peer and tells the caller. */
+/** Changes a peer's state and emits the corresponding event. */
 export function setState(core: Core, peer: Peer, state: PeerState): void {
   const before = peer.state;
   if (before === state) return;
@@ -76,7 +73,7 @@ function silentMs(core: Core, peer: Peer): number {
 }
 
 function noteAbsence(core: Core, peer: Peer, before: PeerState): void {
-  // A peer that was never heard has not flapped, and one that was away already is not lost again.
+  // Do not count a flap for a peer that was never seen or that is already lost or unreachable.
   if (peer.incarnation === undefined || before === 'unreachable' || before === 'lost') return;
   noteLoss(peer.returning, core.nowMs - peer.aliveSinceMs, 60 * core.options.timeoutMs);
 }

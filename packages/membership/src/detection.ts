@@ -1,10 +1,7 @@
 import { type Core, contactMs, patience, send, setState } from './core.ts';
 import { bestLink, directContactMs, linkContactMs, type Peer } from './peer.ts';
 
-/**
- * Judges one peer by the time that has passed, and probes it where there is doubt. Returns its next
- * deadline.
- */
+/** Updates a peer's state from how long it has been silent, and probes it if needed. Returns its deadline. */
 export function judge(core: Core, peer: Peer): number {
   if (peer.state === 'left') return Number.POSITIVE_INFINITY;
   const { options, nowMs } = core;
@@ -21,7 +18,7 @@ export function judge(core: Core, peer: Peer): number {
   }
   if (peer.state === 'alive') setState(core, peer, 'suspected');
   const silenceMs = nowMs - contactMs(core, peer);
-  // Asked others and hardly heard their answers: then the peer's silence says more about this member.
+  // If most indirect probe requests went unanswered too, the fault is more likely on this node.
   const deaf = peer.state !== 'lost' && peer.asked >= 2 && peer.answered * 2 < peer.asked;
   if (silenceMs >= timeoutMs && deaf && core.ownHealth.health === 'good')
     core.ownHealth.noteDeaf(nowMs, options);
@@ -30,7 +27,7 @@ export function judge(core: Core, peer: Peer): number {
   return probe(core, peer, timeoutMs, suspicionMs);
 }
 
-/** Asks a silent peer directly and through others. A lost one is left to its own heartbeats. */
+/** Probes a silent peer directly and through other nodes. A lost peer returns only by its own heartbeats. */
 function probe(core: Core, peer: Peer, timeoutMs: number, suspicionMs: number): number {
   const { options, nowMs } = core;
   if (peer.state === 'lost') return Number.POSITIVE_INFINITY;
@@ -40,7 +37,7 @@ function probe(core: Core, peer: Peer, timeoutMs: number, suspicionMs: number): 
     const message = { type: 'probe', incarnation: options.incarnation, sentAtMs: nowMs } as const;
     for (const link of peer.links) send(core, peer, link, message);
   }
-  // While others vouch for it there is time until their word is as old as a suspicion.
+  // While other nodes reach the peer, the next indirect probe is not due until their last report is `suspicionMs` old.
   const requestDueMs = Math.max(peer.nextRequestMs, knownMs + suspicionMs);
   if (nowMs >= requestDueMs) {
     peer.nextRequestMs = nowMs + options.intervalMs;

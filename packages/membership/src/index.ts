@@ -1,4 +1,4 @@
-/** @holdfast/membership: who seems alive. See README.md. */
+/** @holdfast/membership: a failure detector based on heartbeats and indirect probes. See README.md. */
 export { Membership, type PeerDefinition } from './membership.ts';
 export type * from './message.ts';
 export { isMembershipMessage } from './message-check.ts';

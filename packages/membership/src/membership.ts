@@ -8,26 +8,26 @@ import { OwnHealthMonitor } from './own-health.ts';
 import { forgive, heardMs, newLink, newPeer, type Peer, provenContactMs } from './peer.ts';
 import { receive } from './receive.ts';
 
-/** Part of the interval that a beat waits beyond it for an occasion to go along with: more than messages jitter. */
+/** Extra fraction of the interval that a heartbeat waits to be coalesced; larger than network jitter. */
 const waitingPart = 1 / 8;
 
-/** A member to be watched, and the links that lead to it. */
+/** A peer to monitor, and the names of the links to it. */
 export interface PeerDefinition {
   readonly name: string;
   readonly links: readonly string[];
 }
 
 /**
- * One member's view of who is alive. It does no I/O and reads no clock: the caller feeds it time and
- * messages and carries out what `takeOutputs` asks for. `nowMs` is always the member's own monotonic clock.
+ * One node's failure detector. It does no I/O and reads no clock: the caller supplies time and messages, and executes
+ * the effects that `takeOutputs` returns. `nowMs` is always the node's own monotonic clock.
  *
- * It observes and reports; it decides nothing. Being lost here costs nobody a vote or a resource before the
- * leader has acted on it (rule 8).
+ * It only observes and reports. A peer that is reported lost keeps its vote and its resources until the leader acts on
+ * the report (rule 8).
  */
 export class Membership {
   readonly #core: Core;
 
-  /** @param random the caller's seeded draw in [0, 1); chooses whom to ask about a silent peer */
+  /** @param random seeded generator of numbers in [0, 1), used to choose peers for indirect probes */
   constructor(
     options: MembershipOptions,
     peers: readonly PeerDefinition[],
@@ -55,8 +55,8 @@ export class Membership {
   }
 
   /**
-   * Whom to watch from now on. Known peers and links keep their history; a peer that is not listed is
-   * forgotten without an event.
+   * Sets the peers to monitor. Known peers and links keep their history; peers that are not listed are removed without
+   * an event.
    */
   setPeers(definitions: readonly PeerDefinition[], nowMs: number): void {
     const core = this.#core;
@@ -73,10 +73,7 @@ export class Membership {
     core.deadlineMs = core.nowMs;
   }
 
-  /**
-   * Lets time pass. Call it at `nextDeadlineMs()`; much later means that this member was paused, and is
-   * noticed.
-   */
+  /** Advances time. Call it at `nextDeadlineMs()`; a much later call is treated as a pause of this node. */
   tick(nowMs: number): void {
     const core = this.#core;
     this.#advance(nowMs);
@@ -86,9 +83,9 @@ export class Membership {
   }
 
   /**
-   * Something was heard that this member answers at once, every interval: its heartbeats go along with the answer, so
-   * that sender and receivers are woken once and not twice. The next beat waits a little longer for the next occasion
-   * than it would alone. A beat that has just gone is not repeated: the ones after it wait until they are in step.
+   * Sends heartbeats together with the reply to another periodic message, so that sender and receivers wake once per
+   * interval instead of twice. The next heartbeat is scheduled slightly late so that it can be coalesced too. If a
+   * heartbeat was just sent, none is sent now, and later ones are delayed until the two schedules align.
    */
   beatAlong(nowMs: number): void {
     const core = this.#core;
@@ -115,13 +112,13 @@ export class Membership {
     core.deadlineMs = deadlineMs;
   }
 
-  /** Time at which `tick` is due next; Infinity after `leave`. */
+  /** Returns the time at which `tick` is next due, or Infinity after `leave`. */
   nextDeadlineMs(): number {
     return this.#core.deadlineMs;
   }
 
   /**
-   * Takes in a message that came from a peer over a link. The caller has checked sender and form
+   * Handles a message received from a peer on a link. The caller must have validated the sender and the message shape
    * (`isMembershipMessage`).
    */
   receive(from: string, link: string, message: Message, nowMs: number): void {
@@ -129,7 +126,7 @@ export class Membership {
     if (!this.#core.left) receive(this.#core, from, link, message);
   }
 
-  /** Says goodbye on all links, so that this end is not taken for a loss, and falls silent for ever. */
+  /** Announces a clean shutdown on all links, so that it is not taken for a failure, and stops sending. */
   leave(nowMs: number): void {
     const core = this.#core;
     this.#advance(nowMs);
@@ -140,12 +137,12 @@ export class Membership {
     for (const peer of core.peers.values()) for (const link of peer.links) send(core, peer, link, message);
   }
 
-  /** A few bytes to send along with each heartbeat from now on (JSON); undefined for nothing. */
+  /** Sets a small JSON value to piggyback on every heartbeat; undefined clears it. */
   setPiggyback(value: unknown): void {
     this.#core.piggyback = value;
   }
 
-  /** Effects due now. Call it after every input. */
+  /** Returns the pending effects. Call it after every input. */
   takeOutputs(): Outputs {
     const core = this.#core;
     const { messages, events, piggybacks } = core;
@@ -161,25 +158,25 @@ export class Membership {
     return core.messages.length > 0 || core.events.length > 0 || core.piggybacks.length > 0;
   }
 
-  /** Opinion of this member about itself. */
+  /** This node's assessment of its own health. */
   get ownHealth(): OwnHealth {
     return this.#core.ownHealth.health;
   }
 
-  /** One peer; undefined when it is not watched. */
+  /** Returns the view of one peer, or undefined if it is not monitored. */
   peer(name: string): PeerView | undefined {
     const peer = this.#core.peers.get(name);
     return peer === undefined ? undefined : viewOf(peer);
   }
 
-  /** Belief about one peer; for those who ask with every beat and need no more. */
+  /** Returns only a peer's state. Cheaper than `peer`, for callers that check on every heartbeat. */
   stateOf(name: string): PeerState | undefined {
     return this.#core.peers.get(name)?.state;
   }
 
   /**
-   * Until when this member and a peer could certainly hear each other on some link, whatever is made of that: also one
-   * that is to be heard well for a while before it counts as alive again. -Infinity when never.
+   * Returns the latest time of confirmed two-way contact with a peer on any link, or -Infinity if there was none. This
+   * ignores the peer's state, so it includes a peer that flap damping does not yet count as alive.
    */
   contactMs(name: string): number {
     const peer = this.#core.peers.get(name);
@@ -187,8 +184,8 @@ export class Membership {
   }
 
   /**
-   * Since when this member and a peer hear each other without a break as long as a loss takes; one that this member
-   * slept through counts as well. Infinity: they do not hear each other now.
+   * Returns the time since which two-way contact with a peer has had no gap as long as the failure timeout. A pause of
+   * this node also counts as a gap. Returns Infinity if there is currently no contact.
    */
   steadySinceMs(name: string): number {
     const { nowMs, options, peers } = this.#core;
@@ -196,7 +193,7 @@ export class Membership {
     return isSilent ? Number.POSITIVE_INFINITY : (peers.get(name)?.steadySinceMs ?? nowMs);
   }
 
-  /** All peers, sorted by name. */
+  /** Returns all peers, sorted by name. */
   peers(): PeerView[] {
     return [...this.#core.peers.values()].map(viewOf);
   }
@@ -207,7 +204,7 @@ export class Membership {
     core.nowMs = nowMs;
     const lateMs = nowMs - core.deadlineMs;
     if (core.left || lateMs <= core.options.lateLimitMs) return;
-    // Paused or starved: nothing could be heard meanwhile. The time does not count against the others.
+    // This node was paused or starved of CPU and could receive nothing, so that time does not count against its peers.
     for (const peer of core.peers.values())
       forgive(peer, { lateMs, nowMs, timeoutMs: core.options.timeoutMs });
     core.ownHealth.noteLate(lateMs, nowMs, core.options);

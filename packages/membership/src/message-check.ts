@@ -16,7 +16,7 @@ const message = byField('type', {
   goodbye: lenient({ incarnation }),
 } satisfies Record<Message['type'], unknown>);
 
-/** True if something that came over the network has the form of a membership message. */
+/** Returns whether a value received from the network is a well-formed membership message. */
 export function isMembershipMessage(value: unknown): value is Message {
   return accepts(message, value);
 }

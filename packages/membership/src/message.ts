@@ -1,63 +1,63 @@
 /**
- * Opinion of a member about itself. `late`: it was paused or starved. `lossy`: what arrives from more than
- * half of its peers has many gaps. `isolated`: more than half of its peers are silent at once, which a
- * majority never sees.
+ * A node's assessment of its own health. `late`: it was paused or starved of CPU. `lossy`: it is missing many
+ * heartbeats from more than half of its peers. `isolated`: more than half of its peers are silent at once, which never
+ * happens on the majority side of a partition.
  */
 export type OwnHealth = 'good' | 'late' | 'lossy' | 'isolated';
 
 interface FromIncarnation {
-  /** The sender's run. */
+  /** The sender's incarnation. */
   readonly incarnation: number;
 }
 
-/** Sent on every link to every peer, always. */
+/** A heartbeat, sent periodically to every peer on every link. */
 export interface Heartbeat extends FromIncarnation {
   readonly type: 'heartbeat';
-  /** Counts rounds; the same on all links. */
+  /** The heartbeat round number, which is the same on all links. */
   readonly sequence: number;
-  /** The sender's clock, to be echoed. */
+  /** Send time on the sender's clock, for the receiver to echo. */
   readonly sentAtMs: number;
-  /** Newest `sentAtMs` that the sender has heard from the receiver on this link; -1 for none. */
+  /** The latest `sentAtMs` that the sender has received from the recipient on this link; -1 if none. */
   readonly echoMs: number;
   readonly health: OwnHealth;
-  /** The caller's few bytes, if set. */
+  /** The value set with `setPiggyback`, if any. */
   readonly piggyback?: unknown;
 }
 
-/** "Are you there?", to a suspected peer, on all links. */
+/** A direct probe, sent to a suspected peer on all links. */
 export interface Probe extends FromIncarnation {
   readonly type: 'probe';
   readonly sentAtMs: number;
 }
 
-/** The immediate answer. */
+/** The immediate reply to a `Probe`. */
 export interface ProbeReply extends FromIncarnation {
   readonly type: 'probe-reply';
   readonly echoMs: number;
 }
 
-/** "Can you reach this one?", to some other member. */
+/** An indirect probe: requests that another node check whether it can reach `target`. */
 export interface ProbeRequest extends FromIncarnation {
   readonly type: 'probe-request';
   readonly target: string;
 }
 
 /**
- * "It was in contact with me so long ago." Sent at once, also when that is bad news, so that the asker sees
- * that it can hear at all; and again when the target answers.
+ * Reports how long ago the sender was in contact with `target`. It is sent at once, even without recent contact, so
+ * that the requester knows that it can still receive, and again when the target replies.
  */
 export interface ProbeResult extends FromIncarnation {
   readonly type: 'probe-result';
   readonly target: string;
-  /** The run that was in contact; null when there was never any. */
+  /** The incarnation of the target that was in contact; null if there has never been contact. */
   readonly targetIncarnation: number | null;
   readonly ageMs: number;
 }
 
-/** A clean leave: this run ends by intention. */
+/** Announces a clean shutdown of the sender's incarnation. */
 export interface Goodbye extends FromIncarnation {
   readonly type: 'goodbye';
 }
 
-/** Everything that membership cores say to each other. */
+/** Any failure detector message. */
 export type Message = Heartbeat | Probe | ProbeReply | ProbeRequest | ProbeResult | Goodbye;

@@ -1,46 +1,45 @@
 import { assert } from '@holdfast/ports';
 
-/** Settings of a membership core. Times are in ms. */
+/** Failure detector settings. Times are in milliseconds. */
 export interface MembershipOptions {
-  /** This member's name. */
+  /** This node's name. */
   readonly self: string;
-  /** This run of this member: greater than that of every run before. */
+  /** This node's incarnation, which is greater than all of its earlier ones. */
   readonly incarnation: number;
   /**
-   * Time between heartbeats on each link to each peer. Cost: members x links / interval messages per
-   * second, each way.
+   * Time between heartbeats on each link to each peer. Costs nodes x links / interval messages per second in each
+   * direction.
    * @default 200
    */
   readonly intervalMs?: number;
   /**
-   * A peer that was silent on all links for this long, and whom nobody else can reach, is lost. Must cover
-   * at least 4 intervals + the longest round trip + the longest pause that is to be forgiven. A peer's
-   * crash is noticed between timeoutMs - intervalMs and timeoutMs after it. Shorter = faster failover, more
-   * false alarms.
+   * A peer is lost after it has been silent on all links for this long and no other node can reach it. Must cover at
+   * least 4 intervals + the longest round trip + the longest pause to tolerate. A crash is detected after between
+   * timeoutMs - intervalMs and timeoutMs. A shorter timeout gives faster failover but more false positives.
    * @default 1000
    */
   readonly timeoutMs?: number;
   /**
-   * Part of the timeout after which a silent peer is suspected: it is then asked directly, four times per
-   * interval, and through other members. Must leave room for about two round trips.
+   * Fraction of the timeout after which a silent peer is suspected. It is then probed directly, four times per
+   * interval, and through other nodes. The rest of the timeout must allow about two round trips.
    * @default 0.6
    */
   readonly suspicionPart?: number;
-  /** Number of other members that are asked about a suspected peer. @default 3 */
+  /** Number of other nodes through which a suspected peer is probed. @default 3 */
   readonly indirectProbes?: number;
   /**
-   * An own tick that comes later than this shows that this member was paused or starved.
+   * A tick that is late by more than this indicates that this node was paused or starved of CPU.
    * @default intervalMs
    */
   readonly lateLimitMs?: number;
   /**
-   * Time that a peer that was lost must be heard well again (80 % of its heartbeats) before it counts as alive, unless
-   * it was restarted. Doubles with each further loss, up to four times. Stops flapping on a lossy link.
+   * How long most heartbeats of a lost peer must arrive before it is alive again, unless it has restarted. Doubles with
+   * each further loss, up to four times this value. Prevents flapping on a lossy link.
    * @default 3 x timeoutMs
    */
   readonly returnWindowMs?: number;
   /**
-   * Inbound loss, on more than half of two or more peers, from which this member blames itself.
+   * Inbound loss rate at which this node considers itself lossy, if seen on more than half of two or more peers.
    * @default 0.4
    */
   readonly lossyPart?: number;
@@ -50,9 +49,9 @@ export interface MembershipOptions {
 export type ResolvedMembershipOptions = Required<MembershipOptions>;
 
 /**
- * Fills in defaults and checks.
+ * Applies defaults and validates the options.
  *
- * @throws AssertionFailure when the values contradict each other
+ * @throws AssertionFailure if the values are inconsistent
  */
 export function resolveOptions(options: MembershipOptions): ResolvedMembershipOptions {
   const intervalMs = options.intervalMs ?? 200;

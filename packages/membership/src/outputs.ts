@@ -1,25 +1,24 @@
 import type { Message, OwnHealth } from './message.ts';
 
 /**
- * Belief about a peer. `waiting`: never heard in this run. `suspected`: silent, being probed.
- * `unreachable`: silent from here while others are in contact with it, so it lives. `lost`: nobody reaches
- * it. `left`: it said goodbye.
+ * The state of a peer. `waiting`: no heartbeat received yet. `suspected`: silent and being probed. `unreachable`:
+ * silent here, but alive because other nodes reach it. `lost`: no node reaches it. `left`: it shut down cleanly.
  */
 export type PeerState = 'waiting' | 'alive' | 'suspected' | 'unreachable' | 'lost' | 'left';
 
-/** Something changed. */
+/** A change in the state of a peer, a link or this node's health. */
 export type MembershipEvent =
   | { readonly type: 'peer-suspected'; readonly peer: string; readonly silentMs: number }
-  /** Alive, but only through others. */
+  /** The peer is alive, but only other nodes can reach it. */
   | { readonly type: 'peer-unreachable'; readonly peer: string; readonly via: string }
   | {
       readonly type: 'peer-lost';
       readonly peer: string;
-      /** Of its last known run; undefined when it was never heard. */
+      /** The peer's last known incarnation; undefined if it was never seen. */
       readonly incarnation: number | undefined;
       readonly silentMs: number;
     }
-  /** In contact (again). */
+  /** The peer is in contact, for the first time or again. */
   | {
       readonly type: 'peer-alive';
       readonly peer: string;
@@ -27,7 +26,7 @@ export type MembershipEvent =
       readonly before: PeerState;
     }
   | { readonly type: 'peer-left'; readonly peer: string; readonly incarnation: number }
-  /** A newer run was heard: the older one has ended. Followed by `peer-alive`. */
+  /** A newer incarnation was seen, so the previous one has exited. Followed by `peer-alive`. */
   | {
       readonly type: 'peer-restarted';
       readonly peer: string;
@@ -37,22 +36,22 @@ export type MembershipEvent =
   | { readonly type: 'peer-health-changed'; readonly peer: string; readonly health: OwnHealth }
   | { readonly type: 'link-up'; readonly peer: string; readonly link: string }
   | { readonly type: 'link-down'; readonly peer: string; readonly link: string }
-  /** This member distrusts itself (its timeouts are longer meanwhile), or does so no more. */
+  /** This node's own health changed. Its timeouts are longer while its health is not good. */
   | { readonly type: 'own-health-changed'; readonly health: OwnHealth; readonly lateMs: number };
 
-/** A message, its receiver and the link to send it on. */
+/** A message, its recipient and the link to send it on. */
 export interface OutboundMessage {
   readonly to: string;
   readonly link: string;
   readonly message: Message;
 }
 
-/** Effects that the core wants. */
+/** Effects for the caller to execute. */
 export interface Outputs {
-  /** May be lost, repeated or reordered. */
+  /** Messages to send. They may be lost, duplicated or reordered. */
   readonly messages: readonly OutboundMessage[];
   readonly events: readonly MembershipEvent[];
-  /** Data that peers sent along with their heartbeats. */
+  /** Values that peers piggybacked on their heartbeats. */
   readonly piggybacks: readonly { readonly from: string; readonly value: unknown }[];
 }
 
@@ -60,7 +59,7 @@ export interface Outputs {
 export interface LinkView {
   readonly link: string;
   readonly up: boolean;
-  /** By this member's clock; undefined when never. */
+  /** Time of the last message on this link, on this node's clock; undefined if none. */
   readonly lastHeardMs: number | undefined;
 }
 
@@ -68,11 +67,11 @@ export interface LinkView {
 export interface PeerView {
   readonly name: string;
   readonly state: PeerState;
-  /** Newest known run. */
+  /** The peer's latest known incarnation. */
   readonly incarnation: number | undefined;
-  /** On any link, by this member's clock; undefined when never. */
+  /** Time of the last message on any link, on this node's clock; undefined if none. */
   readonly lastHeardMs: number | undefined;
-  /** Its own word on its health. */
+  /** The health that the peer reports for itself. */
   readonly health: OwnHealth;
   readonly links: readonly LinkView[];
 }

@@ -2,7 +2,7 @@ import type { OwnHealth } from './message.ts';
 import type { ResolvedMembershipOptions } from './options.ts';
 import { directContactMs, heardMs, type Peer } from './peer.ts';
 
-/** Judges this member itself, before it accuses anybody. */
+/** Assesses this node's own health, so that a local fault is not blamed on its peers. */
 export class OwnHealthMonitor {
   health: OwnHealth = 'good';
   lateMs = 0;
@@ -10,18 +10,18 @@ export class OwnHealthMonitor {
   #lossyUntilMs = Number.NEGATIVE_INFINITY;
   #isolatedUntilMs = Number.NEGATIVE_INFINITY;
 
-  /** This member was away: it distrusts itself for two timeouts. */
+  /** Records a pause of this node, which then counts as `late` for two timeouts. */
   noteLate(lateMs: number, nowMs: number, options: ResolvedMembershipOptions): void {
     this.lateMs = lateMs;
     this.#lateUntilMs = nowMs + 2 * options.timeoutMs;
   }
 
-  /** Others were asked about a silent peer, and even their answers did not arrive. */
+  /** Records that indirect probe requests went unanswered, which suggests that this node is isolated. */
   noteDeaf(nowMs: number, options: ResolvedMembershipOptions): void {
     this.#isolatedUntilMs = nowMs + 2 * options.timeoutMs;
   }
 
-  /** Returns whether the judgement changed. */
+  /** Reassesses this node's health. Returns whether it changed. */
   update(peers: ReadonlyMap<string, Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
     if (this.#hearsBadly(peers.values(), nowMs, options)) this.#lossyUntilMs = nowMs + 2 * options.timeoutMs;
     if (this.#hearsFew(peers.values(), nowMs, options)) this.#isolatedUntilMs = nowMs + 2 * options.timeoutMs;
@@ -34,9 +34,9 @@ export class OwnHealthMonitor {
   }
 
   /**
-   * Gaps in what most peers send point at us. A silence counts as a gap that has not ended yet; but a
-   * minority of silent peers, such as one that has just died, must not make us slow; nor must many that die
-   * at once while others are heard well.
+   * Returns whether heartbeats from most peers have gaps, which suggests a local fault. Ongoing silence counts as a
+   * gap. Neither a silent minority (such as one crashed peer) nor many simultaneous crashes while other peers are
+   * received well may lengthen the timeouts.
    */
   #hearsBadly(peers: Iterable<Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
     let heard = 0;
@@ -54,8 +54,8 @@ export class OwnHealthMonitor {
   }
 
   /**
-   * When most fall silent together and hardly anybody is heard well, the fault is likelier here. Two
-   * members cannot tell, and must not wait.
+   * Returns whether most peers are silent and fewer than two are received well, which suggests a local fault. In a
+   * two-node cluster this cannot be determined and must not delay detection.
    */
   #hearsFew(peers: Iterable<Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
     const suspicionMs = options.suspicionPart * options.timeoutMs;

@@ -4,43 +4,43 @@ import { newReturnWindow, type ReturnWindow } from './return-window.ts';
 
 const never = Number.NEGATIVE_INFINITY;
 
-/** One path to a peer. */
+/** One network path to a peer. */
 export interface Link {
   readonly name: string;
   up: boolean;
-  /** Time at which something was heard on it last. */
+  /** Time of the last message received on this link. */
   heardMs: number;
-  /** Send time of our newest heartbeat (or probe) that the peer has heard on it. */
+  /** Send time of this node's latest heartbeat or probe that the peer has echoed on this link. */
   echoedMs: number;
-  /** The peer's newest `sentAtMs`, to be echoed; -1 for none. */
+  /** The peer's latest `sentAtMs`, to be echoed; -1 if none. */
   echoMs: number;
 }
 
-/** Knowledge about a peer. */
+/** The failure detector's state for one peer. */
 export interface Peer {
   readonly name: string;
   links: Link[];
   state: PeerState;
   incarnation: number | undefined;
   health: OwnHealth;
-  /** Time at which watching began; silence is counted from here while nothing was heard. */
+  /** Time at which monitoring started. Until the first contact, silence is measured from this time. */
   watchedSinceMs: number;
-  /** Newest time at which another member was in contact with it, and who. */
+  /** The latest time at which another node, named in `via`, was in contact with the peer. */
   indirectMs: number;
   via: string;
   nextProbeMs: number;
   nextRequestMs: number;
-  /** Requests sent about it since its last contact, and answers to them, whatever they said. */
+  /** Number of indirect probe requests sent since the last contact with the peer. */
   asked: number;
   answered: number;
-  /** Newest heartbeat round heard, and the share that is missing lately. */
+  /** The latest heartbeat round received from the peer. */
   sequence: number;
   lossPart: number;
-  /** Members that asked about it, and until when an answer is of use to them. */
+  /** Nodes awaiting an indirect probe result for this peer, each with the time its request expires. */
   readonly askers: Map<string, number>;
   readonly returning: ReturnWindow;
   aliveSinceMs: number;
-  /** Since when contact on any link was never away for as long as a loss takes. */
+  /** Time since which contact over all links has had no gap as long as the failure timeout. */
   steadySinceMs: number;
 }
 
@@ -72,47 +72,46 @@ export function newLink(name: string): Link {
 }
 
 /**
- * Until when a link was certainly working in both directions: something was heard, and the peer has heard
- * us. The echo travels with the peer's next heartbeat and may miss one, hence the allowance of two
- * intervals.
+ * Returns the latest time at which a link was known to work in both directions. The echo arrives with the peer's next
+ * heartbeat and may miss one, so two intervals are allowed for it.
  */
 export function linkContactMs(link: Link, intervalMs: number): number {
   return Math.min(link.heardMs, link.echoedMs + 2 * intervalMs);
 }
 
-/** The newest direct contact on any link; before the first, the time since when the peer is watched. */
+/** Returns the time of the latest direct contact, or the start of monitoring if that is later. */
 export function directContactMs(peer: Peer, intervalMs: number): number {
   return Math.max(peer.watchedSinceMs, provenContactMs(peer, intervalMs));
 }
 
-/** Until when a peer could certainly be spoken with on some link; -Infinity: not yet in its present run. */
+/** Returns the time of the latest two-way contact on any link; -Infinity if none in this incarnation. */
 export function provenContactMs(peer: Peer, intervalMs: number): number {
   let contactMs = never;
   for (const link of peer.links) contactMs = Math.max(contactMs, linkContactMs(link, intervalMs));
   return contactMs;
 }
 
-/** Time at which anything was heard on any link. */
+/** Returns the time of the last message received from the peer on any link. */
 export function heardMs(peer: Peer): number {
   let heard = never;
   for (const link of peer.links) heard = Math.max(heard, link.heardMs);
   return heard;
 }
 
-/** The link heard last, for messages that go on one link only. */
+/** Returns the link with the most recent traffic, for messages that are sent on one link only. */
 export function bestLink(peer: Peer): Link | undefined {
   let best: Link | undefined;
   for (const link of peer.links) if (best === undefined || link.heardMs > best.heardMs) best = link;
   return best;
 }
 
-/** The link of that name; undefined when none leads to the peer under it. A loop: every message comes through here. */
+/** Returns the peer's link with the given name, if any. Uses a plain loop, as it runs for every message. */
 export function linkOf(peer: Peer, name: string): Link | undefined {
   for (const link of peer.links) if (link.name === name) return link;
   return undefined;
 }
 
-/** Forgets the peer's old run. */
+/** Discards the state of the peer's previous incarnation. */
 export function resetForIncarnation(peer: Peer, incarnation: number, nowMs: number): void {
   peer.incarnation = incarnation;
   peer.sequence = -1;
@@ -126,7 +125,7 @@ export function resetForIncarnation(peer: Peer, incarnation: number, nowMs: numb
   }
 }
 
-/** This member was away for so long: it could not have heard anybody, which is not the peers' fault. */
+/** Shifts a peer's contact times by the length of this node's pause, so that it does not count as silence. */
 export function forgive(
   peer: Peer,
   { lateMs, nowMs, timeoutMs }: { lateMs: number; nowMs: number; timeoutMs: number },

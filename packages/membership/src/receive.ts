@@ -12,7 +12,7 @@ import {
 } from './peer.ts';
 import { hasBadLink, noteRestart, noteReturning } from './return-window.ts';
 
-/** Takes in one message. Messages of unknown members, unknown links and older runs are dropped. */
+/** Handles one message. Messages from unknown peers, unknown links or older incarnations are dropped. */
 export function receive(core: Core, from: string, linkName: string, message: Message): void {
   const peer = core.peers.get(from);
   if (peer === undefined) return;
@@ -41,7 +41,7 @@ export function receive(core: Core, from: string, linkName: string, message: Mes
   }
 }
 
-/** An older run has ended and has nothing to say; a newer one ends all that was known. */
+/** Returns whether to accept a message, given its incarnation. A newer one resets the peer's state. */
 function acceptIncarnation(core: Core, peer: Peer, message: Message): boolean {
   const { incarnation } = message;
   const known = peer.incarnation;
@@ -78,9 +78,7 @@ function onHeartbeat(core: Core, peer: Peer, link: Link, message: Heartbeat): vo
   answerAskers(core, peer);
 }
 
-/**
- * Exponential average over roughly the last five rounds: quick, because it must be known before we accuse.
- */
+/** Updates the loss rate, a moving average over about five rounds so that it reacts before a peer times out. */
 function noteLossPart(peer: Peer, sequence: number): void {
   if (peer.sequence >= 0) {
     const missing = Math.min(10, sequence - peer.sequence - 1);
@@ -97,7 +95,7 @@ function noteAlive(core: Core, peer: Peer, sequence: number): void {
   const bothWays = core.nowMs - directContactMs(peer, intervalMs) < timeoutMs;
   let echoedMs = Number.NEGATIVE_INFINITY;
   for (const link of peer.links) echoedMs = Math.max(echoedMs, link.echoedMs);
-  // A member that says itself that it hears badly would be gone again at once.
+  // A peer that reports itself as lossy would be lost again immediately.
   if (!bothWays || peer.health === 'lossy') {
     returning.heard = 0;
     returning.heardBadly += intervalMs / timeoutMs;
@@ -110,7 +108,7 @@ function noteHeard(core: Core, peer: Peer, link: Link, echoMs: number): void {
   const { intervalMs, timeoutMs } = core.options;
   const beforeMs = provenContactMs(peer, intervalMs);
   link.heardMs = core.nowMs;
-  // An echo from before our start is about an earlier run of ours.
+  // An echoed time from before startup belongs to an earlier incarnation of this node.
   if (echoMs >= core.startedMs && echoMs <= core.nowMs && echoMs > link.echoedMs) link.echoedMs = echoMs;
   if (provenContactMs(peer, intervalMs) - beforeMs >= timeoutMs) peer.steadySinceMs = core.nowMs;
 }
@@ -169,11 +167,10 @@ function onProbeResult(core: Core, helper: Peer, message: ProbeResult): void {
   const target = core.peers.get(message.target);
   if (target === undefined) return;
   target.answered++;
-  // A word about another run than the one that is missed says nothing about that one.
+  // A result about a different incarnation says nothing about the one that is suspected.
   if (message.targetIncarnation === null || target.incarnation !== message.targetIncarnation) return;
   const atMs = core.nowMs - Math.max(0, message.ageMs);
-  // Members do not hear the same last heartbeat at the same time; only what is clearly later than ours is
-  // news.
+  // Nodes receive the same last heartbeat at different times, so only a clearly later contact counts as new.
   const knownMs = Math.max(target.indirectMs, directContactMs(target, core.options.intervalMs));
   if (atMs <= knownMs + core.options.intervalMs) return;
   target.indirectMs = atMs;

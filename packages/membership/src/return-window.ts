@@ -1,23 +1,23 @@
 /**
- * Stops flapping: a peer that was lost counts as alive only after it was heard well for a while, the longer
- * the more often it was lost. A restarted peer does not have to wait, for its old run's troubles are over, unless
- * the trouble was the link's: whoever was heard badly while absent would be given up again. It waits for one window then.
+ * Flap damping state. A lost peer is alive again only after its heartbeats have arrived reliably for a window that
+ * grows with each loss. A restarted peer need not wait, because the fault ended with its old incarnation. If its link
+ * was bad while it was lost, it would be lost again, so it waits for one window even after a restart.
  */
 export interface ReturnWindow {
-  /** Losses in a row without a long quiet time between. */
+  /** Number of consecutive losses without a long stable period between them. */
   losses: number;
   startedMs: number;
   firstSequence: number;
   heard: number;
-  /** For how long the absent peer was heard, and badly: it ran, so it is the link that does not. In timeouts. */
+  /** How long the lost peer was running but poorly connected, which indicates a bad link. In timeouts. */
   heardBadly: number;
-  /** Our newest heartbeat that the peer had heard when the last one was counted. */
+  /** Send time of this node's latest heartbeat that the peer had echoed when a round was last counted. */
   echoedMs: number;
 }
 
 /**
- * Share of the rounds that must work in both directions. With 80 % loss one way, 11 of 15 get through about
- * once in a hundred thousand windows; with 10 % loss both ways six windows of seven pass.
+ * Fraction of the rounds that must succeed in both directions. With 80 % one-way loss, 11 of 15 succeed in about one
+ * window in 100,000; with 10 % loss in both directions, six windows in seven pass.
  */
 const requiredPart = 0.7;
 
@@ -33,31 +33,31 @@ export function newReturnWindow(): ReturnWindow {
 }
 
 /**
- * So long heard badly shows that the link is bad, in timeouts. More than 3: a member whose links are just back says for
- * so long that it hears badly, and has done nothing wrong when it is fenced at that moment. Less than 5: who is out of
- * reach for one member only counts as lost then.
+ * Duration of poor connectivity, in timeouts, that indicates a bad link. It exceeds 3 because a node whose links have
+ * just recovered reports itself lossy for that long, and must not be penalized if it is fenced at that moment. It is
+ * below 5 because a peer that only one node cannot reach counts as lost after 5.
  */
 const badLinkHeard = 4;
 
-/** The peer was given up although it ran. */
+/** Returns whether the peer was declared lost while it was still running. */
 export function hasBadLink(window: ReturnWindow): boolean {
   return window.losses > 0 && window.heardBadly >= badLinkHeard;
 }
 
-/** A newer run of the peer begins: only what was the link's fault is held against it. */
+/** Resets flap damping for a restarted peer, keeping one loss if its link was bad. */
 export function noteRestart(window: ReturnWindow): void {
   if (hasBadLink(window)) Object.assign(window, { heard: 0, losses: 1 });
   else Object.assign(window, newReturnWindow());
 }
 
-/** The peer was lost (or became unreachable); `quietMs` is how long it had been alive before. */
+/** Records that the peer became lost or unreachable after being alive for `quietMs`. */
 export function noteLoss(window: ReturnWindow, quietMs: number, forgetAfterMs: number): void {
   window.losses = quietMs > forgetAfterMs ? 1 : window.losses + 1;
   window.heard = 0;
 }
 
 /**
- * Takes in a new heartbeat of an absent peer, and what it has heard of us. Returns whether it may count as
+ * Counts a new heartbeat from a lost peer, and the time that it echoes. Returns whether the peer may be considered
  * alive again.
  */
 export function noteReturning(

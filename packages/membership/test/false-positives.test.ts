@@ -4,8 +4,8 @@ import { World } from './support/world.ts';
 const five = ['a', 'b', 'c', 'd', 'e'];
 const minuteMs = 60_000;
 
-describe('L3: nobody is removed without cause', () => {
-  it('10 % loss on all links for an hour loses nobody', () => {
+describe('L3: no healthy node is declared lost', () => {
+  it('an hour of 10 % packet loss on all links gets no node declared lost', () => {
     const world = new World(five, ['l1'], 7);
     world.loss = () => 0.1;
     world.advance(60 * minuteMs);
@@ -13,10 +13,10 @@ describe('L3: nobody is removed without cause', () => {
     expect(world.events('peer-unreachable')).toEqual([]);
   });
 
-  it('a starved member accuses nobody', () => {
+  it('a CPU-starved node declares no peer lost', () => {
     const world = new World(five, ['l1'], 3);
     world.advance(2000);
-    // 80 % stopped: runs 200 ms of each second, then 2 s of each ten.
+    // The node is paused 80% of the time: it runs for 200 ms of each second, then for 2 s of every ten.
     for (let turn = 0; turn < 60; turn++) {
       world.machine('c').paused = true;
       world.advance(turn < 30 ? 800 : 8000);
@@ -27,26 +27,29 @@ describe('L3: nobody is removed without cause', () => {
     expect(world.events('own-health-changed')).toContain('c');
   });
 
-  it.each([1, 2, 3, 5, 6, 7, 8, 9])('much inbound loss costs at most that member, once (seed %i)', (seed) => {
-    const world = new World(five, ['l1'], seed);
-    world.advance(5000);
-    world.loss = (_from, to) => (to === 'c' ? 0.8 : 0);
-    world.advance(10 * minuteMs);
-    // Whoever has given it up does not take it back while the loss goes on.
-    const returned = world.seen.filter(
-      ({ event, atMs }) => atMs > 5000 && event.type === 'peer-alive' && event.before !== 'suspected',
-    );
-    expect(returned.filter(({ by }) => by !== 'c')).toEqual([]);
-    expect(world.events('peer-lost').filter((pair) => !pair.endsWith(': c'))).toEqual([]);
-    // That it reaches somebody only through others is what c may say, but nobody else.
-    const unreachable = world.events('peer-unreachable');
-    expect(unreachable.filter((pair) => !pair.endsWith(': c') && !pair.startsWith('c:'))).toEqual([]);
-    expect(world.running('a').peer('c')?.health).toBe('lossy');
-  });
+  it.each([1, 2, 3, 5, 6, 7, 8, 9])(
+    'heavy inbound packet loss gets at most the affected node declared lost, once (seed %i)',
+    (seed) => {
+      const world = new World(five, ['l1'], seed);
+      world.advance(5000);
+      world.loss = (_from, to) => (to === 'c' ? 0.8 : 0);
+      world.advance(10 * minuteMs);
+      // A peer that has declared c lost must not declare it alive again while the packet loss continues.
+      const returned = world.seen.filter(
+        ({ event, atMs }) => atMs > 5000 && event.type === 'peer-alive' && event.before !== 'suspected',
+      );
+      expect(returned.filter(({ by }) => by !== 'c')).toEqual([]);
+      expect(world.events('peer-lost').filter((pair) => !pair.endsWith(': c'))).toEqual([]);
+      // Only links to or from c may be reported as reachable through other nodes alone.
+      const unreachable = world.events('peer-unreachable');
+      expect(unreachable.filter((pair) => !pair.endsWith(': c') && !pair.startsWith('c:'))).toEqual([]);
+      expect(world.running('a').peer('c')?.health).toBe('lossy');
+    },
+  );
 });
 
 describe('L2: no flapping', () => {
-  it('a member that hears badly is not taken back because it restarts, until it hears well', () => {
+  it('a node with heavy inbound packet loss stays lost across a restart until the loss stops', () => {
     const world = new World(five, ['l1'], 4);
     world.advance(5000);
     world.loss = (_from, to) => (to === 'c' ? 0.8 : 0);
@@ -68,7 +71,7 @@ describe('L2: no flapping', () => {
   });
 
   it.each([0, 3])(
-    'a machine that was fenced when its links were back is there at once, after %i earlier cuts',
+    'a node fenced after its links returned is alive right after it boots (%i earlier partitions)',
     (earlier) => {
       const world = new World(five, ['l1'], 7);
       const cutOff = (forMs: number) => {
@@ -85,7 +88,7 @@ describe('L2: no flapping', () => {
         world.advance(20_000);
       }
       cutOff(5000);
-      // Its power control is slow.
+      // The fence device is slow, so the node is reset after its links have returned.
       world.advance(2500);
       world.crash(world.machine('e'));
       world.advance(2000);
@@ -101,7 +104,7 @@ describe('L2: no flapping', () => {
     },
   );
 
-  it('a link cut in one direction changes each side once', () => {
+  it('a link cut in one direction causes a single state change on each side', () => {
     const world = new World(five, ['l1'], 5);
     world.advance(5000);
     world.cut('a', 'b');
@@ -111,7 +114,7 @@ describe('L2: no flapping', () => {
     expect(world.events('peer-alive', 5100)).toEqual([]);
   });
 
-  it('a member that is heard only now and then is lost once', () => {
+  it('a node whose heartbeats arrive only occasionally is declared lost once', () => {
     const world = new World(['a', 'b'], ['l1'], 11);
     world.advance(5000);
     world.loss = () => 0.8;

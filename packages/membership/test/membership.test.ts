@@ -3,7 +3,7 @@ import { Membership } from '../src/index.ts';
 import { World } from './support/world.ts';
 
 describe('membership', () => {
-  it('finds everybody alive at once', () => {
+  it('detects all peers as alive promptly', () => {
     const world = new World(['a', 'b', 'c'], ['l1', 'l2']);
     world.advance(500);
     expect(
@@ -15,7 +15,7 @@ describe('membership', () => {
     expect(world.events('link-up').length).toBe(12);
   });
 
-  it('notices a crash at most one timeout after it', () => {
+  it('detects a crash within one detection timeout', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const world = new World(['a', 'b', 'c'], ['l1'], seed);
       world.advance(3000 + seed * 37);
@@ -29,7 +29,7 @@ describe('membership', () => {
     }
   });
 
-  it('keeps a member whose first link died', () => {
+  it('keeps a peer alive when one of its two links fails', () => {
     const world = new World(['a', 'b'], ['l1', 'l2']);
     world.advance(2000);
     world.cut('a', 'b', 'l1');
@@ -40,7 +40,7 @@ describe('membership', () => {
     expect(world.events('peer-suspected')).toEqual([]);
   });
 
-  it('tells a leave from a loss and a restart from a return', () => {
+  it('distinguishes a clean leave from a loss, and a restart from a return', () => {
     const world = new World(['a', 'b', 'c'], ['l1']);
     world.advance(1000);
     world.running('c').leave(world.nowMs);
@@ -55,9 +55,9 @@ describe('membership', () => {
     expect(world.running('a').peer('c')?.state).toBe('alive');
   });
 
-  it('answers along with its beats, in the rhythm of what it answers', () => {
+  it('coalesces its heartbeats with the replies to another periodic message', () => {
     const { beatsMs, membership } = alone();
-    // Out of step at first: its own beats come 50 ms before what it answers.
+    // The heartbeats start out of phase: they are due 50 ms before each reply.
     for (let nowMs = 1; nowMs <= 4000; nowMs++) {
       if (nowMs % 200 === 50) membership.beatAlong(nowMs);
       if (nowMs >= membership.nextDeadlineMs()) membership.tick(nowMs);
@@ -71,7 +71,7 @@ describe('membership', () => {
     }
   });
 
-  it('goes on beating by itself when what it answers ends, or comes without pause', () => {
+  it('keeps its heartbeat interval when the replies stop or are sent continuously', () => {
     const { beatsMs, membership } = alone();
     for (let nowMs = 1; nowMs <= 4000; nowMs++) {
       if (nowMs > 1000 && nowMs <= 2000) membership.beatAlong(nowMs);
@@ -86,7 +86,7 @@ describe('membership', () => {
   });
 });
 
-/** One member that watches another; `beatsMs` collects what it has sent by then, and when. */
+/** Returns a node with one peer. `beatsMs` records the heartbeats sent so far and returns their times. */
 function alone() {
   const membership = new Membership(
     { self: 'a', incarnation: 1 },

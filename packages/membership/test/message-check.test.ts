@@ -15,15 +15,15 @@ const real: readonly Message[] = [
   { type: 'goodbye', incarnation: 1 },
 ];
 
-describe('message check', () => {
-  it('accepts what is really said and refuses nonsense', () => {
+describe('membership message validation', () => {
+  it('accepts valid messages and rejects malformed ones', () => {
     for (const message of real) expect(isMembershipMessage(JSON.parse(JSON.stringify(message)))).toBe(true);
     for (const value of [null, 1, [], {}, { type: 'probe' }, { type: 'toString', incarnation: 1 }]) {
       expect(isMembershipMessage(value)).toBe(false);
     }
   });
 
-  it('lets nothing through that stops a member (S13)', () => {
+  it('accepts no message that crashes a node (S13)', () => {
     const junk = fc.oneof(fc.constant(undefined), fc.jsonValue(), fc.integer(), fc.constant(Number.NaN));
     fc.assert(
       fc.property(fc.constantFrom(...real), fc.nat(), junk, (message, at, value) => {

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { Membership } from '../src/index.ts';
 import { World } from './support/world.ts';
 
-describe('the watched list', () => {
-  it('can change at any time; known peers keep their history', () => {
+describe('the list of monitored peers', () => {
+  it('can change at any time, and known peers keep their state', () => {
     const world = new World(['a', 'b', 'c'], ['l1']);
     world.advance(1000);
     const a = world.running('a');
@@ -16,7 +16,7 @@ describe('the watched list', () => {
     expect(world.events('peer-lost').filter((pair) => pair.startsWith('a:'))).toEqual([]);
   });
 
-  it('drops what comes from strangers and over unknown links', () => {
+  it('filters out messages from unknown peers and over unknown links', () => {
     const world = new World(['a', 'b'], ['l1']);
     const a = world.running('a');
     const goodbye = { type: 'goodbye', incarnation: 9 } as const;
@@ -27,7 +27,7 @@ describe('the watched list', () => {
 });
 
 describe('the caller', () => {
-  it('can send a few bytes along with the heartbeats', () => {
+  it('can piggyback a small payload on the heartbeats', () => {
     const a = new Membership({ self: 'a', incarnation: 1 }, [{ name: 'b', links: ['l1'] }], () => 0, 0);
     const b = new Membership({ self: 'b', incarnation: 1 }, [{ name: 'a', links: ['l1'] }], () => 0, 0);
     a.setPiggyback({ term: 3 });
@@ -36,7 +36,7 @@ describe('the caller', () => {
     expect(b.takeOutputs().piggybacks).toEqual([{ from: 'a', value: { term: 3 } }]);
   });
 
-  it('sees a peer that was never there reported as lost after the timeout', () => {
+  it('sees a peer that never responded reported as lost after the timeout', () => {
     const world = new World(['a', 'b'], ['l1']);
     world.crash(world.machine('b'));
     world.advance(1001);
@@ -45,10 +45,10 @@ describe('the caller', () => {
   });
 });
 
-describe('a member to which most fall silent at once', () => {
+describe('a node that loses contact with many peers at once', () => {
   const NAMES = ['a', 'b', 'c', 'd', 'e'];
 
-  /** Times at which `a` gave up the members that it cannot hear any more; it still hears the others. */
+  /** Cuts off the `silent` peers and returns the milliseconds until `a` declares each of them lost. */
   function lostAfter(silent: readonly string[]): number[] {
     const world = new World(NAMES, ['l1']);
     world.advance(5000);
@@ -58,21 +58,21 @@ describe('a member to which most fall silent at once', () => {
     return lost.map(({ atMs }) => atMs - 5000);
   }
 
-  it('distrusts itself first: it waits twice as long', () => {
+  it('suspects its own network and doubles the timeout if most peers are affected', () => {
     const after = lostAfter(['b', 'c', 'd']);
     expect(after).toHaveLength(3);
     for (const ms of after) expect(ms).toBeGreaterThan(1500);
   });
 
-  it('does not wait longer for half of them', () => {
+  it('keeps the normal timeout if only half of its peers are affected', () => {
     const after = lostAfter(['b', 'c']);
     expect(after).toHaveLength(2);
     for (const ms of after) expect(ms).toBeLessThanOrEqual(1001);
   });
 });
 
-describe('how long a peer has been in contact without a break', () => {
-  it('counts from its return, and a short silence is none', () => {
+describe('the duration of uninterrupted contact with a peer', () => {
+  it('restarts when a lost peer returns, but not after a short gap', () => {
     const world = new World(['a', 'b'], ['l1']);
     const a = world.running('a');
     const silence = (ms: number) => {

@@ -1,13 +1,13 @@
-/** Says to one member that something happened which its roles have to look at. */
+/** Dirty flags that record whether the node's components need to be advanced again. */
 export class Attention {
-  /** The roles have not looked since. */
+  /** Whether something has changed since the components were last advanced. */
   wanted = true;
-  /** Something may be due earlier or later than before. A heartbeat alone changes nothing of that. */
+  /** Whether a deadline may have changed. A heartbeat alone does not change any. */
   timesMoved = true;
-  /** The roles know that this member may start something. */
+  /** Whether the components already know that this node has the authority to start resources. */
   knowsAuthority = false;
 
-  /** Wakes the roles if authority may begin with this lease: on an idle member nothing else does. */
+  /** Sets the dirty flag if this lease may give the node authority. On an idle node nothing else would set it. */
   leaseExtended(): void {
     this.timesMoved = true;
     if (!this.knowsAuthority) this.wanted = true;

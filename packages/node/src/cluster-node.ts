@@ -18,12 +18,12 @@ const NO_HOLDERS: NodeInspection['holders'] = new Map();
 const NOTHING_REMEMBERED: NodeInspection['remembered'] = new Map();
 
 /**
- * One whole cluster member, sans-I/O. Feed it inputs, carry out the outputs in order, and tick it no later than
- * `nextDeadlineMs()`. The same inputs give the same outputs, byte for byte.
+ * A complete cluster node, sans-I/O. Feed it inputs, carry out the outputs in order, and tick it no later than
+ * `nextDeadlineMs()`. The same inputs give the same outputs, byte for byte. If `step` throws, the process must exit.
  *
- * @throws AssertionFailure from `step` when an invariant is broken; the process must end
- * @throws HoldfastError MEMBER_TOO_OLD from `step` when the cluster works at a level this code cannot read; the same
- * @throws HoldfastError STORE_OUTDATED from `step` when the store is older than what the member has promised; the same
+ * @throws AssertionFailure from `step` when an invariant is broken
+ * @throws HoldfastError MEMBER_TOO_OLD from `step` when the cluster's feature level is too new for this version
+ * @throws HoldfastError STORE_OUTDATED from `step` when the store is older than state that the node has acknowledged
  */
 export class ClusterNode {
   readonly #options: NodeOptions;
@@ -33,9 +33,9 @@ export class ClusterNode {
   #running: RunningNode | undefined;
   #incarnation = 0;
   #boot: BootRecord = { bootId: '', since: 0 };
-  /** Does a slice of what has to be done before the member runs. */
+  /** Performs the next slice of startup work; set only while a large snapshot is being read. */
   #preparing: (() => void) | undefined;
-  /** A shutdown that came during the start: only the running node knows whether services may be active. */
+  /** A shutdown received during startup. Deferred because only the running node knows if services may be active. */
   #shutdown: NodeInput | undefined;
   #started = false;
   #nowMs = Number.NEGATIVE_INFINITY;
@@ -46,11 +46,11 @@ export class ClusterNode {
     this.#outbox = new Outbox(options.name, options.clusterUuid);
   }
 
-  /** Takes one input and returns what is to be done, in order. */
+  /** Processes one input and returns the outputs to carry out, in order. */
   step(input: NodeInput): readonly NodeOutput[] {
     if (this.#outbox.last) return [];
     this.#nowMs = Math.max(this.#nowMs, input.nowMs);
-    // Most inputs are messages, and say nothing of the wall clock.
+    // Most inputs are messages, which carry no wall-clock time.
     if (input.kind === 'message') this.#running?.handle(input, this.#nowMs, this.#nowMs + this.#wallOffsetMs);
     else this.#stepOther(input);
     return this.#outbox.take();
@@ -66,13 +66,13 @@ export class ClusterNode {
     else if (input.kind === 'shutdown') this.#shutdown ??= input;
   }
 
-  /** Time at which the next tick is due, on the clock of `nowMs`; Infinity when none is needed. */
+  /** Returns when the next tick is due, on the clock of `nowMs`, or Infinity if none is needed. */
   nextDeadlineMs(): number {
     if (this.#outbox.last) return NEVER;
     return this.#preparing ? this.#nowMs : (this.#running?.nextDeadlineMs() ?? NEVER);
   }
 
-  /** A view for checkers, metrics and tests. */
+  /** Returns a view of internal state for invariant checkers, metrics and tests. */
   inspect(): NodeInspection {
     if (this.#running) return this.#running.inspect();
     return {
@@ -94,37 +94,37 @@ export class ClusterNode {
     };
   }
 
-  /** Status that this member would answer now; undefined while it does not run. */
+  /** Returns this node's current status report, or undefined during startup. */
   status(): StatusReport | undefined {
     return this.#running?.status();
   }
 
-  /** The configuration as far as this member has applied it; undefined before it runs. */
+  /** Returns the configuration as applied on this node, or undefined during startup. */
   configuration(): RevisionedConfiguration | undefined {
     return this.#running?.configuration();
   }
 
-  /** Changes and deeds to machines, as far as this member has applied them. */
+  /** Returns the audit records of configuration changes and node actions, as applied on this node. */
   audits(): readonly AuditRecord[] {
     return this.#running?.audits() ?? [];
   }
 
-  /** Tokens with which people use the page, as far as this member has applied them. */
+  /** Returns the dashboard access tokens, as applied on this node. */
   pageTokens(): readonly PageToken[] {
     return this.#running?.pageTokens() ?? [];
   }
 
-  /** The authority that signs certificates of pages; undefined: this member knows of none. */
+  /** Returns the CA that signs dashboard certificates, or undefined if this node knows of none. */
   pageAuthority(): PageAuthority | undefined {
     return this.#running?.pageAuthority();
   }
 
-  /** The members, and who is in contact; nobody before this one runs. */
+  /** Returns the cluster's nodes and whether each is reachable. Empty during startup. */
   nodes(): readonly { readonly name: string; readonly online: boolean }[] {
     return this.#running?.nodes() ?? [];
   }
 
-  /** Transient attributes of a member, as far as this one has heard of them; empty while it does not run itself. */
+  /** Returns a node's transient attributes as known to this node. Empty during startup. */
   attributesOf(node: string): Readonly<Record<string, string>> {
     return this.#running?.attributesOf(node) ?? {};
   }
@@ -146,7 +146,7 @@ export class ClusterNode {
     this.#outbox.life = this.#options.lifeId;
     const lives = withLife(stored.records.get(LIVES_KEY), [this.#incarnation, this.#options.lifeId]);
     this.#boot = bootRecord(stored.records.get(BOOT_KEY), this.#options.bootId, this.#incarnation);
-    // Rule 3: nobody hears of this life before it is on disk.
+    // Rule 3: the new incarnation is on disk before any peer learns of it.
     const batch: readonly StoreOperation[] = [
       { op: 'put', key: INCARNATION_KEY, value: this.#incarnation },
       { op: 'put', key: LIVES_KEY, value: lives },
@@ -159,7 +159,7 @@ export class ClusterNode {
     });
   }
 
-  /** A large snapshot is read slice by slice, one with each tick; the member is not there before. */
+  /** Reads a large snapshot one slice per tick. The node starts running only after the last slice. */
   #prepare(
     stored: StoredState,
     first: FirstRecord,
@@ -175,7 +175,9 @@ export class ClusterNode {
     };
   }
 
-  /** Rule 16: a lost vote. Only an empty store and a new identity help. */
+  /**
+   * Returns the error for a rolled-back store. The node must rejoin with an empty store and a new identity (rule 16).
+   */
   #outdated(problem: string): HoldfastError {
     return new HoldfastError('STORE_OUTDATED', { node: this.#options.name, problem });
   }

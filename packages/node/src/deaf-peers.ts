@@ -1,12 +1,12 @@
 import type { Membership } from '@holdfast/membership';
 
 /**
- * A peer counts as deaf for so long after it was last found so. A way that loses only what is large works again for a
- * moment each time that it is connected anew. Milliseconds.
+ * How long a peer stays marked after one-way contact was last seen, in milliseconds. A path that drops only large
+ * packets works briefly after each reconnect.
  */
 const KEPT_MS = 60_000;
 
-/** Peers that are heard and do not hear this member: they are not dead, the network between loses something. */
+/** Tracks peers whose messages arrive but that do not receive this node's: a network fault, not a dead node. */
 export class DeafPeers {
   readonly #self: string;
   readonly #untilMs = new Map<string, number>();
@@ -15,17 +15,17 @@ export class DeafPeers {
     this.#self = self;
   }
 
-  /** Looks at a peer with which this member has just lost contact. */
+  /** Checks for one-way connectivity to a peer with which this node has just lost contact. */
   look(membership: Membership, name: string, nowMs: number, detectionMs: number): void {
     const heardMs = membership.peer(name)?.lastHeardMs ?? Number.NEGATIVE_INFINITY;
     const isHeard = nowMs - heardMs < detectionMs / 2;
     const contactMs = membership.contactMs(name);
-    // A life that has just begun, of either, had no time to hear anything.
+    // Require earlier two-way contact: if either node has just started, it has had no time to receive anything.
     if (isHeard && Number.isFinite(contactMs) && heardMs - contactMs >= detectionMs / 2)
       this.#untilMs.set(name, nowMs + KEPT_MS);
   }
 
-  /** The trouble of the network, and its likely cause; undefined: this peer is not deaf, as far as is known. */
+  /** Describes the network fault and its likely cause. Returns undefined if none is known for this peer. */
   problem(name: string, nowMs: number): string | undefined {
     if (nowMs >= (this.#untilMs.get(name) ?? Number.NEGATIVE_INFINITY)) return undefined;
     return (

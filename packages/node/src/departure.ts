@@ -4,18 +4,18 @@ import { endingTimeMs } from './member/ending-time.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
 
-/** Least time that a member has to leave when the whole cluster stops. Milliseconds. */
+/** Minimum time that a node is given to leave when the whole cluster stops, in milliseconds. */
 const STOP_ALL_MS = 60_000;
 
-/** Drives the end of this incarnation: a shutdown, a proof against it in the log, or a shutdown that timed out. */
+/** Drives the daemon to its exit: on shutdown, on shutdown timeout, or when the log shows it as fenced. */
 export class Departure {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
-  /** This name had newer lives under another identity: remember that and start again. */
+  /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had reached a higher one. */
   readonly #raiseIncarnation: (to: number) => void;
   #raising = false;
   #deadlineMs = NEVER;
-  /** The same with the time that the services here may take to stop. */
+  /** The shutdown deadline extended by the stop timeouts of the local resources. */
   #limitMs = NEVER;
   #waitsForOthers = false;
 
@@ -26,12 +26,12 @@ export class Departure {
   }
 
   /**
-   * Leaves as soon as the leader has moved everything away, and by itself when that takes too long: the time given, and
-   * with services that are still active as much more as their own stop timeouts add up to.
+   * Starts a shutdown. The node leaves once the leader has moved its resources away, or exits on its own after
+   * `timeoutMs` plus the sum of the stop timeouts of the resources that are still active.
    */
   begin(timeoutMs: number): void {
     if (!this.#context.lifecycle.send('leave')) return;
-    // A node that may run services waits to be admitted: only a leader can have them stopped in order.
+    // A node that may be running services waits to be admitted, because only a leader can stop them in order.
     if (this.#member.admitted || this.#member.mayRunServices) this.#leaveWithin(timeoutMs);
     else this.exit(true, 'it was no active member');
   }
@@ -41,10 +41,7 @@ export class Departure {
     this.#limitMs = this.#deadlineMs + this.#member.stopsMs;
   }
 
-  /**
-   * Acts on the log's record of this member: raises an incarnation that is too low, and ends a life that was fenced or
-   * left.
-   */
+  /** Acts on this node's record in the log: raises an incarnation that is too low, and exits if fenced or left. */
   watchOwnRecord(): void {
     const { record } = this.#member;
     const { incarnation, options } = this.#context;
@@ -59,13 +56,13 @@ export class Departure {
     }
   }
 
-  /** The log says that this incarnation has left. No leader counts on its watchdog after that entry. */
+  /** Exits because the log records that this incarnation has left. No leader relies on its watchdog after that. */
   released(): void {
     if (!this.#context.outbox.last) this.#member.releaseWatchdog();
     this.exit(true, 'left the cluster');
   }
 
-  /** `fence-reaction`: `stop` ends the services and then the daemon, `panic` the machine. */
+  /** Applies `fence-reaction`: `stop` stops the services and then the daemon, `panic` resets the host. */
   #endFenced(): void {
     const { outbox, replica, lifecycle } = this.#context;
     if (lifecycle.state !== 'fenced' && lifecycle.send('fenced'))
@@ -94,7 +91,7 @@ export class Departure {
     this.exit(false, 'it could not leave cleanly in time');
   }
 
-  /** The sum of the stop timeouts of the resources that may still be active on any node. Milliseconds. */
+  /** Returns the sum of the stop timeouts of the resources that may be active on any node, in milliseconds. */
   #stopsOfClusterMs(): number {
     const { facts, state } = this.#context.replica;
     let sumMs = 0;
@@ -108,8 +105,8 @@ export class Departure {
   }
 
   /**
-   * True if the whole cluster stops, nothing is active here, and the voters that have not exited are no majority. The
-   * mere lack of a leader is not enough: the next one would find this node missing, and fence it.
+   * Returns true if the whole cluster is stopping, nothing is active here, and the remaining voters are no majority.
+   * Having no leader is not enough, because the next leader would find this node missing and fence it.
    */
   #isLeftOver(): boolean {
     const { replica, lifecycle, membership } = this.#context;

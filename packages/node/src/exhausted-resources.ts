@@ -1,13 +1,13 @@
 import { INFINITY_SCORE } from '@holdfast/model';
 import { FAILURE_SOURCES, type PolicyResult } from '@holdfast/policy-engine';
 
-/** A copy that could not be stopped is no matter of trying again. */
+/** The ban source for a failed stop, which is never retried automatically. */
 const UNSTOPPED = 'stop failed';
 
 /**
- * Resources that are to run and are left with no place, because each node that may run them has seen them fail, with
- * those nodes. Nodes that are down, or that something else forbids, do not count: a group member may run only where the
- * rest of its group is.
+ * Returns the resources that should run but have failed on every eligible node, each with those nodes. Nodes that are
+ * down or banned for another reason are not eligible: a group member, for example, may run only with the rest of its
+ * group.
  */
 export function exhaustedResources({ state, explanation }: PolicyResult): Record<string, string[]> {
   const unplaced = explanation.filter(({ nodes }) => !nodes.some(({ chosen }) => chosen));

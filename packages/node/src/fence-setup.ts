@@ -31,7 +31,7 @@ export class FenceSetup {
     this.#agents = agents;
   }
 
-  /** The devices that are not disabled. The array stays the same object until they may have changed. */
+  /** The fence devices that are not disabled. The same array is returned until they may have changed. */
   get devices(): readonly FenceDevice[] {
     const { configuration } = this.#replica.state.configuration;
     const { version, traitsOf } = this.#agents;
@@ -45,7 +45,7 @@ export class FenceSetup {
     return this.#devices;
   }
 
-  /** True if devices exist and fencing is not switched off. */
+  /** Whether fence devices exist and fencing is enabled. */
   get enabled(): boolean {
     return this.#replica.facts.value('fencing-enabled') && this.devices.length > 0;
   }
@@ -55,13 +55,13 @@ export class FenceSetup {
     return /^(off|poweroff)$/.test(this.#replica.facts.option('fencing-action') ?? '') ? 'off' : 'reboot';
   }
 
-  /** Hands an order to a queue. Returns false if one about that node is under way, or must wait after a failure. */
+  /** Queues a fencing order. Returns false if one for that node is in progress or in backoff after a failure. */
   request(queue: FenceDesk, order: FenceOrder, nowMs: number, lifecycle?: FenceLifecycle): boolean {
     this.configure(queue);
     return queue.request(order, this.#attributesOf(order.target), nowMs, lifecycle);
   }
 
-  /** The devices that an order would use, level by level. */
+  /** Returns the devices that an order would use, by fencing level. */
   levelsOf(
     queue: FenceDesk,
     target: string,
@@ -71,12 +71,12 @@ export class FenceSetup {
     return queue.levelsOf({ target, action, attributes: this.#attributesOf(target) });
   }
 
-  /** Brings a queue up to date with the configuration. */
+  /** Updates a fencing queue with the current devices and topology. */
   configure(queue: FenceDesk): void {
     queue.configure(this.devices, this.#replica.state.configuration.configuration.fencingTopology);
   }
 
-  /** Permanent attributes only, as in Pacemaker. */
+  /** Returns the target's permanent node attributes. As in Pacemaker, transient ones do not select a level. */
   #attributesOf(target: string): ReadonlyMap<string, string> {
     const { nodes } = this.#replica.state.configuration.configuration;
     const blockById = (id: string) =>
@@ -99,7 +99,7 @@ function hasSameDevices(one: Configuration, other: Configuration): boolean {
   );
 }
 
-/** The command that has a node make one attempt. */
+/** Builds the command that makes a node execute one fencing attempt. */
 export function fenceCommand(
   { device, proves, targetCheck, ...attempt }: FenceAttempt,
   term: number,
@@ -123,7 +123,7 @@ export function fenceCommand(
   };
 }
 
-/** The run of the fence agent that carries out a command. */
+/** Builds the fence agent invocation for a command. */
 export function fenceRun(command: FenceCommand, runId: number): FenceRun {
   const { agent, action, target, targetName, targetArgument, targetCheck, checkAction } = command;
   return {

@@ -1,4 +1,4 @@
-/** @holdfast/node: one whole cluster member, sans-I/O. See README.md. */
+/** @holdfast/node: a complete cluster node, sans-I/O. See README.md. */
 
 export { type StoreReply, type StoreRequest, witnessExchange } from './authority/witness-protocol.ts';
 export { ClusterNode } from './cluster-node.ts';

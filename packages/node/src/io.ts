@@ -15,11 +15,11 @@ import type { ApiRequest, ApiResponse, AuditRecord, LostService, ReasonParts } f
 import type { RememberedPeer } from './lives/peer-memory.ts';
 
 /**
- * Inputs and outputs of one cluster member. `ClusterNode.step(input)` returns outputs in the order in which they must be
- * carried out. Nothing here performs I/O: the daemon and the simulator do.
+ * An input to a cluster node. `ClusterNode.step(input)` returns outputs in the order in which they must be carried out.
+ * This package performs no I/O; the daemon and the simulator do.
  *
- * `nowMs` is a monotonic clock of this process; it never goes back. `wallMs` is epoch time, used only for what people
- * read and for time rules, never for safety.
+ * `nowMs` is the monotonic clock of this process. `wallMs` is epoch time, used only for display and for date rules,
+ * never for safety.
  */
 export type NodeInput =
   | { readonly kind: 'start'; readonly nowMs: number; readonly wallMs: number; readonly stored: StoredState }
@@ -47,7 +47,7 @@ export type NodeInput =
       readonly wallMs: number;
       readonly result: AgentResult;
     }
-  /** A process of a resource on this host has ended. That proves nothing, but is worth a monitor. */
+  /** A local process of a resource has exited. This does not prove a failure, but triggers a monitor. */
   | {
       readonly kind: 'processEnded';
       readonly nowMs: number;
@@ -67,7 +67,7 @@ export type NodeInput =
       readonly token: number;
       readonly result: PolicyAnswer;
     }
-  /** Answer to `foresee`. */
+  /** The result of a `foresee` output. */
   | {
       readonly kind: 'foreseen';
       readonly nowMs: number;
@@ -82,7 +82,7 @@ export type NodeInput =
       readonly request: ApiRequest;
     }
   | { readonly kind: 'watchdog'; readonly nowMs: number; readonly armedTimeoutMs: number | null }
-  /** The store of witness objects has answered, or has not in time. */
+  /** The object store has responded to a witness object request, or the request has timed out. */
   | {
       readonly kind: 'witnessObject';
       readonly nowMs: number;
@@ -94,9 +94,9 @@ export type NodeInput =
   /** SIGTERM: leave cleanly within the time given. */
   | { readonly kind: 'shutdown'; readonly nowMs: number; readonly timeoutMs: number };
 
-/** One thing that a step wants done outside of the node. */
+/** A side effect that a step asks the caller to perform. */
 export type NodeOutput =
-  /** Everything this step has for one peer on one link comes as one envelope. Without `link`: the best link. */
+  /** One envelope with all of this step's messages for a peer and link. Without `link`, the best link is used. */
   | { readonly kind: 'send'; readonly to: string; readonly link?: number; readonly message: unknown }
   | { readonly kind: 'gossip'; readonly topic: string; readonly payload: unknown }
   /** Write and fsync, then feed back `persisted` with the token. Batches complete in order. */
@@ -106,11 +106,12 @@ export type NodeOutput =
   | { readonly kind: 'runFence'; readonly run: FenceRun }
   | { readonly kind: 'cancelFence'; readonly runId: number }
   | { readonly kind: 'compute'; readonly token: number; readonly input: ClusterInformation }
-  /** This member may lead soon: the policy engine is to be at hand, and know this. There is no answer. */
+  /** Warms up the policy engine with this input because this node may soon be the leader. There is no response. */
   | { readonly kind: 'prepare'; readonly input: ClusterInformation }
   /**
-   * Asks for what would run nowhere once this cluster has settled, when nothing urgent is to be computed. Nobody waits
-   * for the answer, `foreseen`, and nothing is decided by it. `lost`: what may still be on that node does not count.
+   * Requests a low-priority forecast of the resources that would run nowhere once this cluster state has settled.
+   * Nothing waits for the result (`foreseen`) or bases a decision on it. Instances that may remain on the node `lost`
+   * do not count.
    */
   | {
       readonly kind: 'foresee';
@@ -124,52 +125,52 @@ export type NodeOutput =
   /** The admission list changed. */
   | { readonly kind: 'peers'; readonly peers: readonly TransportPeer[] }
   | { readonly kind: 'log'; readonly record: LogRecord }
-  /** A change of the configuration was applied here for the first time: for who keeps versions. */
+  /** A configuration change was applied on this node for the first time. Used for the version history. */
   | { readonly kind: 'configured'; readonly change: CommittedChange }
-  /** The computation with this token became a transition with something to do: its input is worth keeping. */
+  /** The computation with this token produced a non-empty transition, so its input should be saved. */
   | { readonly kind: 'keepInput'; readonly token: number; readonly transition: string }
   /**
-   * End this life: a clean leave is complete, or this member must not go on. `again`: nothing is wrong, and the next life
-   * may begin at once.
+   * Exit the daemon: the node has left cleanly or must not continue. With `again`, nothing is wrong and the daemon may
+   * restart immediately.
    */
   | { readonly kind: 'exit'; readonly clean: boolean; readonly reason: string; readonly again?: true };
 
-/** A question to the store of witness objects (rule 19). Answered in any case, within some seconds. */
+/** A request about a witness object (rule 19). It always gets a response within seconds. */
 export interface ObjectQuestion {
   /**
    * - `prepare`: creates the markers, before a voter list names the object.
-   * - `create`: tries to win the tie for this member.
-   * - `look`: reports who has claimed the object, if anybody.
-   * - `keep`: restores an object that this member has won.
-   * - `try`: tests the store. Some ignore the condition of a create, or do not apply it atomically.
+   * - `create`: tries to win the tie for this node.
+   * - `look`: reports which node has claimed the object, if any.
+   * - `keep`: restores an object that this node has won.
+   * - `try`: tests the object store. Some ignore the condition of a create, or do not apply it atomically.
    */
   readonly action: 'prepare' | 'create' | 'look' | 'keep' | 'try';
   readonly object: WitnessObject;
-  /** Credentials of the store; empty: none. */
+  /** Credentials for the object store; empty strings if there are none. */
   readonly settings: { readonly keyId: string; readonly secret: string };
 }
 
-/** Exactly one of both, unless the object does not exist. */
+/** The result of a witness object request. Has either `owner` or `problem`, unless the object does not exist. */
 export interface ObjectAnswer {
-  /** Member that has created it. */
+  /** The node that created the witness object. */
   readonly owner?: string;
-  /** Why the store cannot be counted on, in words for people. */
+  /** Human-readable reason why the object store cannot be relied on. */
   readonly problem?: string;
-  /** The store has failed its trial; asking again would not help. */
+  /** Set if the object store failed its test. A retry would not help. */
   readonly unsafe?: true;
-  /** The store has lost the object or one of its markers. */
+  /** Set if the object store has lost the witness object or one of its markers. */
   readonly vanished?: true;
 }
 
-/** A change of the configuration with what it changed. */
+/** A committed configuration change, with the configuration before and after it. */
 export interface CommittedChange {
-  /** Of the log entry. */
+  /** Index of the log entry. */
   readonly index: number;
   readonly before: RevisionedConfiguration;
   readonly after: RevisionedConfiguration;
-  /** JSON of the ConfigurationChange, where the entry has it as one piece. */
+  /** The `ConfigurationChange` as JSON, if the entry contains it in one piece. */
   readonly change?: unknown;
-  /** It came in parts, or replaced much at once. */
+  /** Whether the change was staged in parts or replaced much of the configuration at once. */
   readonly isLarge: boolean;
   /** Audit records of the entry. */
   readonly records: readonly AuditRecord[];
@@ -190,64 +191,60 @@ export interface PolicyAnswer {
   readonly awaitedTickets?: Readonly<Record<string, TicketNeed>>;
   /** Instances of globally-unique clones. Default: none. */
   readonly uniqueInstances?: readonly string[];
-  /** Moves and restarts of resources that go on until machines are fenced, by resource. Default: none. */
+  /** Moves and restarts that are postponed until nodes have been fenced, by resource. Default: none. */
   readonly postponed?: Readonly<Record<string, PostponedMove>>;
-  /** State of every copy of every primitive, as the engine found it. */
+  /** State of every instance of every primitive, as the policy engine determined it. */
   readonly instances: readonly InstanceState[];
-  /** Standing of every node, as the engine found it. */
+  /** State of every node, as the policy engine determined it. */
   readonly nodes: readonly NodeStanding[];
-  /** Fence devices and the nodes that location rules keep them from. Default: none. */
+  /** Per fence device, the nodes from which location constraints ban it. Default: none. */
   readonly fenceBans?: Readonly<Record<string, readonly string[]>>;
-  /** Why nodes are to be fenced, by node. Default: none is. */
+  /** The reason for fencing, per node to be fenced. Default: none. */
   readonly fenceReasons?: Readonly<Record<string, string>>;
-  /** Resources that are to run, and have failed on every node that may run them. Default: none. */
+  /** Resources that should run but have failed on every eligible node, with those nodes. Default: none. */
   readonly exhausted?: Readonly<Record<string, readonly string[]>>;
-  /**
-   * Parts of the configuration that the engine did not take as written: limits, things without effect. Default: none.
-   */
+  /** Warnings about configuration that the policy engine limited or ignored. Default: none. */
   readonly warnings?: readonly string[];
-  /** Explanation as data, kept with the transition. */
+  /** Structured explanation of the decisions, retained with the transition. */
   readonly explanation: unknown;
   /** Set when the engine refused the input; then the graph is empty. */
   readonly error?: string;
 }
 
-/** A move or restart of a resource that runs well, in words, and the members that have to be fenced before. */
+/** A postponed move or restart of a healthy resource: its description, and the nodes to be fenced first. */
 export interface PostponedMove {
   readonly plan: string;
   readonly fencing: readonly string[];
 }
 
-/** Fixed facts of one member, from its local configuration. Times in milliseconds. */
+/** Static settings of one node, from its local configuration. Times are in milliseconds. */
 export interface NodeOptions {
   readonly name: string;
   readonly clusterUuid: string;
   readonly clusterName: string;
   readonly peerId: string;
-  /** Own addresses, index = link number. */
+  /** This node's addresses, indexed by link number. */
   readonly addresses: readonly string[];
   /** Default 200. */
   readonly heartbeatIntervalMs: number;
-  /** Silence on all links after which a member is lost. Default 1000. */
+  /** How long a node must be silent on all links to count as lost. Default 1000. */
   readonly detectionTimeoutMs: number;
-  /** Local time at an epoch time in milliseconds, as seconds ahead of UTC. Default: 0 */
+  /** Returns the local time zone's offset at an epoch time (ms), in seconds ahead of UTC. Default: 0 */
   readonly utcOffsetSeconds?: (wallMs: number) => number;
-  /** Seed of the node's own random draws (election timeouts); the daemon passes real entropy. */
+  /** Seed of the node's random number generator (election timeouts). The daemon passes real entropy. */
   readonly randomSeed: number;
-  /** Default 0: twice the number of processor cores, as told by the daemon in `cores`. */
+  /** Limit on concurrent actions. The default, 0, means twice `cores`. */
   readonly maxParallelActions: number;
   readonly cores: number;
-  /** Newest feature level this member speaks; given in tests of mixed versions. @default FEATURE_LEVEL */
+  /** Highest feature level that this node supports. Set in mixed-version tests. @default FEATURE_LEVEL */
   readonly featureLevel?: number;
-  /** Changes with each boot of the machine; empty when the host cannot tell. What is `transient` ends with it. */
+  /** Changes with each boot of the host; empty if unavailable. Transient state is discarded when it changes. */
   readonly bootId: string;
-  /** Random name of this life, never used before: tells a restored store from the one it was copied from (rule 16). */
+  /** Unique random id of this incarnation. Distinguishes a restored store from its original (rule 16). */
   readonly lifeId: string;
 }
 
-/**
- * A view into one member for checkers, metrics and tests: `ClusterNode.inspect()`. Cheap; called often by the simulator.
- */
+/** The result of `ClusterNode.inspect()`, for checkers, metrics and tests. Cheap, as the simulator calls it often. */
 export interface NodeInspection {
   readonly name: string;
   readonly incarnation: number;
@@ -256,21 +253,19 @@ export interface NodeInspection {
   readonly leader: string | null;
   readonly commitIndex: number;
   readonly appliedIndex: number;
-  /** The level the cluster works at: nothing that only a newer one can read may be produced (S14). */
+  /** The cluster's feature level. Nothing may be produced that needs a higher level to read (S14). */
   readonly featureLevel: number;
   /** Hash of the replicated state at `appliedIndex` (S5). */
   readonly stateHash: string;
-  /** Rule 6 and the lease of rule 5: may this member execute new starts now? */
+  /** Whether this node may start resources now (rule 6 and the lease of rule 5). */
   readonly authority: boolean;
-  /** Exclusive instances -> holders the replicated state still counts as possible (node and incarnation). */
+  /** Per exclusive instance, the nodes and incarnations that may be running it according to the log. */
   readonly holders: ReadonlyMap<string, readonly { readonly node: string; readonly incarnation: number }[]>;
   readonly voters: readonly string[];
-  /**
-   * True once that list is known to be committed: until then every decision needs a majority of the one before, too.
-   */
+  /** Whether `voters` is known to be committed. Until then decisions also need a majority of the previous list. */
   readonly votersCommitted: boolean;
-  /** Promises on this member's disk that others may count on; undefined while they are changing. */
+  /** Durable state (term, vote, acknowledged index) that peers may rely on; undefined while it is being written. */
   readonly pledge: Pledge | undefined;
-  /** The other members' lives and promises, as this member's disk has them (rule 16). */
+  /** The incarnations and durable state of the peers, as recorded in this node's store (rule 16). */
   readonly remembered: ReadonlyMap<string, RememberedPeer>;
 }

@@ -3,20 +3,20 @@ import type { MemberContact, RosterAsk, RosterNews } from '@holdfast/protocol';
 import type { FirstRecord } from './first-record.ts';
 import type { NodeContext } from './node-context.ts';
 
-/** A member that has known no leader for so many detection times asks one after the other who the members are. */
+/** Detection timeouts without a leader after which a node asks its peers, in turn, for their member list. */
 const ASK_AFTER = 3;
 
 /**
- * Keeps those who are watched and admitted in step with the member list in the log. A member whose log lies behind may
- * know a machine only that others have replaced since; what it lacks may lie with the new one, to which it would not
- * speak. So it believes those whom it does know who has which name, until its own log has come so far.
+ * Keeps the monitored and allowed peers in sync with the member list in the log. A node whose log is behind may know
+ * only a peer that has since been replaced, and would reject the replacement that has the missing entries. It therefore
+ * accepts a newer list from a peer that it does know, until its own log has caught up.
  */
 export class MemberList {
   readonly #context: NodeContext;
   readonly #first: FirstRecord;
-  /** Every name that was on the list, with its newest identity. */
+  /** The newest peer id of every name that has been on the list. */
   readonly #identities = new Map<string, string>();
-  /** News of another member about the list; void once the own log has come to that index. */
+  /** A newer member list received from a peer. Dropped once the local log reaches its index. */
   #told: RosterNews | undefined;
   #version = -1;
   #others: ReadonlyMap<string, MemberContact> = new Map();
@@ -28,7 +28,7 @@ export class MemberList {
     this.#first = first;
   }
 
-  /** Identity of a member; undefined for a name that is on no list known here. */
+  /** Returns a node's peer id, or undefined if the name is not on the list in use. */
   peerIdOf(name: string): string | undefined {
     return this.#others.get(name)?.peerId;
   }
@@ -38,8 +38,8 @@ export class MemberList {
   }
 
   /**
-   * True while a name's present identity is not in the own log yet. It may lead, but the votes that the log gives this
-   * name are not its own: its word in support of this member counts for nothing.
+   * Returns true while a name's current identity is not in the local log yet. That node may be the leader, but the vote
+   * that the log gives its name is not its own, so its support for this node does not count.
    */
   isHearsay(name: string): boolean {
     return this.#others.get(name)?.peerId !== this.#context.replica.state.members.get(name)?.peerId;
@@ -52,7 +52,7 @@ export class MemberList {
     );
   }
 
-  /** Asks the others for their list when no leader has been heard for long. */
+  /** Requests the member list from a peer when there has been no leader for a while. */
   advance(): void {
     const { replica, nowMs, timing, outbox } = this.#context;
     if (replica.consensus.leader !== undefined) this.#askAtMs = NEVER;
@@ -68,7 +68,7 @@ export class MemberList {
     return this.#askAtMs;
   }
 
-  /** Somebody's log may lie behind. */
+  /** Sends the member list to a peer whose log is behind this node's. */
   asked(from: string, { index }: RosterAsk): void {
     const { replica, outbox } = this.#context;
     if (replica.appliedIndex <= index || !this.#isCaughtUp) return;
@@ -83,13 +83,13 @@ export class MemberList {
   answered(news: RosterNews): void {
     const { replica, options } = this.#context;
     if (news.index <= Math.max(replica.appliedIndex, this.#told?.index ?? 0)) return;
-    // A machine whose name has another owner by now is none of them any more.
+    // Ignore a list in which this node's name belongs to another identity, because this node was replaced.
     if (news.members.find(({ name }) => name === options.name)?.peerId !== options.peerId) return;
     this.#told = news;
     this.#version = -1;
   }
 
-  /** Follows the list. Returns the names that now belong to another machine. */
+  /** Applies the newest member list. Returns the names that now belong to another identity. */
   follow(): ReadonlySet<string> {
     const { replica, membership, nowMs, options, outbox } = this.#context;
     const { state } = replica;
@@ -134,16 +134,13 @@ export class MemberList {
     return renewed;
   }
 
-  /** The newest list known here: told by a member, from the log, or given at the joining of this machine. */
+  /** Returns the newest known list: from a peer, from the log, or the one received when this node joined. */
   #newest(): readonly MemberContact[] {
     if (this.#told) return this.#told.members;
     return this.#isCaughtUp ? [...this.#context.replica.state.members.values()] : this.#first.members;
   }
 
-  /**
-   * True once the log has come to the joining of this very machine. Before that the list given to it when it joined is
-   * the newer one.
-   */
+  /** Whether the log has reached this node's own join. Until then, the list received on joining is newer. */
   get #isCaughtUp(): boolean {
     const { replica, options } = this.#context;
     return replica.state.members.get(options.name)?.peerId === options.peerId;

@@ -6,7 +6,7 @@ import type { LeaderSeat } from './leader/leader-seat.ts';
 import type { LifeCheck } from './lives/life-check.ts';
 import type { NodeContext } from './node-context.ts';
 
-/** Those who are told what membership found out. */
+/** The components that consume membership events or piggyback on heartbeats. */
 export interface MembershipAudience {
   readonly leases: LeaseDesk;
   readonly suspicion: LeaderSuspicion;
@@ -20,7 +20,7 @@ const CONTACT_LOST: ReadonlySet<MembershipEvent['type']> = new Set([
   'link-down',
 ]);
 
-/** Sends the heartbeats of membership, leases along with them, and passes its events on. */
+/** Sends the membership layer's heartbeats with piggybacked lease messages, and dispatches its events. */
 export class MembershipFollower {
   readonly #context: NodeContext;
   readonly #audience: MembershipAudience;

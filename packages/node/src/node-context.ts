@@ -15,20 +15,20 @@ import type { HandsOff } from './replicated/hands-off.ts';
 import type { Replica } from './replicated/replica.ts';
 import type { Timing } from './timing.ts';
 
-/** State that the parts of one running member share. Clock values are those of the input being handled. */
+/** State shared by the components of a running node. The clock values are those of the current input. */
 export interface NodeContext {
   readonly options: NodeOptions;
   readonly timing: Timing;
   readonly outbox: Outbox;
   readonly replica: Replica;
   readonly membership: Membership;
-  /** Seeded draw in [0, 1). */
+  /** Returns a seeded random number in [0, 1). */
   readonly random: () => number;
-  /** This life of this member. */
+  /** The current incarnation of this node. */
   readonly incarnation: number;
-  /** Abilities of the fence agents in use. */
+  /** Capabilities of the fence agents in use. */
   readonly fenceAgents: FenceAgentKnowledge;
-  /** Runs of fence agents on this host that the log does not know yet. */
+  /** Fence agent runs on this host that the log does not record yet. */
   readonly fenceNotes: FenceNotes;
   readonly fenceSetup: FenceSetup;
   readonly lifecycle: Lifecycle;
@@ -38,9 +38,9 @@ export interface NodeContext {
   readonly deafPeers: DeafPeers;
   readonly witnessObjects: WitnessObjects;
   readonly wonObjects: WonObjects;
-  /** Standing of this member without a majority. */
+  /** This node's state while it has no quorum. */
   readonly tie: TieStanding;
   nowMs: number;
-  /** Epoch milliseconds; for people and time rules only. */
+  /** Epoch milliseconds; used only for display and date rules. */
   wallMs: number;
 }

@@ -4,7 +4,7 @@ import type { LifeCheck } from './lives/life-check.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
 
-/** A live view into a running member: each property is read when it is asked for, so that looking costs nothing. */
+/** A live view of a running node. Properties are read on access, so obtaining the view costs nothing. */
 export class NodeView implements NodeInspection {
   readonly #context: NodeContext;
   readonly #member: LocalMember;

@@ -2,7 +2,7 @@ import type { LogLevel } from '@holdfast/ports';
 import type { Envelope, FieldsOf, PeerMessage } from '@holdfast/protocol';
 import type { NodeOutput } from './io.ts';
 
-/** An output that may still get more parts in this step. */
+/** An envelope to which more messages may be added in this step. */
 interface Draft {
   readonly kind: 'send';
   readonly to: string;
@@ -12,21 +12,21 @@ interface Draft {
 
 const NOTHING: readonly NodeOutput[] = [];
 
-/** Collects what one step wants done; messages to one peer on one link become one envelope. */
+/** Collects the outputs of one step. Messages to the same peer on the same link share one envelope. */
 export class Outbox {
   #outputs: NodeOutput[] = [];
   #drafts: Draft[] = [];
   readonly #along = new Map<string, PeerMessage>();
   readonly #self: string;
   readonly #cluster: string;
-  /** Messages a member sends to itself (leader and member roles of one node). */
+  /** Messages that the node sends to itself, between its leader and member roles. */
   readonly loopback: PeerMessage[] = [];
-  /** Number of the step that is being taken. */
+  /** Number of the current step. */
   step = 0;
   incarnation = 0;
-  /** Random name of that life. */
+  /** Random id of the current incarnation. */
   life = '';
-  /** Comes after everything else, envelopes included: the end of the process. */
+  /** The `exit` output, which comes after all others, including the envelopes. */
   last: NodeOutput | undefined;
 
   constructor(self: string, cluster: string) {
@@ -38,12 +38,12 @@ export class Outbox {
     this.#outputs.push(output);
   }
 
-  /** Events that the cluster's history is made of have typed fields: EventFields. */
+  /** Emits a log record. Events that make up the cluster history have typed fields (`EventFields`). */
   log<Name extends string>(level: LogLevel, event: Name, message: string, fields: FieldsOf<Name>): void {
     this.#outputs.push({ kind: 'log', record: { level, event, message, fields } });
   }
 
-  /** Sends on the given link, or on the best one. To itself: delivered within this step. */
+  /** Sends a message on the given link, or on the best one. A message to this node is delivered within the step. */
   send(to: string, part: PeerMessage, link?: number): void {
     if (to === this.#self) {
       this.loopback.push(part);
@@ -55,7 +55,7 @@ export class Outbox {
       this.send(to, before, link);
     }
     const drafts = this.#drafts;
-    // From the newest: what goes to one member mostly comes in a row.
+    // Search from the newest, because messages to one peer are usually consecutive.
     for (let at = drafts.length - 1; at >= 0; at--) {
       const draft = drafts[at] as Draft;
       if (draft.to === to && (draft.link === link || this.singleLink.has(to))) {
@@ -70,34 +70,34 @@ export class Outbox {
   }
 
   /**
-   * Goes along with the next message to that member, before it; a newer one takes its place. For what costs nothing
-   * when it is late or lost, but has to be there before anything that follows it.
+   * Piggybacks a message ahead of the next one to that peer, replacing any that is still waiting. For messages that may
+   * be late or lost, but must not arrive after later ones.
    */
   sendAlong(to: string, part: PeerMessage): void {
     this.#along.set(to, part);
   }
 
-  /** Sends at once what waits for company. */
+  /** Sends all waiting piggyback messages immediately. */
   flushAlong(): void {
     const waiting = [...this.#along];
     this.#along.clear();
     for (const [to, part] of waiting) this.send(to, part);
   }
 
-  /** Nothing that waits for company is sent any more. */
+  /** Discards all waiting piggyback messages. */
   dropAlong(): void {
     this.#along.clear();
   }
 
-  /** Members reached by one link only: what has no link of its own may share the envelope of that link. */
+  /** Peers with only one link. All messages to such a peer share one envelope, whether or not they name the link. */
   readonly singleLink = new Set<string>();
 
-  /** This step has something to send to another member. */
+  /** Whether this step has a message for another node. */
   get hasMessages(): boolean {
     return this.#drafts.length > 0;
   }
 
-  /** Everything of this step, in order; envelopes last, after what must be durable or known before them. */
+  /** Returns the step's outputs in order. Envelopes come last, after the outputs that must take effect before them. */
   take(): readonly NodeOutput[] {
     this.step++;
     const outputs = this.#outputs;

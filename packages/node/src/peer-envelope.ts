@@ -4,9 +4,9 @@ import { HoldfastError } from '@holdfast/model';
 import { decodeEnvelope, type Envelope } from '@holdfast/protocol';
 
 /**
- * Reads a frame and checks all of it, the bodies of the cores' messages included, before anything of it is used (S13).
+ * Decodes a frame and validates all of it, including consensus and membership bodies, before any is used (S13).
  *
- * @param cluster this member's cluster UUID
+ * @param cluster this node's cluster UUID
  * @throws HoldfastError FRAME_TOO_LARGE, FRAME_MALFORMED or WRONG_CLUSTER
  */
 export function decodePeerEnvelope(bytes: Uint8Array, cluster: string): Envelope {

@@ -13,7 +13,7 @@ import type { MemberList } from './member-list.ts';
 import type { NodeContext } from './node-context.ts';
 import type { StatusBoard } from './status/status-board.ts';
 
-/** Messages of consensus that count in favour of whoever gets them. */
+/** Raft replies that count towards the recipient's majority. */
 const SUPPORT: ReadonlySet<Message['type']> = new Set([
   'pre-vote-reply',
   'vote-reply',
@@ -27,7 +27,7 @@ function isSupport({ type }: Message): boolean {
   return SUPPORT.has(type);
 }
 
-/** The parts of a member that messages are for. */
+/** The components that receive messages. */
 export interface Recipients {
   readonly member: LocalMember;
   readonly leases: LeaseDesk;
@@ -40,7 +40,7 @@ export interface Recipients {
   readonly departure: Departure;
 }
 
-/** Hands what peers send, and what this member sends to itself, to the part it is for. */
+/** Routes the messages from peers, and from this node to itself, to the responsible component. */
 export class PeerMessages {
   readonly #context: NodeContext;
   readonly #to: Recipients;
@@ -69,12 +69,12 @@ export class PeerMessages {
     }
   }
 
-  /** A name that was given to a new machine begins its lives anew. */
+  /** Discards the incarnation state of a name that now belongs to a new node. */
   forget(name: string): void {
     this.#to.lives.forget(name);
   }
 
-  /** The part was checked when its envelope was read. */
+  /** Routes one message, which was validated when its envelope was decoded. */
   receivePart(from: string, link: number, part: PeerMessage): void {
     const { membership, nowMs, attention } = this.#context;
     switch (part.kind) {
@@ -105,7 +105,7 @@ export class PeerMessages {
     this.#to.lives.noteConsensus(from, message);
     replica.consensus.receive(from, message, nowMs);
     this.#to.seat.extendLease();
-    // The answer to the leader leaves with this member's own beat.
+    // Send this node's own heartbeat together with its reply to the leader.
     if (message.type === 'heartbeat' && replica.consensus.leader === from) membership.beatAlong(nowMs);
   }
 
@@ -155,7 +155,7 @@ export class PeerMessages {
         this.#to.member.records(part);
         return;
       case 'reportReceived':
-        // Late, and for an earlier life, whose reports had the same numbers.
+        // Ignore a late acknowledgement for an earlier incarnation, whose reports had the same sequence numbers.
         if (part.incarnation === this.#context.incarnation)
           this.#to.member.acknowledged(part.term, part.sequence);
         return;

@@ -12,7 +12,7 @@ import { exhaustedResources } from './exhausted-resources.ts';
 import { fenceBans } from './fence-bans.ts';
 import type { PolicyAnswer, PostponedMove } from './io.ts';
 
-/** Reduces a policy result to what the node needs, with a reason for each resource that is blocked or runs nowhere. */
+/** Reduces a policy result to what the node needs, with a reason for each resource that is blocked or unplaced. */
 export function policyAnswer(result: PolicyResult): PolicyAnswer {
   const reasons: Record<string, string> = {};
   const unplaced: Record<string, NonNullable<PolicyAnswer['unplaced']>[string]> = {};
@@ -57,7 +57,7 @@ function uniqueInstances({ state }: PolicyResult): string[] {
     .map(({ id }) => id);
 }
 
-/** Moves and restarts that wait for fencing: a stop of anything else has no fencing among its inputs. */
+/** Returns the moves and restarts that wait for fencing. No other stop has a fencing action among its inputs. */
 function postponed({ graph: { synapses }, decisions }: PolicyResult): Record<string, PostponedMove> {
   const fencings = new Map<number, string>();
   for (const { action } of synapses)
@@ -75,7 +75,7 @@ function postponed({ graph: { synapses }, decisions }: PolicyResult): Record<str
   return found;
 }
 
-/** Why each node is to be fenced; where a resource is the cause, with the last words of its agent. */
+/** Returns the reason for fencing each node. If a resource is the cause, it includes the agent's exit reason. */
 function fenceReasons({ decisions, state }: PolicyResult): Record<string, string> {
   const reasons: Record<string, string> = {};
   for (const { verb, subject, reason } of decisions) {
@@ -89,7 +89,7 @@ function fenceReasons({ decisions, state }: PolicyResult): Record<string, string
   return reasons;
 }
 
-/** The answer when there is none, with the reason. */
+/** Returns an empty result that carries an error message. */
 export function emptyPolicyAnswer(error: string): PolicyAnswer {
   return {
     graph: { header: {}, synapses: [] },
@@ -102,7 +102,7 @@ export function emptyPolicyAnswer(error: string): PolicyAnswer {
   };
 }
 
-/** The answer to an input that the engine could not judge: nothing is done, and the error is shown. */
+/** Returns the result for an input on which the policy engine threw: no actions, and the error for display. */
 export function failedPolicyAnswer(error: unknown): PolicyAnswer {
   const text = error instanceof HoldfastError ? `${error.message}: ${error.why}` : String(error);
   return emptyPolicyAnswer(text);

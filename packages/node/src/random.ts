@@ -1,6 +1,6 @@
-/** A small seeded generator (mulberry32): the node's own draws, the same for the same seed. */
+/** Returns a small deterministic random number generator (mulberry32). */
 export function seededRandom(seed: number): () => number {
-  // Spread neighbouring seeds far apart, or members numbered 1, 2, 3 would draw alike.
+  // Scramble the seed, or nodes seeded with 1, 2, 3 would draw similar numbers.
   let state = Math.imul(seed ^ (seed >>> 16), 0x85ebca6b) >>> 0;
   state = Math.imul(state ^ (state >>> 13), 0xc2b2ae35) >>> 0;
   return () => {

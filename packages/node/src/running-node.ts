@@ -59,26 +59,26 @@ export interface RunningNodeInit {
   readonly outbox: Outbox;
   readonly stored: StoredState;
   readonly first: FirstRecord;
-  /** The snapshot of `stored`, if it was read before. */
+  /** The snapshot in `stored`, if it has already been parsed. */
   readonly snapshot: ReadSnapshot | undefined;
   readonly incarnation: number;
-  /** First life on this boot of the machine; 0: not known. */
+  /** The first incarnation on this boot of the host; 0 if unknown. */
   readonly bootSince: number;
   readonly nowMs: number;
   readonly wallMs: number;
-  /** The lives of this store, the present one included. */
+  /** The incarnations of this store, including the current one. */
   readonly lineage: Lineage;
   readonly persist: (batch: readonly StoreOperation[], done: (nowMs: number) => void) => void;
-  /** The store is older than what this member has promised: ends the process. */
+  /** Exits the process because the store is older than state that this node has acknowledged. */
   readonly outdated: (problem: string) => void;
-  /** This name had newer lives under another identity: remember that and start again. */
+  /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had reached a higher one. */
   readonly raiseIncarnation: (to: number) => void;
 }
 
-/** Rounds of one settling; more mean that two parts of the node keep waking each other. */
+/** Maximum iterations of `settle`. More would mean that two components keep waking each other. */
 const MAX_ROUNDS = 10_000;
 
-/** A node whose incarnation is on disk: wires the cores and the roles of a member together. */
+/** A node whose incarnation is on disk. Wires together Raft, membership and the node's roles. */
 export class RunningNode {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
@@ -93,9 +93,9 @@ export class RunningNode {
   readonly #departure: Departure;
   readonly #statusBoard: StatusBoard;
   readonly #tieBreak: TieBreak;
-  /** Parts that go on with every input; they cost next to nothing when they have nothing to do. */
+  /** Components that are advanced on every input. They cost almost nothing when idle. */
   readonly #watches: readonly TimedPart[];
-  /** Parts that go on when something has happened or is due, in this order. */
+  /** Components that are advanced, in this order, when something has changed or is due. */
   readonly #roles: readonly TimedPart[];
   #leader: string | undefined;
   #dueMs = Number.NEGATIVE_INFINITY;
@@ -226,7 +226,7 @@ export class RunningNode {
       this.#lives.bidFarewell();
       return;
     }
-    // Due work comes first: a member that was paused notices before it obeys what piled up (rule 7).
+    // Timers run first, so that a node that was paused notices before it obeys queued commands (rule 7).
     this.#tickCores();
     switch (input.kind) {
       case 'tick':
@@ -276,13 +276,13 @@ export class RunningNode {
     this.settle(nowMs, wallMs);
   }
 
-  /** Lets every part go on until nothing more can be done now. */
+  /** Advances all components until none can make further progress. */
   settle(nowMs: number, wallMs: number): void {
     const context = this.#context;
     const { replica, outbox, attention } = context;
     context.nowMs = nowMs;
     context.wallMs = wallMs;
-    // A member with an outdated store does nothing any more but say so.
+    // A node with an outdated store does nothing but announce that fact.
     if (this.#lives.ended) return;
     if (nowMs >= this.#dueMs) attention.wanted = true;
     for (let round = 0; round < MAX_ROUNDS; round++) {
@@ -314,7 +314,7 @@ export class RunningNode {
       soonestMs(this.#watches),
       membership.nextDeadlineMs(),
       replica.nextDeadlineMs(),
-      // A leader's heartbeats go along with those of membership, which are never further away than one interval.
+      // A leader's Raft heartbeats are sent with the membership heartbeats, which are at most one interval away.
       this.#seat.leadership ? NEVER : replica.consensus.nextDeadlineMs(),
     );
   }
@@ -347,7 +347,7 @@ export class RunningNode {
     }));
   }
 
-  /** Transient attributes of a member: of this one as they are now, of others as the log has heard of them. */
+  /** Returns a node's transient attributes: current values for this node, replicated values for others. */
   attributesOf(node: string): Readonly<Record<string, string>> {
     const { replica, options } = this.#context;
     return node === options.name

@@ -1,12 +1,12 @@
-/** A part that goes on by itself. */
+/** A component that is driven by `advance` calls and may have deadlines. */
 export interface TimedPart {
-  /** Does what has become possible or due. */
+  /** Performs the work that has become possible or due. */
   advance(): void;
-  /** Time at which something is due next; Infinity for never. Absent: time alone brings it nothing to do. */
+  /** Returns when work is next due, or Infinity. Omitted by components that have no timers. */
   nextDeadlineMs?(): number;
 }
 
-/** Time at which the first of these has something to do. */
+/** Returns the earliest deadline of the given components. */
 export function soonestMs(parts: readonly TimedPart[]): number {
   let soonest = Number.POSITIVE_INFINITY;
   for (const part of parts) soonest = Math.min(soonest, part.nextDeadlineMs?.() ?? soonest);

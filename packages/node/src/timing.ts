@@ -1,30 +1,31 @@
 import type { NodeOptions } from './io.ts';
 
-/** Times derived from the two that operators set. All in milliseconds. */
+/** Timeouts derived from the configured heartbeat interval and detection timeout, all in milliseconds. */
 export interface Timing {
   readonly heartbeatMs: number;
   readonly detectionMs: number;
   /**
-   * Time that authority lasts after the sending of what earned it: 0.8 x detection. It must end before anybody may
-   * declare this member lost (detection) or elect another leader (election timeout), with room for clock drift and, in
-   * `unsafe` clusters, for stopping services. Longer: fewer needless losses of authority. Shorter: more room to stop.
+   * Duration of the authority lease from the send time of the message that earned it: 0.8 x detection timeout. It must
+   * expire before this node can be declared lost (detection timeout) or another leader elected (election timeout), with
+   * a margin for clock drift and, with `unsafe-recovery`, for stopping services. Longer means fewer needless losses of
+   * authority; shorter leaves more time to stop.
    */
   readonly leaseMs: number;
-  /** Not acknowledged reports, commands and hellos are repeated after this long: 2 x heartbeat, at most 500. */
+  /** Resend interval for unacknowledged reports, commands and hellos: 2 x heartbeat, at most 500. */
   readonly repeatMs: number;
-  /** Requests without a leader or an answer end after this long. */
+  /** Timeout of a client request that gets no leader or no response. */
   readonly requestMs: number;
-  /** Wait for members not heard in this leader's life before they are judged lost (`dc-deadtime`). */
+  /** How long to wait for a node that has not been seen since startup before declaring it lost (`dc-deadtime`). */
   readonly startGraceMs: number;
   /**
-   * Time that links which were cut together take to come back one after the other: up to 3 s between the ports of a
-   * switch that restarts, and what the transport takes to dial anew. Longer: a machine that died meanwhile is recovered
-   * as much later. Shorter: one that is well is fenced.
+   * Time for links that failed together to return one by one: up to 3 s between the ports of a restarting switch, plus
+   * the transport's redial. Longer delays the recovery of a node that died meanwhile; shorter risks fencing a healthy
+   * one.
    */
   readonly linksReturnMs: number;
 }
 
-/** Derives the times. */
+/** Derives a node's timeouts from its options. */
 export function deriveTiming(options: NodeOptions): Timing {
   const { heartbeatIntervalMs, detectionTimeoutMs } = options;
   return {

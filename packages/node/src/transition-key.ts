@@ -1,9 +1,9 @@
-/** The part of a transition key that names the leader's term, in the shape of a UUID as CIB readers expect. */
+/** Encodes the leader's term as the UUID that CIB readers expect in a transition key. */
 function termUuid(term: number): string {
   return `00000000-0000-4000-8000-${term.toString(16).padStart(12, '0')}`;
 }
 
-/** The leader's order that a key names; undefined for one that is not ours. */
+/** Parses the term and transition from a key. Returns undefined if Holdfast did not create it. */
 export function readTransitionKey(
   key: string,
 ): { readonly term: number; readonly transition: number } | undefined {
@@ -12,7 +12,7 @@ export function readTransitionKey(
   return { transition: Number(match[1]), term: Number.parseInt(match[2] ?? '', 16) };
 }
 
-/** `action:transition:expected-rc:uuid`, as operation histories record it. */
+/** Formats `action:transition:expected-rc:uuid`, as recorded in operation histories. */
 export function transitionKey(options: {
   action: number;
   transition: number;

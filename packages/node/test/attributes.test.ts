@@ -21,7 +21,7 @@ const OPTIONS: AttributeBlock = {
   pairs: [{ name: 'fencing-enabled', value: 'false' }],
 };
 
-/** `web` stays away from nodes that reach less than the attribute `pingd` asks for. */
+/** Bans `web` from nodes where the attribute `pingd` is undefined or below 1000. */
 const PING_RULE: LocationConstraint = {
   kind: 'location',
   id: 'connected',
@@ -49,7 +49,7 @@ function cluster(constraints: Configuration['constraints'] = []): SmallWorld {
   return world;
 }
 
-/** As an agent on that machine does. */
+/** Sets a transient node attribute, as an agent on that node would. */
 function say(world: SmallWorld, node: string, name: string, value: string | null, dampenMs?: number): void {
   const own = { node, name, value, lifetime: 'reboot', origin: 'agent' } as const;
   world.request(node, { kind: 'attribute', ...own, ...(dampenMs === undefined ? {} : { dampenMs }) });
@@ -58,8 +58,8 @@ function say(world: SmallWorld, node: string, name: string, value: string | null
 const heard = (world: SmallWorld, at: string, node: string, name: string) =>
   world.host(at).node?.attributesOf(node)[name];
 
-describe('what a member says of itself until its next boot', () => {
-  test('is told to the history, except what agents exchange in private', () => {
+describe('a transient node attribute', () => {
+  test('is logged in the history, unless it is private to agents', () => {
     const world = cluster();
     const told = () =>
       NAMES.flatMap((name) => world.host(name).logs).filter((line) => line.includes('n2 tells attributes'));
@@ -73,7 +73,7 @@ describe('what a member says of itself until its next boot', () => {
     expect(told()).toHaveLength(before + 1);
   });
 
-  test('is known to all members, ends with the machine, and outlives a restart of the daemon', () => {
+  test('reaches all nodes, survives a daemon restart and is cleared by a reboot', () => {
     const world = cluster();
     say(world, 'n2', 'state', 'ready');
     expect(heard(world, 'n2', 'n2', 'state')).toBe('ready');
@@ -90,7 +90,7 @@ describe('what a member says of itself until its next boot', () => {
     expect(heard(world, 'n3', 'n2', 'state')).toBeUndefined();
   });
 
-  test('can be set from elsewhere, and counts on', () => {
+  test('can be set and incremented from another node', () => {
     const world = cluster();
     for (const value of ['5', 'value++', 'value+=10', 'value+=-1']) {
       const order = { node: 'n3', name: 'count', value, lifetime: 'reboot', origin: 'agent' } as const;
@@ -105,7 +105,7 @@ describe('what a member says of itself until its next boot', () => {
     expect(heard(world, leader, leader, 'own')).toBe('1');
   });
 
-  test('moves what a rule ties to it, within 100 ms', () => {
+  test('moves a resource whose location rule depends on it within 100 ms', () => {
     const world = cluster([PING_RULE]);
     expect(world.where('web')).toEqual([]);
     say(world, 'n2', 'pingd', '1000');
@@ -117,9 +117,9 @@ describe('what a member says of itself until its next boot', () => {
     expect(world.run(150, () => world.where('web')[0] === 'n3')).toBe(true);
   });
 
-  test('costs no plan where nothing depends on it', () => {
+  test('triggers no transition if nothing depends on it', () => {
     const world = cluster([PING_RULE]);
-    // The first one makes the node's own part of the configuration.
+    // The first permanent attribute creates the node's section in the configuration.
     const place = {
       kind: 'attribute',
       node: 'n1',
@@ -149,7 +149,7 @@ describe('what a member says of itself until its next boot', () => {
     expect(plans).toBe(0);
   });
 
-  test('waits for the others where it is dampened, so that a dead router moves nothing', () => {
+  test('is dampened across all nodes together, so that a dead router moves no resource', () => {
     const world = cluster([PING_RULE]);
     for (const name of NAMES) say(world, name, 'pingd', '1000', 0);
     world.run(2000);
@@ -164,7 +164,7 @@ describe('what a member says of itself until its next boot', () => {
     expect(world.where('web')).toEqual(before);
   });
 
-  test('counts at once where it no longer waits, and does not go back', () => {
+  test('takes effect at once when dampening is turned off, and the pending value is discarded', () => {
     const world = cluster();
     say(world, 'n2', 'load', '1', 0);
     world.run(1000);
@@ -196,7 +196,7 @@ describe('a promotable resource', () => {
     return warnings.filter((each) => each.includes('promot'));
   }
 
-  test('has its other copies told of a promotion also when the agent changes a score in it', () => {
+  test('notifies its other instances of a promotion even if the agent changes a score during it', () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     const meta = {
@@ -217,7 +217,7 @@ describe('a promotable resource', () => {
     expect(told).toEqual(new Set(NAMES));
   });
 
-  test('gets new parameters with one restart, also when its agent changes a score with each promotion', () => {
+  test('restarts only once for new parameters, even if its agent changes a score on each promotion', () => {
     const world = new SmallWorld();
     world.policy = (input) => policyAnswer(computeTransition(input));
     bootCluster(world, NAMES);
@@ -240,7 +240,7 @@ describe('a promotable resource', () => {
     expect(done).toEqual(['demote', 'stop', 'start', 'promote']);
   });
 
-  test('says why no copy is promoted, until its agent has set a score', () => {
+  test('reports why no instance is promoted until its agent sets a promotion score', () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     world.configure('n1', { resources: [CLONE], options: [OPTIONS] });

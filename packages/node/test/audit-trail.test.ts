@@ -7,7 +7,7 @@ import { primitive } from './small-cluster.ts';
 
 const BY = { user: 'alice', host: 'n1', command: 'holdfast configure' };
 
-describe('the audit record', () => {
+describe('the audit trail', () => {
   const state = new ReplicatedState();
   let index = 0;
   const apply = (...commands: ReplicatedCommand[]) => state.apply(++index, commands);
@@ -21,13 +21,13 @@ describe('the audit record', () => {
     return { kind: 'configure', change: changeToJson({ operations }), origin: 'x', atMs: 5, by: BY };
   };
 
-  test('is empty below the level at which every member keeps it', () => {
+  test('stays empty below the feature level that supports it', () => {
     expect(apply(configure(resource('a', 'Stopped')))).toMatchObject([{ ok: true }]);
     expect(state.audits.records).toEqual([]);
     state.featureLevel = 2;
   });
 
-  test('tells the difference, also of a change in parts', () => {
+  test('records the diff of a change, including a staged change', () => {
     apply(configure(resource('a', 'Started')));
     expect(state.audits.records.at(-1)).toEqual({
       action: 'configure',
@@ -49,7 +49,7 @@ describe('the audit record', () => {
     expect(told).toContain('resource b new');
   });
 
-  test('does not tell the secrets of alerts, which are kept as XML', () => {
+  test('hides the secrets of alerts, which are stored as XML', () => {
     const element = (name: string, attributes: Record<string, string>, children: RawElement[] = []) => ({
       ...{ name, attributes, children, text: '' },
     });
@@ -66,7 +66,7 @@ describe('the audit record', () => {
     expect(told).not.toContain('tulip');
   });
 
-  test('has an attribute once that is set again and again', () => {
+  test('records an attribute only once if it is repeatedly set to the same value', () => {
     const { length } = state.audits.records;
     for (const value of ['1', '1', '1', '2'])
       apply({ kind: 'nodeAttribute', node: 'n1', name: 'site', value, by: BY, atMs: 7 });
@@ -76,7 +76,7 @@ describe('the audit record', () => {
     ]);
   });
 
-  test('is bounded, and changes do not take the place of fencings', () => {
+  test('is bounded in size, and configuration changes do not evict fencing records', () => {
     const trail = new AuditTrail();
     trail.add({ action: 'fenced n2', who: 'the cluster', reason: 'power', atMs: 0 });
     for (let atMs = 1; atMs <= 2000; atMs++) {

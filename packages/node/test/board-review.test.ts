@@ -4,7 +4,7 @@ import { SmallWorld } from './small-world.ts';
 
 const MINUTE_MS = 60_000;
 
-/** `web` runs and is watched on n3; n1 leads. */
+/** Returns a cluster in which `web` runs and is monitored on n3, and n1 is the leader. */
 function cluster(): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
@@ -15,7 +15,7 @@ function cluster(): SmallWorld {
   return world;
 }
 
-/** Monitors of `web` within ten seconds. */
+/** Runs the cluster for ten seconds and returns the number of recurring monitors executed. */
 function monitors(world: SmallWorld): number {
   let count = 0;
   world.onRun = (_host, { operation, intervalMs }) => {
@@ -25,7 +25,7 @@ function monitors(world: SmallWorld): number {
   return count;
 }
 
-test('what a leader has missed of a member is found within minutes, and planned for', () => {
+test("a leader that missed part of a node's report resyncs within minutes and acts on it", () => {
   const world = cluster();
   const term = world.leader()?.node?.inspect().term ?? 0;
   const order = {
@@ -37,7 +37,7 @@ test('what a leader has missed of a member is found within minutes, and planned 
     value: null,
   } as const;
   let isOrdered = false;
-  // A fault in either of them: the member forgets its record, and the leader does not hear of it.
+  // Simulates a bug on either side: the node drops its history, and the leader never receives the removal.
   world.decode = (to, envelope) => {
     if (to.name === 'n3' && !isOrdered) {
       isOrdered = true;
@@ -55,7 +55,7 @@ test('what a leader has missed of a member is found within minutes, and planned 
   expect(monitors(world)).toBeGreaterThan(5);
 });
 
-test('a member that tells nothing new gives no cause for a plan', () => {
+test('a full report without changes triggers no transition', () => {
   const world = cluster();
   let told = 0;
   let plans = 0;

@@ -9,7 +9,7 @@ export interface ChaosResult {
   readonly world: SmallWorld;
 }
 
-/** One seeded run of faults against a small cluster, then peace, then judgement. */
+/** Injects seeded random faults into a small cluster, heals it and returns any invariant violations. */
 export function chaos(seed: number, size = 3, forMs = 60_000): ChaosResult {
   const random = seededRandom(seed);
   const world = new SmallWorld();
@@ -34,7 +34,7 @@ export function chaos(seed: number, size = 3, forMs = 60_000): ChaosResult {
       checkHashes(world, names, problems);
     }
     heal(world, names);
-    // L1: the longest agent timeout is that of fencing, 60 s.
+    // Liveness (L1) is checked after the longest agent timeout, which is 60 s for fencing.
     world.run(90_000);
   } catch (error) {
     problems.push(`threw at ${world.nowMs}: ${error instanceof Error ? error.stack : String(error)}`);
@@ -47,7 +47,7 @@ export function chaos(seed: number, size = 3, forMs = 60_000): ChaosResult {
   return { problems, starts: countStarts(world), steps: world.steps, world };
 }
 
-/** One fault, or the end of all. */
+/** Injects one random fault, or clears all partitions, agent faults and pauses. */
 export function inject(
   world: SmallWorld,
   random: () => number,
@@ -82,7 +82,7 @@ export function inject(
   }
 }
 
-/** Ends all faults for good. */
+/** Clears all faults, boots the nodes that are down and cleans up failures. */
 export function heal(world: SmallWorld, names: readonly string[]): void {
   world.trail.push(`${world.nowMs} healed`);
   world.cuts.clear();

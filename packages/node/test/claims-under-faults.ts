@@ -6,15 +6,15 @@ import { SmallWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-/** Knowledge of a copy while it lives: it has the claim from an answer that says so until its end. */
+/** One running instance's own view: it holds the claim from the granting response until it stops. */
 interface Copy {
   readonly asked: Set<number>;
   hasClaim: boolean;
 }
 
 /**
- * Copies of a clone that each try for the same claim with every monitor, while machines, daemons and networks fail.
- * Judged by what the copies themselves know: never two living ones that both have it, and one in the end.
+ * Lets the instances of a clone request the same claim in every monitor while hosts, daemons and networks fail. Checks,
+ * from the instances' own view, that two never hold it at once and that one holds it eventually.
  */
 export function claimsUnderFaults(seed: number): string[] {
   const random = seededRandom(seed);
@@ -65,7 +65,7 @@ export function claimsUnderFaults(seed: number): string[] {
     world.run(100 + random() * 3000, look);
   }
   heal(world, NAMES);
-  // Cleanups and reboots that are part of the healing are over by then.
+  // Wait for the cleanups and reboots that `heal` schedules.
   world.run(25_000, look);
   const isWhole = () => world.where('crew').length === 3 && owners().length === 1;
   if (!world.run(60_000, () => look() || isWhole())) problems.push(`in the end: [${owners()}]`);

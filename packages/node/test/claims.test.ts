@@ -9,7 +9,7 @@ const NAMES = ['n1', 'n2', 'n3'];
 const CREW: Clone = { kind: 'clone', id: 'crews', child: primitive('crew'), meta: [], params: [] };
 const NAME = 'speaker';
 
-/** A copy of `crew` on each member; nobody claims anything yet. */
+/** Returns a cluster with an instance of `crew` on each node and no claims. */
 function crews(): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
@@ -20,7 +20,7 @@ function crews(): SmallWorld {
   return world;
 }
 
-/** As the agent of that member's copy does. */
+/** Sends a claim request as the instance's agent on `node` would, and returns the response. */
 function ask(world: SmallWorld, node: string, value?: string | null, copy = 'crew'): ClaimReport | null {
   const said = value === undefined ? {} : { value };
   const id = world.request(node, { kind: 'claim', name: NAME, copy, ...said, origin: 'agent' });
@@ -31,7 +31,7 @@ function ask(world: SmallWorld, node: string, value?: string | null, copy = 'cre
 }
 
 describe('a claim', () => {
-  test('goes to one of the copies that want it, which alone can say more or give it back', () => {
+  test('is granted to one of the requesting instances, and only that one can update or release it', () => {
     const world = crews();
     expect(ask(world, 'n2')).toBeNull();
     const asked = NAMES.map((node) =>
@@ -49,7 +49,7 @@ describe('a claim', () => {
     expect(ask(world, loser, '')).toMatchObject({ node: loser });
   });
 
-  test('of a lost machine goes to another copy once it is proven off, and not before', () => {
+  test('held on a lost node passes to another instance only after the node is fenced', () => {
     const world = crews();
     const [winner = '', other = ''] = withLeaderLast(world);
     ask(world, winner, 'first');
@@ -63,7 +63,7 @@ describe('a claim', () => {
     expect(ask(world, other, 'second')).toMatchObject({ node: other, value: 'second' });
   });
 
-  test('outlives the daemon where its copy goes on, and ends with a boot', () => {
+  test('survives a daemon restart if its instance keeps running, and is released by a reboot', () => {
     const world = crews();
     const [winner = '', other = ''] = withLeaderLast(world);
     ask(world, winner, 'first');
@@ -71,7 +71,7 @@ describe('a claim', () => {
     world.boot(winner);
     world.run(10_000);
     expect(ask(world, other, 'second')).toMatchObject({ node: winner });
-    // Back before anybody missed it, so that nobody fences it.
+    // The node is back before it is declared lost, so it is not fenced.
     world.kill(winner, true);
     world.boot(winner);
     world.run(10_000);
@@ -79,7 +79,7 @@ describe('a claim', () => {
     expect(ask(world, other, 'second')).toMatchObject({ node: other });
   });
 
-  test('made while its copy starts stays, and ends when the copy has ended', () => {
+  test('made while its instance is starting is kept, and is released when the instance stops', () => {
     const world = crews();
     const [winner = '', other = ''] = withLeaderLast(world);
     let asked = 0;
@@ -111,7 +111,7 @@ describe('a claim', () => {
     expect(ask(world, other, '')).toMatchObject({ node: other });
   });
 
-  test('that was on its way when its copy ended ends, too', () => {
+  test('that was in flight when its instance stopped is released', () => {
     const world = crews();
     const [late = '', other = ''] = withLeaderLast(world);
     standby(world, late);
@@ -122,7 +122,7 @@ describe('a claim', () => {
     expect(ask(world, other)).toBeNull();
   });
 
-  test('waits until all members know what it is', () => {
+  test('is refused until all nodes support claims', () => {
     const world = new SmallWorld();
     world.featureLevels.set('n1', 3);
     bootCluster(world, NAMES);
@@ -132,14 +132,14 @@ describe('a claim', () => {
 });
 
 test.each([1, 2])(
-  'claims have one owner at a time under random faults, and one in the end, seed %i',
+  'a claim has at most one owner under random faults, and eventually has one, seed %i',
   (seed) => {
     expect(claimsUnderFaults(seed)).toEqual([]);
   },
   120_000,
 );
 
-/** The members, with the leader last: the loss of others changes no leader. */
+/** Returns the node names with the leader last, so that losing the first ones causes no election. */
 function withLeaderLast(world: SmallWorld): string[] {
   const leader = world.leader()?.name ?? '';
   return [...NAMES.filter((name) => name !== leader), leader];

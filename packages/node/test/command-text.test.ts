@@ -4,8 +4,8 @@ import type { ReplicatedCommand } from '../src/replicated/command.ts';
 import { appliedText, commandText, writeInSlices } from '../src/replicated/command-text.ts';
 import { EMPTY_HASH, rollHash } from '../src/replicated/state-hash.ts';
 
-describe('the text of the commands of an entry', () => {
-  test('written in slices it is that of the whole, whatever stands around the change', () => {
+describe('the serialized commands of a log entry', () => {
+  test('are the same when written in slices, even if another field resembles the change', () => {
     const operations = Array.from({ length: 3 * OPERATIONS_PER_SLICE }, (_, at) => ({
       kind: 'delete',
       entityKind: 'tag',
@@ -20,7 +20,7 @@ describe('the text of the commands of an entry', () => {
     expect(commandText(commands)).toBe(JSON.stringify(commands));
   });
 
-  test('the hash of pieces is the hash of the whole', () => {
+  test('have the same hash whether hashed in pieces or as a whole', () => {
     expect(rollHash(EMPTY_HASH, '17+,', '[{"kind":"x"}]')).toBe(rollHash(EMPTY_HASH, '17+,[{"kind":"x"}]'));
   });
 });

@@ -23,14 +23,14 @@ function option(value: string): Configuration['options'] {
 
 const rule: Rule = { kind: 'rule', id: 'r', expressions: [] };
 
-describe('what the core reads in a configuration', () => {
+describe('the facts derived from a configuration', () => {
   const before: Configuration = {
     ...EMPTY_CONFIGURATION,
     resources: [primitive('a')],
     options: option('false'),
   };
 
-  it('is kept for the parts that a change left alone', () => {
+  it('are reused for the sections that a change did not touch', () => {
     const facts = new ConfigurationFacts(before);
     const { primitives } = facts;
     const other = new ConfigurationFacts({ ...before, options: option('true') }, facts);
@@ -38,7 +38,7 @@ describe('what the core reads in a configuration', () => {
     expect([facts, other].map((each) => each.value('fencing-enabled'))).toEqual([false, true]);
   });
 
-  it('counts options with a rule for nothing, and the block of a cluster first', () => {
+  it('ignore option sets that have a rule, and give cib-bootstrap-options precedence', () => {
     const block = (id: string, value: string, rules: Rule[] = [rule]) => ({
       id,
       rules,
@@ -50,7 +50,7 @@ describe('what the core reads in a configuration', () => {
     expect(new ConfigurationFacts(ruled).value('unsafe-recovery')).toBe(false);
   });
 
-  it('takes the promoted role of a clone for exclusive where it may be at any time, by rule or reference', () => {
+  it('treat the promoted role of a clone as exclusive if any rule or id-ref can make it so', () => {
     const shared = { id: 'm', rules: [], pairs: [{ name: 'promotable', value: 'true' }] };
     const most = (value: string, rules: Rule[] = []) => ({
       rules,
@@ -72,7 +72,7 @@ describe('what the core reads in a configuration', () => {
     expect(exclusive).toEqual(['one', 'two', 'four']);
   });
 
-  it('is read anew for those that it touched', () => {
+  it('are recomputed for the sections that a change touched', () => {
     const facts = new ConfigurationFacts(before);
     expect(facts.isExclusive('a')).toBe(true);
     expect(facts.value('fencing-enabled')).toBe(false);

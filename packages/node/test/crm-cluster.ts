@@ -10,7 +10,7 @@ import { SmallWorld } from './small-world.ts';
 export const NODES = ['n1', 'n2', 'n3'];
 export const FENCING = 'primitive power stonith:fence_test params port=1';
 
-/** Three nodes in memory, and an operator who configures them in the crm syntax. */
+/** An in-memory cluster of three nodes that is configured in crm syntax. */
 export class CrmCluster extends SmallWorld {
   readonly draft = new ConfigurationDraft();
 
@@ -54,7 +54,7 @@ export class CrmCluster extends SmallWorld {
     this.run(1500);
   }
 
-  /** Makes enough changes for a snapshot, then restarts these daemons from it, one after the other. */
+  /** Makes enough changes to trigger a snapshot, then restarts the named daemons from it one at a time. */
   restartFromSnapshot(names: readonly string[], whileDown: (name: string) => void = () => undefined): void {
     for (let count = 0; count < 40; count++) this.load(`property filler=${'x'.repeat(300)}${count}`, 10);
     this.run(1000);
@@ -76,7 +76,7 @@ export class CrmCluster extends SmallWorld {
     return this.status().resources.find((each) => each.id === id);
   }
 
-  /** The operations since the last call, other than monitors: `n1 start web`. */
+  /** Returns the operations other than monitors since the last call, in the form `n1 start web`. */
   takeOperations(): string[] {
     return this.trail.splice(0).map((line) => line.replace(/^\d+ /, ''));
   }
@@ -91,7 +91,7 @@ export class CrmCluster extends SmallWorld {
   }
 }
 
-/** A primitive whose agent identifies the service by the parameter `at`. */
+/** Returns the crm definition of a primitive whose agent identifies the service by the parameter `at`. */
 export function service(id: string, rest = ''): string {
   return `primitive ${id} ocf:test:Dummy params at=/srv/${id} ${rest}`;
 }

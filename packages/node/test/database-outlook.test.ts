@@ -22,7 +22,7 @@ const record = {
   promotions: [],
 };
 
-/** The outlook for a primary on n1 and replicas on n2 and n3, whose reports differ from healthy ones by `changes`. */
+/** Evaluates a primary on n1 and replicas on n2 and n3, whose healthy reports are overridden by `changes`. */
 function outlook(changes: Record<string, Partial<CopyReport>>, params = '', inMaintenance = '') {
   const draft = new ConfigurationDraft();
   draft.update(
@@ -57,23 +57,23 @@ function outlook(changes: Record<string, Partial<CopyReport>>, params = '', inMa
   return { warnings: warnings.map(({ text }) => text), harmful: [...losses.keys()] };
 }
 
-describe('rule 23: the status promises only a failover that the agents would make', () => {
+describe('rule 23: the status promises a database failover only if the agents would perform it', () => {
   test('healthy replicas make every node safe to lose', () => {
     expect(outlook({})).toEqual({ warnings: [], harmful: [] });
   });
 
-  test('one replica that may have lost acknowledged commits is enough to need the primary', () => {
+  test('the primary is unsafe to lose if even one replica may have lost acknowledged commits', () => {
     expect(outlook({ n2: { incomplete: true } })).toEqual({
       warnings: [expect.stringContaining('Database db on n2: it has not caught up')],
       harmful: ['n1'],
     });
   });
 
-  test('a proof of completeness from before the last promotion does not count', () => {
+  test('a replica last known to be complete before the latest promotion does not count', () => {
     const earlier = { 0: { ...position[0], at: 4n } };
     expect(outlook({ n2: { session: 'idle', position: earlier, cutAt: 1 } }).harmful).toEqual(['n1']);
     expect(outlook({ n2: { session: '30,31' } }).harmful).toEqual([]);
-    // PostgreSQL keeps its log whatever it follows, and names no session.
+    // PostgreSQL keeps its WAL whichever primary it follows, and reports no session.
     expect(outlook({ n2: { position: earlier } }).harmful).toEqual([]);
   });
 
@@ -81,12 +81,12 @@ describe('rule 23: the status promises only a failover that the agents would mak
     expect(outlook({}, '', 'n2').harmful).toEqual(['n1']);
   });
 
-  test('a paused replica is a warning, and stops a failover only if no other one can be promoted', () => {
+  test('a stalled replica causes a warning, and prevents failover only if no other can be promoted', () => {
     expect(outlook({ n2: { stalled: true } })).toMatchObject({ warnings: { length: 1 }, harmful: [] });
     expect(outlook({ n2: { stalled: true }, n3: { stalled: true } }).harmful).toEqual(['n1']);
   });
 
-  test('with strict replication a node is needed if commits would wait without it', () => {
+  test('with strict replication, a node is unsafe to lose if commits would block without it', () => {
     const strict = 'params synchronous=strict';
     const broken = { stalled: true } as const;
     expect(outlook({}, strict)).toEqual({ warnings: [], harmful: [] });
@@ -98,7 +98,7 @@ describe('rule 23: the status promises only a failover that the agents would mak
     expect(blocked.harmful).toEqual(['n1', 'n2', 'n3']);
   });
 
-  test('with asynchronous replication a failover needs no proof', () => {
+  test('with asynchronous replication, a failover does not require complete replicas', () => {
     expect(outlook({ n2: { incomplete: true } }, 'params synchronous=off').harmful).toEqual([]);
   });
 });

@@ -6,7 +6,7 @@ const NAMES = ['n1', 'n2', 'n3'];
 const PROBLEM = (deaf: string, leader: string) =>
   `${deaf} is heard by ${leader} and does not hear it, so the network between them loses packets: large ones`;
 
-test('a member that hears nothing of the leader any more is named with the cause before it is fenced, and then', () => {
+test('a node that receives nothing from the leader is reported in the status, then in the fencing reason', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
@@ -24,14 +24,14 @@ test('a member that hears nothing of the leader any more is named with the cause
   world.run(10_000);
   expect(status().fencing.history[0]).toMatchObject({ target: deaf });
   expect(status().fencing.history[0]?.reason).toContain(PROBLEM(deaf, leader));
-  // A minute after it hears again nothing is said of it.
+  // The warning disappears a minute after the link is restored.
   world.cuts.clear();
   world.boot(deaf);
   world.run(65_000);
   expect(isTold()).toBe(false);
 });
 
-test('of daemons that are started again nothing is said', () => {
+test('a daemon restart causes no warning about a one-way link', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   world.run(9000);
@@ -47,7 +47,7 @@ test('of daemons that are started again nothing is said', () => {
   }
 });
 
-test('of one that has died nothing is said but that it is lost', () => {
+test('a dead node is reported as lost, not as having a one-way link', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
@@ -60,8 +60,8 @@ test('of one that has died nothing is said but that it is lost', () => {
   expect(world.host(leader).node!.status()!.warnings.join()).not.toContain('MTU');
 });
 
-// It was reset every twelve seconds, for as long as the network stayed as it was.
-test('a member whose only link loses what is large is reset once, and then waits for its network', () => {
+// Regression test: the node was reset every twelve seconds for as long as the network fault lasted.
+test('a node whose only link drops large packets is reset once, then waits for the network to recover', () => {
   const world = new SmallWorld();
   world.rebootMs = 5000;
   bootCluster(world, NAMES);
@@ -70,7 +70,7 @@ test('a member whose only link loses what is large is reset once, and then waits
   world.run(12_000);
   const leader = world.leader()!.name;
   const deaf = NAMES.find((name) => name !== leader)!;
-  // As TCP does it: behind what is too large nothing arrives before the connection is made anew.
+  // As with TCP, an oversized packet blocks all later data until the connection is re-established.
   let stuckUntilMs = 0;
   world.decode = (to, envelope) => {
     if (to.name !== deaf) return envelope;

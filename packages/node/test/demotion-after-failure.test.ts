@@ -10,7 +10,7 @@ test.each(['restart', 'demote'])(
     const cluster = new CrmCluster(
       `${FENCING}\nprimitive db ocf:test:Dummy ${monitor} op monitor interval=70s`,
     );
-    // The agent of this cluster knows no roles, so the fault stands for its answer as the promoted instance.
+    // The simulated agent has no roles, so an injected exit code 8 stands in for "running promoted".
     cluster.onRun = (host, { operation, resource }) => {
       if (resource === 'db' && operation === 'promote') cluster.faults.set(`${host} monitor db`, 8);
       if (resource === 'db' && operation === 'demote') cluster.faults.delete(`${host} monitor db`);

@@ -4,7 +4,7 @@ import { runDevice } from '../src/member/device-operations.ts';
 import type { Job, ResourceSlot } from '../src/member/resource-slot.ts';
 import type { Outbox } from '../src/outbox.ts';
 
-test('a fence device is watched by the action, in the time and as often as it says', () => {
+test('a fence device is monitored with its pcmk_monitor_action, timeout and retries', () => {
   const emitted: NodeOutput[] = [];
   const outbox = { emit: (output: NodeOutput) => emitted.push(output) } as unknown as Outbox;
   const slot = { history: { resource: { type: 'fence_apc' } } } as unknown as ResourceSlot;

@@ -7,7 +7,7 @@ import { SmallWorld } from './small-world.ts';
 
 const HOUR_MS = 3_600_000;
 
-/** A cluster with one fence device, and the fence messages that members got from each other. */
+/** A cluster with one fence device that records the fence messages exchanged between its nodes. */
 class TriedWorld extends SmallWorld {
   readonly sent: (FenceCommand & { readonly to: string; readonly atMs: number })[] = [];
 
@@ -23,7 +23,7 @@ class TriedWorld extends SmallWorld {
     bootCluster(this, names);
   }
 
-  /** Has the device watched by the leader alone, which is the only one that reaches it. */
+  /** Configures the device so that only the leader monitors and reaches it. Returns the leader's name. */
   begin(more: readonly string[] = []): string {
     const leader = this.leader()?.name ?? '';
     if (more.length === 0) this.fenceReach = new Set([leader]);
@@ -50,8 +50,8 @@ class TriedWorld extends SmallWorld {
   }
 }
 
-describe('a member that does not watch a fence device', () => {
-  test('tries it by itself, and counts no more while it does not reach it', () => {
+describe('a node that does not monitor a fence device', () => {
+  test('health-checks the device, and is not counted as able to fence while the check fails', () => {
     const world = new TriedWorld(['n1', 'n2']);
     const watcher = world.begin();
     const other = watcher === 'n1' ? 'n2' : 'n1';
@@ -68,7 +68,7 @@ describe('a member that does not watch a fence device', () => {
     expect(world.host(other).logs.join()).not.toContain('fence-run-ended');
   });
 
-  test('tries it once, then hourly, and at once after a change of the device or its own start', () => {
+  test('checks the device once, then hourly, and at once after a device change or its own restart', () => {
     const world = new TriedWorld(['n1', 'n2', 'n3']);
     const watcher = world.begin();
     world.fenceReach = undefined;
@@ -91,11 +91,11 @@ describe('a member that does not watch a fence device', () => {
     expect(triers()).toEqual([again]);
   });
 
-  test('tries it again at once after a cleanup', () => {
+  test('checks the device again immediately after a cleanup', () => {
     const world = new TriedWorld(['n1', 'n2']);
     const watcher = world.begin();
     expect(world.run(10_000, () => world.proofOf(watcher) === false)).toBe(true);
-    // The next trial hangs, and the device is put right meanwhile.
+    // The next health check hangs, and the device is repaired in the meantime.
     world.sent.length = 0;
     world.questionMs = 600_000;
     expect(world.run(HOUR_MS / 5, () => world.sent.length > 0)).toBe(true);
@@ -105,7 +105,7 @@ describe('a member that does not watch a fence device', () => {
     expect(world.run(10_000, () => world.proofOf(watcher) === true)).toBe(true);
   });
 
-  test('tells within seconds that a device hangs, and does not keep the others from being tried', () => {
+  test('reports a hung device within seconds, and still checks the other devices', () => {
     const world = new TriedWorld(['n1', 'n2', 'n3']);
     const watcher = world.begin(['second', 'third']);
     world.questionMs = 55_000;
@@ -116,16 +116,16 @@ describe('a member that does not watch a fence device', () => {
     expect(world.status?.fencing.unreached?.map(({ member, device }) => `${member} ${device}`)).not.toContain(
       `${watcher} power`,
     );
-    // What they say in the end counts, though late.
+    // A response that arrives late still counts.
     expect(world.run(HOUR_MS / 6, () => hanging().length === 0)).toBe(true);
   });
 
-  test('is not asked by fencing later than before, nor is that answered by a trial', () => {
+  test('is used for fencing without delay, even though its health check has failed', () => {
     const world = new TriedWorld(['n1', 'n2', 'n3']);
     const watcher = world.begin();
     const [target = '', other = ''] = ['n1', 'n2', 'n3'].filter((name) => name !== watcher);
     expect(world.run(20_000, () => world.status?.fencing.unreached?.length === 2)).toBe(true);
-    // The device can be reached from there alone by now, which nobody knows.
+    // Only `other` can reach the device from here on, and no health check has found that out yet.
     world.fenceReach = new Set([other]);
     const { boots } = world.host(target);
     world.sent.length = 0;
@@ -135,7 +135,7 @@ describe('a member that does not watch a fence device', () => {
     expect(world.sent.map(({ asksOnly }) => asksOnly)).toEqual([undefined]);
   });
 
-  test('asks no longer once fencing may need the device, which may speak with one at a time', () => {
+  test('cancels its health check when fencing may need the device, which may allow only one session', () => {
     const world = new TriedWorld(['n1', 'n2', 'n3']);
     const watcher = world.begin();
     world.fenceReach = undefined;
@@ -148,7 +148,7 @@ describe('a member that does not watch a fence device', () => {
     expect(world.run(8000, () => world.fenceRuns.length > 0)).toBe(true);
     expect(world.fenceCancels).toEqual([trier()]);
     expect(world.status?.fencing.unreached).toBeUndefined();
-    // A leader that is lost cannot say so.
+    // A lost leader cannot send the cancellation, so the node has to cancel the check itself.
     world.sent.length = 0;
     world.fenceCancels.length = 0;
     world.boot(target);
@@ -158,7 +158,7 @@ describe('a member that does not watch a fence device', () => {
     expect(world.run(8000, () => world.fenceCancels.includes(asked))).toBe(true);
   });
 
-  test('is not asked where a member of 0.3.0 would take the question for fencing', () => {
+  test('is sent no health check if a node of version 0.3.0 would mistake it for a fence command', () => {
     const world = new TriedWorld(['n1', 'n2'], 2);
     const watcher = world.begin();
     world.run(60_000);
@@ -167,10 +167,10 @@ describe('a member that does not watch a fence device', () => {
   });
 });
 
-describe('the answer of a device', () => {
+describe('the health of a fence device', () => {
   const silent = { member: 'n2', device: 'power', problem: 'timed out' };
 
-  test('counts as none after a single failure, and not as changed by one', () => {
+  test('is not changed by a single failed check', () => {
     const answers = new DeviceAnswers();
     answers.take(silent, 'life 1', { nowMs: 0 });
     expect([answers.reaches('power', 'n2'), answers.version]).toEqual([undefined, 0]);
@@ -181,7 +181,7 @@ describe('the answer of a device', () => {
     expect([answers.reaches('power', 'n2'), answers.version]).toEqual([false, 2]);
   });
 
-  test('may come late each time, without anybody being told', () => {
+  test('stays good for a consistently slow device, because the timeout adapts', () => {
     const answers = new DeviceAnswers();
     expect(answers.patienceMs('power', 'n2')).toBe(15_000);
     answers.take({ ...silent, problem: '' }, 'life 1', { nowMs: 0, tookMs: 29_000 });
@@ -190,7 +190,7 @@ describe('the answer of a device', () => {
     expect([answers.reaches('power', 'n2'), answers.patienceMs('power', 'n2')]).toEqual([false, 58_000]);
   });
 
-  test('to the leader before holds until there is a newer one, which is asked for at once', () => {
+  test('is inherited from the previous leader until a new check, which is due immediately', () => {
     const answers = new DeviceAnswers([silent]);
     expect(answers.reaches('power', 'n2')).toBe(false);
     expect(answers.isDue('power', 'n2', 'life 1', 0)).toBe(true);

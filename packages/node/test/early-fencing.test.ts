@@ -20,7 +20,7 @@ function configure(
   world.configure('n1', { resources: all, constraints, options: [{ id: 'o', rules: [], pairs }] });
 }
 
-/** `web` runs on n3, and a start that takes long is under way on n2. `next`: where `web` is to be from then on. */
+/** Returns a cluster with `web` on n3 and a slow start in progress on n2. `web` then prefers `next`. */
 function busy(next = 'n3'): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
@@ -34,26 +34,26 @@ function busy(next = 'n3'): SmallWorld {
   return world;
 }
 
-describe('fencing while something slow is under way', () => {
-  test('begins when a member is lost', () => {
+describe('fencing while a slow operation is in progress', () => {
+  test('starts as soon as a node is lost', () => {
     const world = busy();
     world.kill('n3', true);
     const { boots } = world.host('n3');
     expect(world.run(2500, () => world.host('n3').boots > boots)).toBe(true);
     expect(world.where('big')).toEqual([]);
-    // Once, and what it was for follows when the plan can be made.
+    // The node is fenced only once, and `web` is recovered when the next transition can be computed.
     expect(world.run(SLOW_MS, () => world.where('web').length === 1)).toBe(true);
     expect(world.host('n3').boots).toBe(boots + 1);
   });
 
-  test('begins when a stop has failed', () => {
+  test('starts as soon as a stop fails', () => {
     const world = busy('n1');
     expect(world.run(2000, () => world.host('n3').boots > 1)).toBe(true);
     expect(world.where('big')).toEqual([]);
     expect(world.run(SLOW_MS, () => world.where('web').join() === 'n1')).toBe(true);
   });
 
-  test('is tried again when it has failed', () => {
+  test('is retried after a failure', () => {
     const world = busy();
     world.fenceWorks = false;
     world.kill('n3', true);

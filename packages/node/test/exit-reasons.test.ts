@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-test('an agent that repeats its password tells it to nobody', () => {
+test("a password in an agent's exit reason is masked in the status and the log", () => {
   const world = new SmallWorld();
   bootCluster(world, ['n1', 'n2']);
   world.fenceReach = new Set();

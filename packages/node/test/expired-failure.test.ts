@@ -5,13 +5,13 @@ import { SmallWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-/** A primitive whose failures are forgotten after a while. */
+/** Returns a primitive with the given `failure-timeout`. */
 function forgetful(id: string, timeout: string): Primitive {
   const pairs = [{ id: `${id}-timeout`, name: 'failure-timeout', value: timeout }];
   return { ...primitive(id), meta: [{ id: `${id}-meta`, rules: [], pairs }] };
 }
 
-/** `web` runs, its failures count for 20 s. */
+/** Returns a cluster that runs `web` with a `failure-timeout` of 20 s. */
 function running(): { world: SmallWorld; host: string } {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
@@ -23,7 +23,7 @@ function running(): { world: SmallWorld; host: string } {
 }
 
 describe('a service whose failure has expired', () => {
-  test('is asked again, though another start took longer than failures count', () => {
+  test("is recovered even if another resource's start outlasts the failure-timeout", () => {
     const { world, host } = running();
     for (const name of NAMES) world.slow.set(`${name} start slow`, 60_000);
     world.configure('n1', { resources: [forgetful('web', '20s'), primitive('slow')] });
@@ -33,7 +33,7 @@ describe('a service whose failure has expired', () => {
     expect(world.run(10_000, () => world.where('web').length === 1)).toBe(true);
   });
 
-  test('is recovered, though the wall clock of the leader is an hour ahead', () => {
+  test("is recovered even if the leader's wall clock is an hour ahead", () => {
     const { world, host } = running();
     const leader = world.leader()?.name as string;
     world.wallOffsets.set(leader, 3_600_000);

@@ -9,7 +9,7 @@ function pairs(id: string, values: Record<string, string>): AttributeBlock {
   return { id, rules: [], pairs: Object.entries(values).map(([name, value]) => ({ name, value })) };
 }
 
-/** `disk` needs the storage that the device cuts off, `ip` does not; both on one node that does not lead. */
+/** Runs `disk`, which requires unfencing, and `ip`, which requires fencing, on the same follower. */
 function cluster(options: Record<string, string> = {}): { world: SmallWorld; target: string } {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
@@ -42,15 +42,15 @@ function cluster(options: Record<string, string> = {}): { world: SmallWorld; tar
   return { world, target };
 }
 
-describe('rule 18: fencing by a fabric', () => {
-  test('lets each member in by itself before anything starts there', () => {
+describe('rule 18: fabric fencing', () => {
+  test('lets each node unfence itself before anything starts there', () => {
     const { world } = cluster();
     const on = world.fenceRuns.filter((run) => run.includes(' on ')).map((run) => run.split(' '));
     expect(on.map(([, host]) => host).sort()).toEqual(NAMES);
     for (const [, host, , member] of on) expect(host).toBe(member);
   });
 
-  test('releases what is behind it, and nothing else', () => {
+  test('releases only the resources behind the fabric', () => {
     const { world, target } = cluster();
     world.isolate(target);
     expect(world.run(6000, () => world.where('disk').some((name) => name !== target))).toBe(true);
@@ -59,7 +59,7 @@ describe('rule 18: fencing by a fabric', () => {
     expect(world.where('ip').filter((name) => name !== target)).toEqual([]);
   });
 
-  test('has a member that is fenced and alive end its services, then its daemon', () => {
+  test('makes a fenced node that is still running stop its services and then exit', () => {
     const { world, target } = cluster({ 'no-quorum-policy': 'freeze' });
     world.isolate(target);
     expect(world.run(6000, () => world.where('disk').length === 2)).toBe(true);

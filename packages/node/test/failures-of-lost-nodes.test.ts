@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { clusterWith, service } from './operated-cluster.ts';
 
-test('the status shows no failure of a node that is off, since no cleanup could clear it', () => {
+test('the status omits the failures of a fenced node, because no cleanup could clear them', () => {
   const world = clusterWith(3, 'property fencing-enabled=false', service('db', 'n3'));
   const failures = () =>
     world

@@ -5,21 +5,21 @@ import { SmallWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-/** An envelope as the newer encoder writes it: the older decoder knows nothing of it and refuses the frame. */
+/** An envelope in the newer format, which the older decoder rejects. */
 type NewerEnvelope = Envelope & { readonly compact?: true };
 
 interface MixedWorld extends SmallWorld {
-  /** Frames that an older decoder had to refuse, and frames in the newer form. */
+  /** Number of frames that an older decoder rejected, and of frames sent in the newer format. */
   refused: number;
   newer: number;
 }
 
-/** Hosts of the older version, level 1, and the newer one, level 2, with an encoder and a decoder each. */
+/** Boots hosts at feature level 1 (old) or 2 (new), each with the encoder and decoder of its version. */
 function mixed(levels: readonly number[], names = NAMES): MixedWorld {
   const world = Object.assign(new SmallWorld(), { refused: 0, newer: 0 });
   for (const [at, name] of names.entries()) world.featureLevels.set(name, levels[at] ?? 1);
   world.encode = (from, envelope): NewerEnvelope => {
-    // Version N+1 has to do this: produce the new form only once the cluster works at its level.
+    // Version N+1 must not produce the new format until the cluster has reached its feature level.
     if ((from.node?.inspect().featureLevel ?? 1) < 2) return envelope;
     world.newer++;
     return { ...envelope, compact: true };
@@ -35,7 +35,7 @@ function mixed(levels: readonly number[], names = NAMES): MixedWorld {
 
 const levels = (world: SmallWorld) => NAMES.map((name) => world.host(name).node?.inspect().featureLevel);
 
-/** Stops a host and starts it with other code, as an upgrade of one node does. */
+/** Restarts a daemon with another feature level, as an upgrade of one node does. */
 function install(world: SmallWorld, name: string, level: number): void {
   world.kill(name, false);
   world.run(300);
@@ -44,7 +44,7 @@ function install(world: SmallWorld, name: string, level: number): void {
 }
 
 describe('S14: versions N and N+1 in one cluster', () => {
-  test('members of one level work at it from the start', () => {
+  test('nodes of the same version use its feature level from the start', () => {
     const world = mixed([2, 2, 2]);
     expect(world.run(5000, () => levels(world).every((level) => level === 2))).toBe(true);
     world.run(1000);
@@ -65,7 +65,7 @@ describe('S14: versions N and N+1 in one cluster', () => {
     expect(hasDetails([7, 7, 7])).toEqual([true, true, true]);
   });
 
-  test('an upgrade, one node at a time: nothing newer is produced before the last one speaks it', () => {
+  test('a rolling upgrade produces the new format only after the last node is upgraded', () => {
     const world = mixed([1, 1, 1]);
     for (const name of ['n3', 'n2']) {
       install(world, name, 2);
@@ -81,14 +81,14 @@ describe('S14: versions N and N+1 in one cluster', () => {
     expect(world.refused).toBe(0);
   });
 
-  test('the status says who keeps the cluster at its level', () => {
+  test('the status names the nodes that hold back the feature level', () => {
     const world = mixed([1, 1, 1]);
     const old = world.leader()?.name ?? '';
     for (const name of NAMES.filter((each) => each !== old)) {
       install(world, name, 2);
       world.run(8000, () => world.host(name).node?.inspect().authority === true);
     }
-    // It is away, but may come back as it was.
+    // The old node is down, but it may return without having been upgraded.
     world.kill(old, true);
     world.run(8000, () => world.leader() !== undefined && world.leader()?.name !== old);
     world.run(2000);
@@ -96,7 +96,7 @@ describe('S14: versions N and N+1 in one cluster', () => {
     expect(world.leader()?.node?.status()?.warnings.join()).toContain(`until these are upgraded: ${old}`);
   });
 
-  test('a member that is restarted in order before its upgrade is let in again', () => {
+  test('a node that is cleanly restarted before its upgrade is admitted again', () => {
     const world = mixed([1, 1, 1]);
     for (const name of ['n3', 'n2']) {
       install(world, name, 2);
@@ -111,7 +111,7 @@ describe('S14: versions N and N+1 in one cluster', () => {
     expect(world.run(8000, () => world.host('n1').node?.inspect().authority === true)).toBe(true);
   });
 
-  test('going back is possible until the level is raised, and a member that is too old ends with an error', () => {
+  test('a downgrade works until the feature level is raised, after which the old node exits with an error', () => {
     const world = mixed([1, 1, 1]);
     install(world, 'n3', 2);
     world.run(8000, () => world.host('n3').node?.inspect().authority === true);
@@ -129,10 +129,10 @@ describe('S14: versions N and N+1 in one cluster', () => {
     expect(world.run(8000, () => world.host('n3').node?.inspect().authority === true)).toBe(true);
   });
 
-  test('a machine that joins and is too old is not admitted, and ends', () => {
+  test('a joining node that is too old is not admitted, and exits', () => {
     const world = mixed([2, 2, 2]);
     world.run(5000, () => levels(world).every((level) => level === 2));
-    // It has to understand the leader so far as to be told: the newer form waits.
+    // The new format is turned off here, because the node must be able to decode the leader's rejection.
     world.encode = (_from, envelope) => envelope;
     world.featureLevels.set('n4', 1);
     joinMember(world, 'n1', 'n4', [...NAMES, 'n4']);

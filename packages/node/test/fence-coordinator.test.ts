@@ -24,14 +24,14 @@ function ordered(all: FenceCoordinator, action: 'on' | 'off' | 'reboot'): string
   return answers;
 }
 
-describe('a fence order while another one about the same member is under way', () => {
-  test('shares its end when that proves what it needs', () => {
+describe('a fence order while another order for the same node is in progress', () => {
+  test('shares the result of the earlier order if that provides the required confirmation', () => {
     const all = coordinator();
     expect([ordered(all, 'reboot'), ordered(all, 'off')]).toEqual([[], []]);
   });
 
-  // To have been switched on was taken for having been put out of action.
-  test.each(['off', 'reboot'] as const)('is refused when the member is being switched on: %s', (action) => {
+  // Regression test: a successful power-on was taken as confirmation that the node was fenced.
+  test.each(['off', 'reboot'] as const)('is refused while the node is being powered on: %s', (action) => {
     const all = coordinator();
     expect(ordered(all, 'on')).toEqual([]);
     expect(ordered(all, action)).toEqual(['false: another request about it is under way']);

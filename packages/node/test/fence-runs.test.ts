@@ -19,11 +19,11 @@ function cluster(names = NAMES, options: Record<string, string> = {}): SmallWorl
   return world;
 }
 
-/** Targets with those who fenced them, without the times. */
+/** Returns the fence agent runs as `executor action target`, without timestamps. */
 const runs = (world: SmallWorld) => world.fenceRuns.map((line) => line.replace(/^\S+ /, ''));
 
 describe('fencing', () => {
-  test('is done by the member that reaches the device, though it does not lead', () => {
+  test('is executed by a follower if only that node reaches the device', () => {
     const world = cluster();
     const leader = world.leader()?.name ?? '';
     const [target = '', other = ''] = NAMES.filter((name) => name !== leader);
@@ -34,7 +34,7 @@ describe('fencing', () => {
     expect(runs(world).at(-1)).toBe(`${other} reboot ${target}`);
   });
 
-  test('goes on when the member that ran the agent is lost', () => {
+  test('continues on another node when the node that ran the fence agent is lost', () => {
     const world = cluster(['n1', 'n2', 'n3', 'n4', 'n5']);
     const leader = world.leader()?.name ?? '';
     const [target = '', first = '', second = ''] = ['n1', 'n2', 'n3', 'n4', 'n5'].filter(
@@ -52,7 +52,7 @@ describe('fencing', () => {
     expect(runs(world)).toContain(`${second} reboot ${target}`);
   });
 
-  test('that has failed ten times is tried again at the recheck interval, whatever is configured meanwhile', () => {
+  test('is retried only at the recheck interval after its maximum attempts, despite configuration changes', () => {
     const world = cluster(NAMES, { 'cluster-recheck-interval': '120s', 'fencing-max-attempts': '3' });
     const leader = world.leader()?.name ?? '';
     const target = NAMES.find((name) => name !== leader && world.where('web')[0] !== name) ?? '';
@@ -72,7 +72,7 @@ describe('fencing', () => {
     expect(world.run(60_000, () => world.host(target).boots > boots)).toBe(true);
   });
 
-  // Found on real daemons: one switch carried the links and the power control, and restarted.
+  // Regression test: one network switch carried both the cluster links and the fence device, and it restarted.
   test.each([
     [12_000, 0],
     [13_300, 0],
@@ -81,7 +81,7 @@ describe('fencing', () => {
     [8000, 3000],
     [12_000, 3000],
   ])(
-    'does not hit a machine that is heard again with the device, after %i ms, or %i ms later',
+    'spares a node after an outage of %i ms if its links return %i ms after the device',
     (outageMs, laterMs) => {
       const world = cluster();
       const leader = world.leader()?.name ?? '';
@@ -103,8 +103,8 @@ describe('fencing', () => {
     },
   );
 
-  // Found on real daemons: the life that had been hit was let in at once, lost, and fenced.
-  test('is not done twice to a machine that comes back in the middle of it', () => {
+  // Regression test: the incarnation being fenced was admitted at once, then lost, then fenced again.
+  test('is not repeated for a node that comes back while it is in progress', () => {
     const world = cluster();
     const leader = world.leader()?.name ?? '';
     const target = NAMES.find((name) => name !== leader && world.where('web')[0] !== name) ?? '';
@@ -124,7 +124,7 @@ describe('fencing', () => {
     expect(world.fenceRuns.length).toBe(before + 1);
   });
 
-  test('of a leader is done once, by its successor', () => {
+  test('of a leader is executed once, by the next leader', () => {
     const world = cluster();
     const leader = world.leader()?.name ?? '';
     const { boots } = world.host(leader);
@@ -149,7 +149,7 @@ describe('fencing', () => {
     expect(world.fenceRuns).toHaveLength(1);
   });
 
-  test('that an earlier leader had begun is waited for, and its proof is put on record by the next one', () => {
+  test('started by an earlier leader is awaited by the next one, which records the confirmation', () => {
     const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const world = cluster(names);
     const leader = world.leader()?.name ?? '';
@@ -171,7 +171,7 @@ describe('fencing', () => {
     ).toContain(`${target} is fenced by power`);
   });
 
-  test('is not ordered again while the proof is on its way into the log', () => {
+  test('is not ordered again while the confirmation is being committed', () => {
     const world = cluster();
     const leader = world.leader()?.name ?? '';
     const target = NAMES.find((name) => name !== leader) ?? '';

@@ -40,7 +40,7 @@ function member(name: string): ReplicatedCommand {
 }
 
 describe('forced recovery (rule 10)', () => {
-  test('is one batch: a list of one in a new term, the record of it, and a new epoch', () => {
+  test('writes one batch: a single-voter list in a new term, the recovery entry and a new epoch', () => {
     const [append, vote, renamed] = forcedRecovery(storeOf('n1', 'n2', 'n3'), first, decision);
     expect(append).toMatchObject({
       op: 'append',
@@ -60,13 +60,13 @@ describe('forced recovery (rule 10)', () => {
     });
   });
 
-  test('who is not a member is no survivor', () => {
+  test('rejects a survivor that is not in the member list', () => {
     expect(() => forcedRecovery(storeOf('n2', 'n3'), first, decision)).toThrow('not on the member list');
     const empty: StoredState = { records: new Map(), entries: [] };
     expect(() => forcedRecovery(empty, first, decision)).toThrow('not on the member list');
   });
 
-  test('S10, S11: the others are lost, keep what they hold until a proof, and the decision is on record', () => {
+  test('S10, S11: marks the other nodes lost, keeps their grants until they are fenced, and is audited', () => {
     const state = new ReplicatedState();
     state.apply(1, [member('n1'), member('n2'), member('n3')]);
     state.apply(

@@ -2,7 +2,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import type { LostService } from '@holdfast/protocol';
 import { idleAfter } from '@holdfast/simulate';
 
-/** The policy thread's forecasts without a thread. */
+/** Computes the policy thread's loss forecast synchronously. */
 export function foresee(input: ClusterInformation, lost: string | null): readonly LostService[] {
   const steps = idleAfter(input, lost);
   for (;;) {

@@ -5,7 +5,7 @@ import { SmallWorld } from './small-world.ts';
 
 const OPTIONS = { id: 'o', rules: [], pairs: [{ name: 'unsafe-recovery', value: 'true' }] };
 
-/** Not with the leader, which is the founder. */
+/** A follower. The leader is n1, which bootstrapped the cluster. */
 const MEMBER = 'n3';
 const LOCATION: Constraint = {
   kind: 'location',
@@ -17,7 +17,7 @@ const LOCATION: Constraint = {
   rules: [],
 };
 
-/** `web` runs, and its member has a failure on record. */
+/** Returns a cluster in which `web` is running and has one failure in its node's history. */
 function recovered(): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
@@ -32,7 +32,7 @@ function recovered(): SmallWorld {
   return world;
 }
 
-/** Cuts the member off in the moment in which it has obeyed an order about its records. */
+/** Requests a cleanup and isolates the node just after it has executed the order. */
 function cutOffByCleanup(world: SmallWorld): void {
   world.decode = (to, envelope) => {
     const ordered = to.name === MEMBER && envelope.parts.some(({ kind }) => kind === 'records');
@@ -42,9 +42,9 @@ function cutOffByCleanup(world: SmallWorld): void {
   world.request('n1', { kind: 'cleanup', resource: 'web', origin: 'test' });
 }
 
-describe('rule 15: a resource of which the records were forgotten', () => {
-  // Seed 102626 of the simulator found it: the member had no record of it any more, and let it run.
-  test('is stopped by a member that loses quorum before a probe has told', () => {
+describe('rule 15: a resource whose history was erased by a cleanup', () => {
+  // Regression test (simulator seed 102626): the node had no history for the resource and left it running.
+  test('is stopped by a node that loses quorum before the resource is probed again', () => {
     const world = recovered();
     expect(world.where('web')).toEqual([MEMBER]);
     let most = 0;

@@ -16,7 +16,7 @@ function location(resource: string, node: string, score: string): Constraint {
   return { kind: 'location', id: `${resource}-${node}`, resource, node, score, sets: [], rules: [] };
 }
 
-/** Without fencing, and members without quorum let everything run. */
+/** Applies a configuration with fencing disabled and `no-quorum-policy=freeze`. */
 function configure(
   world: SmallWorld,
   resources: readonly Resource[],
@@ -28,7 +28,7 @@ function configure(
   world.configure('n1', { resources, constraints, options: [{ id: 'o', rules: [], pairs }] });
 }
 
-/** The clone is taken away, and its primitive stays. */
+/** Replaces the clone with its bare primitive. */
 function unclone(world: SmallWorld, constraints: readonly Constraint[]): void {
   const puts = [
     { kind: 'resource' as const, value: primitive('web') },
@@ -56,7 +56,7 @@ function clone(child: Primitive, values: Record<string, string> = {}): Resource 
   return { kind: 'clone', id: `${child.id}-clone`, meta, params: [], child };
 }
 
-/** A clone that may run on n3 only. */
+/** Returns a cluster that runs a clone that is allowed only on n3. */
 function cloned(options: Record<string, string> = {}): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
@@ -67,8 +67,8 @@ function cloned(options: Record<string, string> = {}): SmallWorld {
   return world;
 }
 
-describe('without fencing, what was never granted to a member and may run there', () => {
-  test('is not started elsewhere once the member is lost: started by hand before it was configured', () => {
+describe('without fencing, an instance that may be running on a node without a grant', () => {
+  test('is not started elsewhere after the node is lost, if it was started manually before being configured', () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     world.host('n3').active.add('web');
@@ -82,7 +82,7 @@ describe('without fencing, what was never granted to a member and may run there'
     expect(status?.resources.find(({ id }) => id === 'web')).toMatchObject({ blocked: true });
   });
 
-  test('is not started elsewhere: a copy of a clone that is made a primitive after the member was lost', () => {
+  test('is not started elsewhere if its clone becomes a primitive after the node is lost', () => {
     const world = cloned();
     world.isolate('n3');
     world.run(5000);
@@ -91,7 +91,7 @@ describe('without fencing, what was never granted to a member and may run there'
     expect(world.where('web')).toEqual(['n3']);
   });
 
-  test('is not started elsewhere: the same, before anybody has noticed that the member was cut off', () => {
+  test('is not started elsewhere if its clone becomes a primitive before the partition is detected', () => {
     const world = cloned();
     world.isolate('n3');
     unclone(world, [location('web', 'n1', '100')]);
@@ -99,7 +99,7 @@ describe('without fencing, what was never granted to a member and may run there'
     expect(world.where('web')).toEqual(['n3']);
   });
 
-  test('moves on once the member is back and has stopped it', () => {
+  test('moves once the node is back and has stopped it', () => {
     const world = cloned();
     world.isolate('n3');
     world.run(5000);
@@ -110,11 +110,11 @@ describe('without fencing, what was never granted to a member and may run there'
   });
 });
 
-describe('the watchdog of a member with a copy of a clone that is made a primitive', () => {
+describe('the watchdog of a node whose clone instance becomes a primitive', () => {
   const timed = { 'fencing-watchdog-timeout': '2s' };
 
-  // It went on feeding it, as nothing exclusive ran there as far as it knew.
-  test('proves nothing when the member has not heard of that', () => {
+  // Regression test: the node kept feeding its watchdog, because it knew of no exclusive instance.
+  test('does not count as fencing if the node has not received the change', () => {
     const world = cloned(timed);
     world.isolate('n3');
     unclone(world, [location('web', 'n1', '100')]);
@@ -123,7 +123,7 @@ describe('the watchdog of a member with a copy of a clone that is made a primiti
     expect(world.host('n3').boots).toBe(1);
   });
 
-  test('proves its end once it has', () => {
+  test('counts as fencing once the node has received the change', () => {
     const world = cloned(timed);
     unclone(world, [location('web', 'n3', '100')]);
     world.run(3000);
@@ -134,18 +134,18 @@ describe('the watchdog of a member with a copy of a clone that is made a primiti
   });
 });
 
-describe('what a change makes exclusive', () => {
+describe('the instances that a change makes exclusive', () => {
   const whole = (...resources: Resource[]) => ({ ...EMPTY_CONFIGURATION, resources });
   const several = { promotable: 'true', 'promoted-max': '2' };
   const one = { promotable: 'true' };
 
-  test('is a copy of a clone that becomes a primitive, and a role that only one may have from now on', () => {
+  test('include a clone that becomes a primitive, and a promoted role newly limited to one instance', () => {
     const before = whole(clone(primitive('a')), clone(primitive('b'), several), clone(primitive('c')));
     const after = whole(primitive('a'), clone(primitive('b'), one), clone(primitive('c'), { x: 'y' }));
     expect(newlyExclusive(before, after, 7)).toEqual(['a', 'b#promoted']);
   });
 
-  test('is nothing where containers stay, or become less exclusive', () => {
+  test('are none if the clones are unchanged or become less exclusive', () => {
     const before = whole(primitive('a'), clone(primitive('b'), one));
     expect(newlyExclusive(before, whole(primitive('z'), ...before.resources), 7)).toEqual([]);
     expect(newlyExclusive(before, whole(clone(primitive('a')), clone(primitive('b'), several)), 7)).toEqual(

@@ -12,22 +12,22 @@ const site: Group = {
   members: [primitive('data'), primitive('web')],
 };
 
-/** No entries of the log in it: they were lost on the way. */
+/** Returns the envelope without its Raft append messages, as if they had been lost. */
 function withoutEntries(envelope: Envelope): Envelope {
   const isAppend = (part: Envelope['parts'][number]) =>
     part.kind === 'consensus' && (part.body as { readonly type: string }).type === 'append';
   return { ...envelope, parts: envelope.parts.filter((part) => !isAppend(part)) };
 }
 
-describe('a plan that was given up', () => {
-  // A seed of the simulator found it (90051).
-  test('S7: a start whose grant is committed after the end of what it needs was told is not sent', () => {
+describe('an aborted transition', () => {
+  // Regression test for simulator seed 90051.
+  test('S7: does not send a start whose grant commits after its dependency was reported as failed', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const needsData: boolean[] = [];
     let isHeldUp = false;
     world.onActive = (service) => {
-      // The grant for the second one is held up, and the first one ends before that is over.
+      // Delay the grant for `web`, so that `data` fails before the grant is committed.
       if (service === 'data' && !isHeldUp) {
         isHeldUp = true;
         world.encode = (_, envelope) => withoutEntries(envelope);

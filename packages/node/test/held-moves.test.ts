@@ -15,7 +15,7 @@ function reasonsOf(world: SmallWorld): Record<string, string | null> {
   return Object.fromEntries(resources.map(({ id, reason }) => [id, reason]));
 }
 
-test('a service that runs well is stopped for balance only once the lost machine is fenced', () => {
+test('a healthy service is moved for load balancing only after the lost node is fenced', () => {
   const world = new SmallWorld();
   world.policy = (input) => policyAnswer(computeTransition(input));
   bootCluster(world, ['n1', 'n2', 'n3']);

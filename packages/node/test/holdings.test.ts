@@ -8,7 +8,7 @@ function history(id: string) {
   return { id, type: 'Dummy', class: 'ocf', provider: 'test', operations: [] };
 }
 
-test('a resource ran on a member if any instance or role of it was granted there on this boot', () => {
+test('a resource counts as having run on a node if any instance or role was granted there since boot', () => {
   const holdings = new Holdings();
   const ran = (id: string) => !neverRan({ holdings }, MEMBER, { bootSince: 3 }, history(id));
   holdings.add(1, { instance: 'db:1', node: 'n1', incarnation: 3 });
@@ -24,8 +24,8 @@ test('a resource ran on a member if any instance or role of it was granted there
   expect(['db', 'vip'].map(ran)).toEqual([true, false]);
 });
 
-test('what a member tells of each resource is not compared with all that anybody holds', () => {
-  // A new leader of ten members with a thousand resources missed its heartbeats over that, and so did the next one.
+test("checking a resource in a node's report does not scan all ownership records", () => {
+  // Regression test: with ten nodes and a thousand resources, the scan made each new leader miss its heartbeats.
   const holdings = new Holdings();
   const ids = Array.from({ length: 20_000 }, (_, at) => `d${at}`);
   for (const [at, instance] of ids.entries()) holdings.add(at, { instance, node: 'n2', incarnation: 1 });
@@ -33,6 +33,6 @@ test('what a member tells of each resource is not compared with all that anybody
   const found = ids.filter((id) => !neverRan({ holdings }, MEMBER, { bootSince: 1 }, history(id)));
   const { user } = process.threadCpuUsage(before);
   expect(found).toEqual([]);
-  // Some 10 ms; compared with all it took half a minute.
+  // This takes about 10 ms. A scan of all records takes half a minute.
   expect(user / 1000).toBeLessThan(2000);
 });

@@ -5,7 +5,7 @@ import { SmallWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-/** Has nothing that a host writes reach its disk until the function that is returned is called. */
+/** Blocks all of a host's disk writes until the returned function is called. */
 function hangDisk(world: SmallWorld, name: string): () => void {
   const host = world.host(name);
   const node = host.node!;
@@ -27,9 +27,9 @@ function hangDisk(world: SmallWorld, name: string): () => void {
   };
 }
 
-// A leader with a hung disk kept its place for as long as the disk hung: no change was answered and nothing recovered,
-// while the status called every member online.
-test('a leader whose disk hangs for a minute makes way, the status names it, and nobody is fenced', () => {
+// Regression test: a leader with a hung disk stayed leader. No change was committed and nothing was recovered, while
+// the status showed every node online.
+test('a leader whose disk hangs for a minute steps down and is named in the status, and no node is fenced', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   const resources = [fenceDevice(), primitive('web')];
@@ -58,8 +58,9 @@ test('a leader whose disk hangs for a minute makes way, the status names it, and
   expect(world.trail.filter((line) => line.includes(' stop web'))).toEqual([]);
 });
 
-// Its leader is answered by a majority and commits nothing: services of a dead machine stayed started, without a word.
-test('where a majority of disks is missing nobody calls the cluster well, although a majority is heard', () => {
+// Regression test: the leader reached a majority but committed nothing, so a dead node's services were shown as started
+// without any warning.
+test('the status warns when a majority of nodes is reachable but no majority of disks accepts writes', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
@@ -74,15 +75,15 @@ test('where a majority of disks is missing nobody calls the cluster well, althou
     /Nothing could be decided since 20\S+: fewer disks than a majority take anything in/,
   );
   expect(warnings).toContain(`The disk of ${hung} has taken nothing`);
-  // Its watchdog is fed by the leader's word: a storage that all machines share must not have all of them reset.
+  // The leader stays because its leases keep the watchdogs fed. A stall of shared storage must not reset every host.
   expect(world.leader()?.name).toBe(leader);
 });
 
-// Where others go on by time, a lease that ends costs services, or the machine.
+// If other nodes take over after a timeout, an expired lease stops services or resets the host.
 test.each([
   ['unsafe-recovery', 'true'],
   ['fencing-watchdog-timeout', '5s'],
-])('with %s a minute without any disk stops nothing and resets nobody', (name, value) => {
+])('with %s, a one-minute hang of all disks stops no service and resets no node', (name, value) => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   const options = [{ id: 'o', rules: [], pairs: [{ id: 'p', name, value }] }];

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 
-/** A guest that has been migrating from n3 to n2 for a moment. n1 leads. */
+/** Returns a cluster in which a guest has just started to migrate from n3 to n2. The leader is n1. */
 function migrating(durationMs: number): { cluster: CrmCluster; calls: string[] } {
   const cluster = new CrmCluster(
     `${FENCING}\n${service('vm', 'meta allow-migrate=true')}\nlocation place vm 100: n3`,
@@ -33,7 +33,7 @@ describe('when the source of a live migration dies', () => {
     expect(cluster.logged('start-refused')).toEqual([]);
   });
 
-  test('a new leader stops the target too, even if its daemon was restarted', () => {
+  test("a new leader also stops the target, even if the target's daemon was restarted", () => {
     const { cluster, calls } = migrating(60_000);
     cluster.host('n2').active.add('vm');
     cluster.kill('n3', true);
@@ -43,7 +43,7 @@ describe('when the source of a live migration dies', () => {
     expect(calls).toEqual(['migrate_to@n3', 'stop@n2', 'start@n2']);
   });
 
-  test('the target is stopped also if the source boots again before it is declared lost', () => {
+  test('the target is stopped even if the source reboots before it is declared lost', () => {
     const { cluster, calls } = migrating(60_000);
     cluster.kill('n3', true);
     cluster.boot('n3');
@@ -59,7 +59,7 @@ describe('when the source of a live migration dies', () => {
     expect(calls).toEqual(['migrate_to@n3', 'stop@n2', 'start@n1']);
   });
 
-  test('after the migration, the guest is left alone', () => {
+  test('a guest that has already finished migrating is left running', () => {
     const { cluster, calls } = migrating(500);
     cluster.run(2000);
     cluster.kill('n2', false);
@@ -71,7 +71,7 @@ describe('when the source of a live migration dies', () => {
   });
 });
 
-test('a guest that stays on the source when the daemon there restarts is not stopped for the migration', () => {
+test("a restart of the source's daemon during a migration does not force a stop and start of the guest", () => {
   const { cluster, calls } = migrating(60_000);
   cluster.slow.clear();
   cluster.kill('n3', false);
@@ -89,14 +89,14 @@ test('a new leader completes the migration in progress without ordering it again
   expect(cluster.status().failures).toEqual([]);
 });
 
-test('no instance is reported as started between the two halves of a migration', () => {
+test('no instance is reported as started between migrate_to and migrate_from', () => {
   const { cluster } = migrating(500);
   cluster.slow.set('n2 migrate_from vm', 2000);
   cluster.run(1000);
   expect(new Set(cluster.resource('vm')?.copies?.map(({ role }) => role))).toEqual(new Set(['Migrating']));
 });
 
-test('a failed migration is reported with the exit code of the agent, also after the recovery', () => {
+test("a failed migration is reported with the agent's exit code, even after recovery", () => {
   const cluster = new CrmCluster(
     `${FENCING}\n${service('vm', 'meta allow-migrate=true')}\nlocation place vm 100: n3`,
   );

@@ -24,8 +24,8 @@ function running(): SmallWorld {
   return world;
 }
 
-describe('a change too large for one step', () => {
-  test('is applied in slices, in its place, and answered once it is applied', () => {
+describe('a change too large to apply in one step', () => {
+  test('is applied in slices, in log order, and acknowledged once it is applied', () => {
     const world = running();
     const before = world.steps;
     const large = world.request('n1', { kind: 'change', change: largeChange('a'), origin: 'test' });
@@ -40,7 +40,7 @@ describe('a change too large for one step', () => {
     expect(new Set(hashes).size).toBe(1);
   });
 
-  test('S4: a read that is asked after the answer shows it', () => {
+  test('S4: is visible to a read issued after it was acknowledged', () => {
     const world = running();
     const large = world.request('n2', { kind: 'change', change: largeChange('a'), origin: 'test' });
     world.run(5000, () => world.answers.has(large));
@@ -49,7 +49,7 @@ describe('a change too large for one step', () => {
     expect(JSON.stringify(world.answers.get(read))).toContain(`"a${MANY - 1}"`);
   });
 
-  test('one that cannot be read is refused as a whole', () => {
+  test('is refused as a whole if one operation is malformed', () => {
     const world = running();
     const change = largeChange('a') as { operations: unknown[] };
     change.operations.push({ kind: 'put', entity: { kind: 'options', value: { id: 7 } } });
@@ -58,7 +58,7 @@ describe('a change too large for one step', () => {
     expect(world.answers.get(large)).toMatchObject({ ok: false, error: { code: 'JSON_INVALID' } });
   });
 
-  test('members that restart, and one that gets a snapshot in the middle, end with the same state', () => {
+  test('yields the same state on a node that restarts and on one that receives a snapshot', () => {
     const world = running();
     for (const prefix of ['a', 'b', 'c']) {
       const large = world.request('n1', { kind: 'change', change: largeChange(prefix), origin: 'test' });
@@ -67,7 +67,7 @@ describe('a change too large for one step', () => {
     world.kill('n3', true);
     const before = world.steps;
     world.boot('n3');
-    // A large snapshot is read slice by slice before the member runs.
+    // A large snapshot is loaded in slices before the node starts operating.
     expect(world.host('n3').node?.inspect().appliedIndex).toBe(0);
     expect(world.run(100, () => (world.host('n3').node?.inspect().appliedIndex ?? 0) > 0)).toBe(true);
     expect(world.steps - before).toBeGreaterThan(20);
@@ -80,7 +80,7 @@ describe('a change too large for one step', () => {
   });
 });
 
-describe('a change in parts', () => {
+describe('a staged change', () => {
   const parts = (prefix: string): unknown[][] => {
     const { operations } = largeChange(prefix) as { operations: unknown[] };
     return Array.from({ length: 12 }, (_, at) =>
@@ -106,7 +106,7 @@ describe('a change in parts', () => {
       return read?.ok ? JSON.stringify(read.value) : '';
     });
 
-  test('goes through every member in small envelopes, and is applied as a whole', () => {
+  test('can be sent through any node in small envelopes, and is applied atomically', () => {
     for (const name of NAMES) {
       const world = running();
       let mostBytes = 0;
@@ -124,7 +124,7 @@ describe('a change in parts', () => {
     }
   });
 
-  test('outlives its leader, and members that start again in the middle', () => {
+  test('survives the loss of the leader and node restarts between its parts', () => {
     const world = running();
     stage(world, 'n2', 'a', 0, 6);
     const first = world.leader()?.name ?? '';
@@ -139,14 +139,14 @@ describe('a change in parts', () => {
     for (const text of configured(world)) expect(text).toContain(`"a${MANY - 1}"`);
   });
 
-  test('is not applied when a part is missing, wrong or nonsense, nor twice', () => {
+  test('is not applied if a part is missing or malformed, and is never applied twice', () => {
     const world = running();
     stage(world, 'n2', 'a', 0, 6);
     expect(answer(world, 'n2', commit('a'))).toMatchObject({
       ok: false,
       error: { code: 'STAGED_INCOMPLETE' },
     });
-    // The parts staged so far are forgotten with it.
+    // The failed commit has discarded the parts staged so far.
     expect(answer(world, 'n2', commit('a', 6))).toMatchObject({ error: { code: 'STAGED_INCOMPLETE' } });
     expect(answer(world, 'n3', { kind: 'stage', id: 'w', part: 0, operations: [7] })).toMatchObject({
       ok: true,
@@ -174,14 +174,14 @@ describe('a change in parts', () => {
     for (const text of configured(world)) expect(text).not.toMatch(/"[aw]0"/);
   });
 
-  test('is only checked in a dry run', () => {
+  test('is validated but not applied in a dry run', () => {
     const world = running();
     stage(world, 'n3', 'a');
     expect(answer(world, 'n3', commit('a', 12, true))).toMatchObject({ ok: true, value: { dryRun: true } });
     for (const text of configured(world)) expect(text).not.toContain('"a0"');
   });
 
-  test('is forgotten by all members when nothing more comes for a minute', () => {
+  test('expires on all nodes if no part arrives for a minute', () => {
     const world = running();
     stage(world, 'n2', 'a', 0, 3);
     world.run(50_000);

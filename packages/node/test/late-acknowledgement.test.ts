@@ -23,7 +23,7 @@ function without(envelope: Envelope, kind: string): Envelope {
 }
 
 describe('an acknowledgement of a report', () => {
-  test('that was for an earlier life does not count for the same number of the present one', () => {
+  test('addressed to an earlier incarnation does not acknowledge a current report with the same number', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const late: Envelope[] = [];
@@ -34,7 +34,7 @@ describe('an acknowledgement of a report', () => {
     };
     world.configure('n1', { resources: [primitive('web')], constraints: [ON_N3] });
     world.run(5000, () => world.where('web').length === 1);
-    // Failures that are found and mended make reports, and reports make acknowledgements.
+    // Each failure and recovery produces reports, whose acknowledgements are captured for replay.
     for (let round = 0; round < 4; round++) {
       world.run(3000);
       world.host('n3').active.delete('web');

@@ -3,8 +3,9 @@ import { expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-// Redis looks for the promoted copy when it is told of a promotion, and followed nobody when the status was older.
-test('the status that agents get has what was done a moment ago', () => {
+// Regression test: on a promote notification, Redis looked up the promoted instance in a stale status and followed no
+// primary.
+test('the status that agents request from the leader includes an operation that has just finished', () => {
   const names = ['n1', 'n2', 'n3'];
   const world = new SmallWorld();
   bootCluster(world, names);
@@ -18,7 +19,7 @@ test('the status that agents get has what was done a moment ago', () => {
   };
   world.configure(leader, { resources: [primitive('web')] });
   expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);
-  // The result is on its way to the leader, and what it spreads of it takes longer.
+  // This is long enough for the result to reach the leader, but not for the leader's status to be published.
   world.run(10);
   const known = world.request(asked, { kind: 'status' });
   const told = world.request(asked, { kind: 'status', ofLeader: true });

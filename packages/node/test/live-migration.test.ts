@@ -17,10 +17,10 @@ function machine(): Primitive {
   return { ...primitive('vm'), meta: [block('vm-meta', { 'allow-migrate': 'true' })] };
 }
 
-/** A virtual machine on n3 that is about to move to n2. */
+/** Returns a cluster with a virtual machine on n3 that is ready to migrate to n2. */
 function moving(options: Record<string, string>, devices: readonly Primitive[]): SmallWorld {
   const world = new SmallWorld();
-  // The clock of the target is ahead, so its old probe passes for newer than the migration.
+  // The target's clock is ahead, so its old probe result appears newer than the migration.
   world.wallOffsets.set('n2', 3_600_000);
   const all = [block('o', options)];
   bootCluster(world, NAMES);
@@ -45,9 +45,10 @@ function watch(world: SmallWorld): { most: number } {
   return seen;
 }
 
-describe('a virtual machine that is on the target with the first half of a live migration', () => {
-  // Seeds 200030 and 200139 (wide): the target's old probe was taken for proof that it was not there.
-  test('is not started a second time when the plan is given up in between', () => {
+describe('a virtual machine that migrate_to transfers to the target node', () => {
+  // Regression test (seeds 200030 and 200139, wide): the target's old probe was taken as proof that the guest was not
+  // there.
+  test('is not started twice if the transition is aborted during the migration', () => {
     const fencing = { 'fencing-enabled': 'true' };
     const world = moving(fencing, [fenceDevice()]);
     world.faults.set('n2 migrate_from vm', 1);
@@ -67,8 +68,8 @@ describe('a virtual machine that is on the target with the first half of a live 
     expect(world.where('vm')).toHaveLength(1);
   });
 
-  // Seed 120375: each waited for the other's earlier life to be here again, so nothing ever started.
-  test('is started again when source and target of a second migration lost power, without fencing', () => {
+  // Regression test (seed 120375): each node waited for the other's previous incarnation, so nothing started.
+  test('is restarted without fencing after both source and target of a second migration lose power', () => {
     const world = moving({}, []);
     move(world, {}, []);
     world.run(5000, () => world.where('vm').join() === 'n2');
@@ -83,8 +84,9 @@ describe('a virtual machine that is on the target with the first half of a live 
     expect(world.where('vm')).toHaveLength(1);
   });
 
-  // Seed 200224 (wide): nothing had been executed on the target yet, so it let it run without quorum.
-  test('is stopped by a target that loses quorum before the second half', () => {
+  // Regression test (seed 200224, wide): the target had executed no operation yet, so it left the guest running without
+  // quorum.
+  test('is stopped by a target that loses quorum before migrate_from', () => {
     const fencing = { 'fencing-enabled': 'true', 'no-quorum-policy': 'stop' };
     const world = moving(fencing, [fenceDevice()]);
     world.fenceWorks = false;
@@ -94,7 +96,7 @@ describe('a virtual machine that is on the target with the first half of a live 
     expect(world.run(10_000, () => world.where('vm').length === 0)).toBe(true);
   });
 
-  test('keeps the watchdog of a target without quorum from being fed, however late it comes', () => {
+  test('makes a target without quorum stop feeding its watchdog, however late the guest arrives', () => {
     const timed = { 'fencing-watchdog-timeout': '2s' };
     const world = moving(timed, []);
     world.slow.set('n3 migrate_to vm', 2500);
@@ -108,8 +110,9 @@ describe('a virtual machine that is on the target with the first half of a live 
     expect(world.where('vm')).toHaveLength(1);
   });
 
-  // Seed 202042 (wide): what was sent to a member without a lease ran there when the others went on without proof.
-  test('is stopped and started instead where others go on without proof', () => {
+  // Regression test (seed 202042, wide): the guest arrived on a node without a lease while the others took over without
+  // fencing.
+  test('is stopped and started instead of migrated if unsafe-recovery is enabled', () => {
     const unsafe = { 'unsafe-recovery': 'true' };
     const world = moving(unsafe, []);
     move(world, unsafe, []);
@@ -118,8 +121,9 @@ describe('a virtual machine that is on the target with the first half of a live 
     expect(world.trail.some((line) => line.includes('n3 stop vm'))).toBe(true);
   });
 
-  // Seed 205283 (wide): the first half outlasted the fencing of its target, and reached the next boot of that machine.
-  test('is not sent to a machine that was proven off meanwhile', () => {
+  // Regression test (seed 205283, wide): `migrate_to` outlasted the fencing of its target and reached the rebooted
+  // host.
+  test('is not transferred to a node that was fenced during the migration', () => {
     const fencing = { 'fencing-enabled': 'true' };
     const world = moving(fencing, [fenceDevice()]);
     world.slow.set('n3 migrate_to vm', 8000);
@@ -134,19 +138,19 @@ describe('a virtual machine that is on the target with the first half of a live 
     expect(world.trail.some((line) => line.includes('n2 lost vm'))).toBe(false);
   });
 
-  // Such a target would have gone on feeding its watchdog, while the others took its time for proof.
-  test('is not sent to a target that was cut off before it heard of it', () => {
+  // The target would keep feeding its watchdog, while the other nodes treat its watchdog timeout as fencing.
+  test('is not transferred to a target that was isolated before it learned of the migration', () => {
     const timed = { 'fencing-watchdog-timeout': '2s' };
     const world = moving(timed, []);
     world.isolate('n2');
     move(world, timed, []);
     world.run(20_000);
     expect(world.where('vm')).toEqual(['n3']);
-    // Nothing could be on its way there, so an idle machine goes on.
+    // No guest can be migrating to the target, so the idle node is not reset.
     expect(world.host('n2').boots).toBe(1);
   });
 
-  test('is not sent to one that did not know either that anything is sent alive now', () => {
+  test('is not transferred to a target that was isolated before live migration was enabled', () => {
     const timed = { 'fencing-watchdog-timeout': '2s' };
     const all = [block('o', timed)];
     const world = moving(timed, []);
@@ -159,15 +163,15 @@ describe('a virtual machine that is on the target with the first half of a live 
     expect(world.host('n2').boots).toBe(1);
   });
 
-  // A restarted daemon did not take for its own what was on its way to its life before.
-  test('keeps the watchdog of a target from being fed whose daemon was restarted and probed meanwhile', () => {
+  // Regression test: a restarted daemon did not track a guest that was migrating to its previous incarnation.
+  test('makes an isolated target stop feeding its watchdog even after a daemon restart and a probe', () => {
     const timed = { 'fencing-watchdog-timeout': '2s' };
     const world = moving(timed, []);
     world.slow.set('n3 migrate_to vm', 4800);
     const seen = watch(world);
     move(world, timed, []);
     world.run(300);
-    // A new leader knows of no plan that is under way, and has the new life probed.
+    // The new leader does not know of the transition in progress, and probes the target's new incarnation.
     for (const name of ['n1', 'n2']) world.kill(name, false);
     for (const name of ['n1', 'n2']) world.boot(name);
     world.run(4200);
@@ -180,8 +184,9 @@ describe('a virtual machine that is on the target with the first half of a live 
     expect(world.where('vm')).toHaveLength(1);
   });
 
-  // Seed 208035 (wide): it arrived on the next boot of a target whose watchdog had reset it, before that was proven.
-  test('is not sent to a machine that is lost and may have been reset', () => {
+  // Regression test (seed 208035, wide): the guest arrived after the watchdog had reset the target, but before that was
+  // confirmed.
+  test('is not transferred to a node that is lost and may have been reset', () => {
     const timed = { 'fencing-watchdog-timeout': '2s' };
     const world = moving(timed, []);
     world.slow.set('n3 migrate_to vm', 4000);
@@ -195,14 +200,14 @@ describe('a virtual machine that is on the target with the first half of a live 
     expect(world.where('vm')).toEqual(['n3']);
   });
 
-  test('is taken care of by a leader that came while it was on its way', () => {
+  test('is recovered by a leader that was elected during the migration', () => {
     const fencing = { 'fencing-enabled': 'true' };
     const world = moving(fencing, [fenceDevice()]);
     world.slow.set('n3 migrate_to vm', 4000);
     const seen = watch(world);
     move(world, fencing, [fenceDevice()]);
     world.run(300);
-    // It is to stay where it is after all, and nobody who knows what was begun is left.
+    // The guest is to stay on n3 after all, and the only node that knows of the migration is killed.
     const all = [block('o', fencing)];
     world.configure('n1', {
       resources: [machine(), fenceDevice()],

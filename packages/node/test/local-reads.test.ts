@@ -27,13 +27,13 @@ function followers(world: SmallWorld): string[] {
   return NAMES.filter((name) => name !== leader);
 }
 
-/** Every envelope without the parts that are not wanted. */
+/** Returns a function that keeps only the parts of an envelope that satisfy `wanted`. */
 function without(wanted: (part: PeerMessage) => boolean) {
   return (envelope: Envelope): Envelope => ({ ...envelope, parts: envelope.parts.filter(wanted) });
 }
 
 describe('a read of the configuration', () => {
-  test('is answered by the member that was asked, and moves nothing of the configuration', () => {
+  test('is served by the node that received it, without sending the configuration between nodes', () => {
     const world = running(300);
     let mostBytes = 0;
     world.encode = (_from, envelope) => {
@@ -46,7 +46,7 @@ describe('a read of the configuration', () => {
     expect(mostBytes).toBeLessThan(4000);
   });
 
-  test('S4: a member that lies behind answers once it has come as far as the leader had', () => {
+  test("S4: waits until a lagging node has reached the leader's read index", () => {
     const world = running(1);
     const [behind] = followers(world) as [string];
     const isNews = (part: PeerMessage) =>
@@ -63,7 +63,7 @@ describe('a read of the configuration', () => {
     expect(resourcesRead(world, read)).toContain('late');
   });
 
-  test('that cannot catch up ends with TIMEOUT and says whom to ask', () => {
+  test('fails with TIMEOUT and suggests another node if the node cannot catch up', () => {
     const world = running(1);
     const [behind] = followers(world) as [string];
     world.decode = (to, envelope) =>
@@ -80,7 +80,7 @@ describe('a read of the configuration', () => {
     expect(JSON.stringify(world.answers.get(read))).toContain('ask another');
   });
 
-  test('is refused when a leader answers nonsense', () => {
+  test("is refused if the leader's response is malformed", () => {
     for (const value of [null, 7, { index: 'x' }, { index: 1e300 }]) {
       const world = running(1);
       const [asked] = followers(world) as [string];

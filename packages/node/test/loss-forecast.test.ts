@@ -34,8 +34,8 @@ function ban(id: string, node: string): LocationConstraint {
   };
 }
 
-describe('what can be lost now', () => {
-  test('is everything once, where each service has another place', () => {
+describe('the loss forecast', () => {
+  test('shows any single node as safe to lose if each service can run elsewhere', () => {
     const world = booted();
     world.configure('n1', { resources: [fenceDevice(), primitive('web'), primitive('db')] });
     expect(world.run(9000, () => world.where('web').length === 1 && forecastOf(world) !== undefined)).toBe(
@@ -46,7 +46,7 @@ describe('what can be lost now', () => {
     );
   });
 
-  test('is not the only place of a service, and says why', () => {
+  test('shows that losing the only node allowed for a service stops it, and gives the reason', () => {
     const world = booted();
     world.configure('n1', { resources: [primitive('db')], constraints: [ban('db', 'n1'), ban('db', 'n3')] });
     expect(world.run(9000, () => world.where('db').includes('n2') && forecastOf(world) !== undefined)).toBe(
@@ -61,7 +61,7 @@ describe('what can be lost now', () => {
     expect(forecastOf(world)?.[1]?.stops[0]?.reason).toContain('ban-db-n1');
   });
 
-  test('is told anew after a member was lost: then no other one may be', () => {
+  test('is recomputed after a node is lost, and shows that another loss would cost quorum', () => {
     const world = booted();
     world.configure('n1', { resources: [primitive('web')] });
     world.run(9000, () => forecastOf(world) !== undefined);
@@ -71,7 +71,7 @@ describe('what can be lost now', () => {
     expect(forecastOf(world)?.every(({ quorum }) => !quorum)).toBe(true);
   });
 
-  test('is still known when an agent has told something that no plan asks for', () => {
+  test('stays valid when an agent sets an attribute that does not affect placement', () => {
     const world = booted();
     world.configure('n1', { resources: [primitive('web')] });
     world.run(9000, () => forecastOf(world) !== undefined);
@@ -82,25 +82,28 @@ describe('what can be lost now', () => {
     };
     expect(tell('lag')).toBe(true);
     expect(world.host('n1').node?.attributesOf('n2')).toMatchObject({ lag: '7' });
-    // Such a score decides where something runs.
+    // A promotion score affects placement, so it invalidates the forecast.
     expect(tell('master-web')).toBe(false);
   });
 });
 
-describe('while one of three is away', () => {
+describe('the loss forecast for one of three nodes being down', () => {
   test.each([
     ['by power control', [fenceDevice()], { fenced: ['n1', 'n2'], left: [] }],
     ['by votes alone', [], { fenced: ['n1', 'n2'], left: ['n1', 'n2'] }],
-  ])('%s it is known before which others can be lost, and so it is afterwards', (_, devices, binds) => {
-    const world = booted();
-    world.configure('n1', { resources: [...devices, primitive('web')] });
-    const of = (member: string) => forecastOf(world)?.find((each) => each.member === member);
-    expect(world.run(9000, () => world.where('web').length === 1 && of('n3') !== undefined)).toBe(true);
-    expect(of('n3')?.binds).toEqual(binds);
-    world.request('n3', { kind: 'leave', timeoutMs: 5000 });
-    const isGone = () => statusOf(world)?.votes.total === 2 && forecastOf(world)?.length === 2;
-    expect(world.run(30_000, isGone)).toBe(true);
-    const bound = forecastOf(world)?.filter(({ quorum }) => !quorum);
-    expect(bound?.map(({ member }) => member)).toEqual(binds.left);
-  });
+  ])(
+    '%s predicts which other nodes are then needed for quorum, and the prediction holds',
+    (_, devices, binds) => {
+      const world = booted();
+      world.configure('n1', { resources: [...devices, primitive('web')] });
+      const of = (member: string) => forecastOf(world)?.find((each) => each.member === member);
+      expect(world.run(9000, () => world.where('web').length === 1 && of('n3') !== undefined)).toBe(true);
+      expect(of('n3')?.binds).toEqual(binds);
+      world.request('n3', { kind: 'leave', timeoutMs: 5000 });
+      const isGone = () => statusOf(world)?.votes.total === 2 && forecastOf(world)?.length === 2;
+      expect(world.run(30_000, isGone)).toBe(true);
+      const bound = forecastOf(world)?.filter(({ quorum }) => !quorum);
+      expect(bound?.map(({ member }) => member)).toEqual(binds.left);
+    },
+  );
 });

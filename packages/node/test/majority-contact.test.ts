@@ -4,7 +4,7 @@ import type { NodeContext } from '../src/node-context.ts';
 
 const VOTERS = ['n1', 'n2', 'n3', 'n4'].map((name) => ({ name, weight: 1, witness: false }));
 
-/** n1 as it hears the others, and the leader in the log. */
+/** Returns a context for n1 with the given last contact time per peer and the given Raft leader. */
 function contextOf(
   heardMs: Readonly<Record<string, number>>,
   leader?: string,
@@ -15,17 +15,17 @@ function contextOf(
   return { nowMs: 9000, replica: { consensus }, membership } as unknown as NodeContext;
 }
 
-// A seed of the simulator found it (540136): the new leader's first entries set a policy by which services were stopped
-// at once, before its first heartbeat gave this member its authority back.
-test('a leader counts as a majority, also when most links have not proved themselves again', () => {
+// Regression test (simulator seed 540136): a new leader's first entries set a policy that stopped services at once,
+// before its first heartbeat had restored this node's authority.
+test('contact with a leader counts as contact with a majority, even if most links have not yet recovered', () => {
   const heard = { n2: 3000, n3: 8900, n4: 4000 };
   expect(majorityContactMs(contextOf(heard))).toBe(4000);
   expect(majorityContactMs(contextOf(heard, 'n4', 8990))).toBe(8990);
-  // One that was given up says nothing about today.
+  // Contact with a leader that this node no longer follows does not count.
   expect(majorityContactMs(contextOf(heard, undefined, 8990))).toBe(4000);
 });
 
-test('a majority is there since the last of those it takes came back', () => {
+test('contact with a majority dates from the return of the last node needed for it', () => {
   const sinceOf = (steadyMs: Readonly<Record<string, number>>) => {
     const { replica } = contextOf({});
     const membership = { steadySinceMs: (name: string) => steadyMs[name] ?? Number.POSITIVE_INFINITY };

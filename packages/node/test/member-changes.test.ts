@@ -32,8 +32,8 @@ function votersOf(world: SmallWorld): readonly string[] | undefined {
   return world.leader()?.node?.inspect().voters;
 }
 
-describe('a member that is removed', () => {
-  test('leaves first, and is then on no list', () => {
+describe('a node that is removed', () => {
+  test('leaves the cluster first, and then disappears from the voter list and the status', () => {
     const world = withWebOnN4();
     expect(remove(world, 'n4')).toEqual({ ok: true, value: { state: 'leaving' } });
     expect(world.run(5000, () => world.host('n4').node === null)).toBe(true);
@@ -49,12 +49,12 @@ describe('a member that is removed', () => {
     expect(world.fenceRuns).toEqual([]);
   });
 
-  test('and joins again at once has neither the vote nor the log position of its predecessor', () => {
+  test('inherits neither the old vote nor the old log position if it rejoins immediately', () => {
     const world = withWebOnN4();
     remove(world, 'n4');
     expect(world.run(5000, () => world.host('n4').node === null)).toBe(true);
     world.run(1000);
-    // A cluster stop freezes the voter list, so the old entry of the name is still on it when the machine joins.
+    // Stopping the cluster freezes the voter list, so the old entry is still in it when the new node joins.
     for (const name of NAMES) world.slow.set(`${name} stop web`, 8000);
     world.request('n1', { kind: 'stopAll', origin: 'ann' });
     expect(remove(world, 'n4')).toEqual({ ok: true, value: { state: 'removed' } });
@@ -68,7 +68,7 @@ describe('a member that is removed', () => {
     expect(actions).not.toContain('outdated-store');
   });
 
-  test('stays while nothing proves that it is off', () => {
+  test('remains a member until it is confirmed to be off', () => {
     const world = withWebOnN4();
     world.fenceWorks = false;
     world.kill('n4', false);
@@ -81,7 +81,7 @@ describe('a member that is removed', () => {
     expect(remove(world, 'n4')).toEqual({ ok: true, value: { state: 'removed' } });
   });
 
-  test('that is back before the change is in the log is not called removed', () => {
+  test('is not reported as removed if it returns before the removal is committed', () => {
     const members = new Map([['n4', { status: 'left', incarnation: 1 }]]);
     const replica = {
       state: { featureLevel: 2, members, holdings: { mayHold: () => false } },
@@ -94,14 +94,14 @@ describe('a member that is removed', () => {
     expect(answers).toMatchObject([{ ok: false, error: { code: 'MEMBER_STAYS' } }]);
   });
 
-  test('leaves a name whose next machine begins its lives above the old ones', () => {
+  test('makes the next node of the same name start with a higher incarnation', () => {
     const world = withWebOnN4();
     remove(world, 'n4');
     world.run(5000, () => world.host('n4').node === null);
     remove(world, 'n4');
     world.run(2000);
     joinMember(world, 'n1', 'n4', NAMES, 'peer-new');
-    // It learns how many lives came before its own, ends, and is started again.
+    // The new node learns the last incarnation used under its name, exits and is restarted.
     expect(world.run(5000, () => world.host('n4').node === null)).toBe(true);
     world.boot('n4', 'peer-new');
     expect(world.run(10_000, () => world.host('n4').node?.inspect().authority === true)).toBe(true);
@@ -109,7 +109,7 @@ describe('a member that is removed', () => {
   });
 });
 
-test('a new address of a member is told to all others', () => {
+test("a node's new address is propagated to all other nodes", () => {
   const world = withWebOnN4();
   const addresses = ['10.0.0.9:7420'];
   const request = world.request('n1', { kind: 'memberAddresses', node: 'n4', addresses, origin: 'ann' });

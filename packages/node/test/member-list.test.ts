@@ -14,8 +14,8 @@ function running(names = NAMES): SmallWorld {
   return world;
 }
 
-describe('members come and go', () => {
-  test('rule 13: stopping everything keeps the voter list, and the cluster comes back by itself', () => {
+describe('nodes joining and leaving', () => {
+  test('rule 13: stopping the whole cluster keeps the voter list, and the cluster restarts unaided', () => {
     const world = running();
     const request = world.request('n2', { kind: 'stopAll', origin: 'test' });
     expect(world.run(20_000, () => NAMES.every((name) => world.host(name).node === null))).toBe(true);
@@ -27,7 +27,7 @@ describe('members come and go', () => {
     expect(world.host('n1').node?.inspect().voters).toEqual(NAMES);
   });
 
-  test('a node that is only configured is neither fenced nor waited for, and the status names it', () => {
+  test('a configured node that never joined is neither fenced nor waited for, and the status names it', () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     const stranger = { id: '9', name: 'n9', attributes: [], utilization: [] };
@@ -45,7 +45,7 @@ describe('members come and go', () => {
     });
   });
 
-  test('a member that left comes back with its vote', () => {
+  test('a node that left regains its vote when it returns', () => {
     const world = running();
     world.request('n3', { kind: 'leave', timeoutMs: 20_000 });
     expect(world.run(20_000, () => world.host('n3').node === null)).toBe(true);
@@ -55,7 +55,7 @@ describe('members come and go', () => {
     expect(world.run(5000, () => world.host('n3').node?.inspect().authority === true)).toBe(true);
   });
 
-  test('a joiner that comes after the log was compacted gets the snapshot', () => {
+  test('a node that joins after log compaction receives the snapshot', () => {
     const world = running();
     const entity = (text: string) => {
       const pairs = [{ id: 'cn', name: 'cluster-name', value: text }];
@@ -79,7 +79,7 @@ describe('members come and go', () => {
     expect(world.run(20_000, () => world.host('n1').node?.inspect().authority === true)).toBe(true);
   });
 
-  test('rule 16: a machine with a new disk joins again under its name, as a new identity', () => {
+  test('rule 16: a host with a new disk rejoins under the same name with a new identity', () => {
     const world = running();
     world.kill('n3', true);
     world.run(3000);
@@ -88,14 +88,14 @@ describe('members come and go', () => {
     joinMember(world, 'n1', 'n3', NAMES, 'peer-n3-new');
     const isBack = () => world.host('n3').node?.inspect().authority === true;
     expect(world.run(5000, isBack)).toBe(false);
-    // It has learnt that lives of this name came before its own, and starts again above them.
+    // The node has learned that its name had earlier incarnations, and restarts with a higher one.
     expect(world.host('n3').exit?.reason).toBe('the name had newer lives than this one');
     world.boot('n3', 'peer-n3-new');
     expect(world.run(10_000, isBack)).toBe(true);
   });
 
-  // The others went on waiting for lives newer than the old machine's last, and never listened. Found by simulation.
-  test('rule 16: the new machine is heard although the old one had many lives', () => {
+  // Regression test: the other nodes ignored the new node, waiting for an incarnation above the old node's last.
+  test('rule 16: a replacement node is accepted even if the old node had a high incarnation', () => {
     const world = running();
     for (let life = 0; life < 4; life++) {
       world.kill('n3', false);

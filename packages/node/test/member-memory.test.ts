@@ -9,7 +9,7 @@ const METADATA = `<resource-agent name="Dummy"><parameters>
 <parameter name="password" private="1"><content type="string"/></parameter>
 </parameters><actions><action name="reload-agent" timeout="20"/></actions></resource-agent>`;
 
-/** A running service with one failure counted. */
+/** Returns a cluster with a running service whose fail count is 1. */
 function failedOnce(): { world: SmallWorld; where: string } {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
@@ -24,7 +24,7 @@ function failedOnce(): { world: SmallWorld; where: string } {
   return { world, where };
 }
 
-/** As the leader knows them. */
+/** Returns a node's fail counts as the leader reports them. */
 function failCounts(world: SmallWorld, node: string): string[] {
   const failures = world.leader()?.node?.status()?.failures ?? [];
   return failures
@@ -38,8 +38,8 @@ function returned(world: SmallWorld, name: string): void {
   world.run(2000);
 }
 
-describe('what a member remembers of its earlier lives', () => {
-  test('a restart of the daemon keeps fail counts, on a machine that stayed up', () => {
+describe('the state that a node persists across incarnations', () => {
+  test('fail counts survive a daemon restart if the host stays up', () => {
     const { world, where } = failedOnce();
     world.kill(where, false);
     world.run(200);
@@ -47,7 +47,7 @@ describe('what a member remembers of its earlier lives', () => {
     expect(failCounts(world, where)).toEqual(['web monitor 1']);
   });
 
-  test('a boot of the machine ends them', () => {
+  test('a reboot of the host clears fail counts', () => {
     const { world, where } = failedOnce();
     world.kill(where, true);
     world.run(5000);
@@ -55,7 +55,7 @@ describe('what a member remembers of its earlier lives', () => {
     expect(failCounts(world, where)).toEqual([]);
   });
 
-  test('a cleanup is remembered, too', () => {
+  test('a cleanup survives a daemon restart', () => {
     const { world, where } = failedOnce();
     world.request('n1', { kind: 'cleanup', origin: 'test' });
     world.run(1000);
@@ -66,7 +66,7 @@ describe('what a member remembers of its earlier lives', () => {
     expect(failCounts(world, where)).toEqual([]);
   });
 
-  test('a service found running goes on, though the first lease of the new life is still to come', () => {
+  test('a service found running is left alone while the new incarnation awaits its first lease', () => {
     const { world, where } = failedOnce();
     const before = world.trail.length;
     world.kill(where, false);
@@ -75,7 +75,7 @@ describe('what a member remembers of its earlier lives', () => {
     expect(world.trail.slice(before).filter((line) => line.includes(' web'))).toEqual([]);
   });
 
-  test('a service is probed again, never believed to run', () => {
+  test('a service is probed after a daemon restart instead of being assumed to run', () => {
     const { world, where } = failedOnce();
     world.kill(where, false);
     world.host(where).active.delete('web');
@@ -104,14 +104,14 @@ describe('reload of changed parameters', () => {
   const done = (world: SmallWorld, operation: string) =>
     world.trail.filter((line) => line.includes(` ${operation} web`)).length;
 
-  test('a reloadable parameter reloads, once', () => {
+  test('a change to a reloadable parameter causes exactly one reload', () => {
     const world = running();
     world.configure('n1', { resources: [withParameters('2', 'a')] });
     world.run(5000);
     expect([done(world, 'reload-agent'), done(world, 'stop'), done(world, 'start')]).toEqual([1, 0, 1]);
   });
 
-  test('a monitor under way does not answer for the one that follows a reload', () => {
+  test('the result of an in-flight monitor is not taken for the monitor that follows a reload', () => {
     const world = running();
     const [where = ''] = world.where('web');
     world.slow.set(`${where} monitor web`, 400);
@@ -130,7 +130,7 @@ describe('reload of changed parameters', () => {
     expect(reloads).toBe(3);
   });
 
-  test('a new leader knows that what is being reloaded runs, without a monitor too', () => {
+  test('a new leader treats a resource that is being reloaded as running, even without a monitor', () => {
     const world = running();
     const unwatched = (level: string) => ({ ...withParameters(level, 'a'), operations: [] });
     const [where = ''] = world.where('web');
@@ -160,14 +160,14 @@ describe('reload of changed parameters', () => {
     expect(planned).not.toContain('web_start_0');
   });
 
-  test('any other parameter restarts', () => {
+  test('a change to any other parameter causes a restart', () => {
     const world = running();
     world.configure('n1', { resources: [withParameters('1', 'b')] });
     world.run(5000);
     expect([done(world, 'reload-agent'), done(world, 'stop'), done(world, 'start')]).toEqual([0, 1, 2]);
   });
 
-  test('a parameter that changed while the daemon was down is noticed', () => {
+  test('a parameter change made while the daemon was down is detected', () => {
     const world = running();
     const [where = ''] = world.where('web');
     world.run(1000);
@@ -181,7 +181,7 @@ describe('reload of changed parameters', () => {
   });
 });
 
-test('an attribute that comes along with the result of a start is planned for', () => {
+test('a promotion score reported together with a start result leads to a promotion', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   const pairs = [{ name: 'promotable', value: 'true' }];

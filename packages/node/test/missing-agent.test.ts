@@ -16,7 +16,7 @@ function prefers(node: string): Constraint {
   return { kind: 'location', id: 'prefers', resource: 'web', node, score: '100', sets: [], rules: [] };
 }
 
-/** The agent of `web` is not there, whatever is asked of it. */
+/** Makes every operation on `web` fail on this host with "not installed". */
 function uninstall(world: SmallWorld, host: string): void {
   for (const operation of ['monitor', 'start', 'stop'])
     world.faults.set(`${host} ${operation} web`, NOT_INSTALLED);
@@ -32,7 +32,7 @@ function running(devices: readonly Primitive[], values: Record<string, string>):
   return world;
 }
 
-/** The agent of what runs on n3 is removed, and the daemon restarted. */
+/** Removes the agent of `web` from n3, where it is running, and restarts the daemon. */
 function restartWithoutAgent(world: SmallWorld): { most: number } {
   const seen = { most: 0 };
   world.onActive = () => {
@@ -45,8 +45,8 @@ function restartWithoutAgent(world: SmallWorld): { most: number } {
   return seen;
 }
 
-describe('an agent that is missing', () => {
-  test('is no proof that what it started has stopped: nothing starts elsewhere without fencing', () => {
+describe('a missing agent', () => {
+  test('does not prove that its resource has stopped, so nothing starts elsewhere without fencing', () => {
     const world = running([], { 'fencing-enabled': 'false' });
     const seen = restartWithoutAgent(world);
     world.run(20_000);
@@ -54,7 +54,7 @@ describe('an agent that is missing', () => {
     expect(world.where('web')).toEqual(['n3']);
   });
 
-  test('ends with the fencing of its member, as the stop fails', () => {
+  test('leads to fencing of its node, because the stop fails', () => {
     const world = running([fenceDevice()], { 'fencing-enabled': 'true' });
     const seen = restartWithoutAgent(world);
     expect(world.run(20_000, () => world.where('web').some((name) => name !== 'n3'))).toBe(true);
@@ -62,8 +62,8 @@ describe('an agent that is missing', () => {
     expect(seen.most).toBe(1);
   });
 
-  // The agent lay on a disk that is not mounted yet, and nothing of the past goes on.
-  test('is no matter when the machine has booted since', () => {
+  // The agent may be on a disk that is not mounted yet, and no instance can have survived the reboot.
+  test('does not block recovery if the host has rebooted', () => {
     const world = running([], { 'fencing-enabled': 'false' });
     uninstall(world, 'n3');
     world.kill('n3', true);
@@ -74,7 +74,7 @@ describe('an agent that is missing', () => {
     expect(world.where('web')).not.toContain('n3');
   });
 
-  test('is forgiven once it is back and tells', () => {
+  test('stops blocking recovery once it is reinstalled and a probe succeeds', () => {
     const world = running([], { 'fencing-enabled': 'false' });
     restartWithoutAgent(world);
     world.run(5000);
@@ -84,7 +84,7 @@ describe('an agent that is missing', () => {
     expect(world.run(10_000, () => world.where('web').length === 1)).toBe(true);
   });
 
-  test.each(['isolated', 'leaving'])('is of no consequence on a member that never ran it: %s', (how) => {
+  test.each(['isolated', 'leaving'])('has no effect on a node that never ran the resource: %s', (how) => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     uninstall(world, 'n2');
@@ -100,8 +100,8 @@ describe('an agent that is missing', () => {
   });
 });
 
-describe('the first life on a boot of the machine', () => {
-  test('is kept while the boot lasts, and told only when it is certain', () => {
+describe('the first incarnation since the host booted', () => {
+  test('is kept until the next boot, and is reported only if it is known for certain', () => {
     const first = bootRecord(undefined, 'a', 1);
     expect(first).toEqual({ bootId: 'a', since: 1 });
     expect(bootRecord(first, 'a', 2)).toEqual(first);

@@ -31,18 +31,21 @@ test.each([
     [{ resource: 'web:2', reason: expect.stringContaining('n3: banned by not-n3'), reasonParts: { byNode } }],
   ],
   ['false', undefined],
-])('an instance without a place is missing where globally-unique is %s', (unique, missing) => {
-  const world = new SmallWorld();
-  const resource = () => world.leader()?.node?.status()?.resources[0];
-  bootCluster(world, NAMES);
-  const all = clone({ 'globally-unique': unique, 'clone-max': '3' });
-  world.configure('n1', { resources: [all], constraints: [BAN] });
-  world.run(5000);
-  const web = resource();
-  expect([web?.role, web?.nodes, web?.missing]).toEqual(['Started', ['n1', 'n2'], missing]);
-  expect(web?.sinceMs).toEqual(missing && expect.any(Number));
-  world.configure('n1', { resources: [all], constraints: [{ ...BAN, score: '0' }] });
-  world.run(5000);
-  expect(resource()).not.toHaveProperty('missing');
-  expect(resource()).not.toHaveProperty('sinceMs');
-});
+])(
+  'an instance that cannot be placed is reported as missing only in a unique clone (globally-unique=%s)',
+  (unique, missing) => {
+    const world = new SmallWorld();
+    const resource = () => world.leader()?.node?.status()?.resources[0];
+    bootCluster(world, NAMES);
+    const all = clone({ 'globally-unique': unique, 'clone-max': '3' });
+    world.configure('n1', { resources: [all], constraints: [BAN] });
+    world.run(5000);
+    const web = resource();
+    expect([web?.role, web?.nodes, web?.missing]).toEqual(['Started', ['n1', 'n2'], missing]);
+    expect(web?.sinceMs).toEqual(missing && expect.any(Number));
+    world.configure('n1', { resources: [all], constraints: [{ ...BAN, score: '0' }] });
+    world.run(5000);
+    expect(resource()).not.toHaveProperty('missing');
+    expect(resource()).not.toHaveProperty('sinceMs');
+  },
+);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-test('a new leader of a large cluster does not call stopped what others have not told it yet', () => {
+test('a new leader of a large cluster does not show resources as stopped before their nodes report', () => {
   const world = new SmallWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   const leader = world.leader()?.name ?? '';
@@ -10,16 +10,16 @@ test('a new leader of a large cluster does not call stopped what others have not
   world.configure(leader, { resources: Array.from({ length: 201 }, (_, at) => primitive(`r${at}`)) });
   const areRunning = () => resourcesAt(leader).filter(({ role }) => role === 'Started').length === 201;
   for (let seconds = 0; seconds < 30 && !areRunning(); seconds++) world.run(1000);
-  // The others hear of it, too.
+  // Wait for the status to reach the followers.
   world.run(1000);
   const others = ['n1', 'n2', 'n3'].filter((name) => name !== leader);
   const onOthers = new Set(
     resourcesAt(leader).flatMap(({ id, nodes }) => (others.includes(nodes[0] ?? '') ? [id] : [])),
   );
-  // It takes seconds until the next plan, and so long only the members' reports tell what runs.
+  // The next transition takes seconds to compute. Until then only the nodes' reports show which resources run.
   world.policyMs = 3000;
   world.kill(leader, true);
-  // Machines that are busy are not heard at once.
+  // Delay the reports to the new leader, as happens with busy hosts.
   let leadsMs = Number.POSITIVE_INFINITY;
   world.decode = (_to, envelope) => {
     if (world.leader() !== undefined) leadsMs = Math.min(leadsMs, world.nowMs);
@@ -27,7 +27,8 @@ test('a new leader of a large cluster does not call stopped what others have not
     const parts = envelope.parts.filter(({ kind }) => kind !== 'report' || !isEarly);
     return { ...envelope, parts };
   };
-  // To read all of it takes a leader as long as a plan, which is made elsewhere; nobody hears its heartbeats meanwhile.
+  // Count status publications. Building one takes as long as computing a transition, but on the main thread, where it
+  // would delay the leader's heartbeats.
   let reports = 0;
   for (const name of others) {
     const node = world.host(name).node!;

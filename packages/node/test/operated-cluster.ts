@@ -6,12 +6,12 @@ import { SmallWorld } from './small-world.ts';
 
 export const POWER = 'primitive power stonith:fence_test params pcmk_host_check=none';
 
-/** Statements for a service that prefers a node. */
+/** Returns the crm statements for a service that prefers a node. */
 export function service(id: string, node: string, meta = ''): string {
   return `primitive ${id} ocf:test:Dummy op monitor interval=1s ${meta}\nlocation ${id}-home ${id} 100: ${node}`;
 }
 
-/** A cluster of the nodes n1 to n`size` that has settled with a configuration in crm syntax. */
+/** Returns a settled cluster of the nodes n1 to n`size`, configured with the given crm statements. */
 export function clusterWith(size: number, ...statements: string[]): SmallWorld {
   const world = new SmallWorld();
   bootCluster(
@@ -40,7 +40,7 @@ export function shutDown(world: SmallWorld, name: string, timeoutMs = 60_000): v
   world.feed(world.host(name), { kind: 'shutdown', timeoutMs });
 }
 
-/** The nodes that have lost power, by a fence device or by their watchdog. */
+/** Returns the nodes that were reset or powered off by a fence device or by their watchdog. */
 export function resets(world: SmallWorld): string[] {
   return [...world.hosts.values()].filter(({ boots }) => boots > 1).map(({ name }) => name);
 }

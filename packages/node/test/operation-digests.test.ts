@@ -3,7 +3,7 @@ import { parameterDigest } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
 import { operationDigests } from '../src/member/operation-digests.ts';
 
-test('digests are of parameters: not of what the cluster tells an agent beside them', () => {
+test("operation digests cover the resource's parameters, not the attributes that the cluster adds", () => {
   const attributes = { state: '/x', CRM_meta_timeout: '20000', pcmk_external_ip: '192.0.2.1' };
   const action: GraphAction = {
     id: 1,

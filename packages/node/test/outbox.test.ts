@@ -18,7 +18,7 @@ function sent(outbox: Outbox): unknown[] {
 }
 
 describe('outbox', () => {
-  test('what goes along waits for the next message to that member and is put before it', () => {
+  test('a piggybacked message waits for the next message to the same node and precedes it', () => {
     const outbox = new Outbox('n1', 'uuid');
     outbox.sendAlong('n2', part(1));
     expect(sent(outbox)).toEqual([]);
@@ -31,7 +31,7 @@ describe('outbox', () => {
     expect(sent(outbox)).toEqual([['n2', 5]]);
   });
 
-  test('a newer one takes its place, and it can be dropped', () => {
+  test('a piggybacked message is replaced by a newer one, and can be dropped', () => {
     const outbox = new Outbox('n1', 'uuid');
     outbox.sendAlong('n2', part(1));
     outbox.sendAlong('n2', part(2));

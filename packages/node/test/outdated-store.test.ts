@@ -44,7 +44,7 @@ function write(world: SmallWorld, name: string, count: number): void {
   }
 }
 
-/** The one that does not lead and comes last. */
+/** Returns the name of the last follower. */
 function follower(world: SmallWorld): string {
   const leader = world.leader()?.name;
   return NAMES.filter((name) => name !== leader).at(-1) ?? '';
@@ -59,8 +59,8 @@ function restart(world: SmallWorld, name: string): void {
 const isOutdated = (world: SmallWorld, name: string) => () =>
   world.host(name).exit?.reason === 'STORE_OUTDATED';
 
-describe('rule 16: a store that is older than what its member has promised', () => {
-  test('is noticed although it begins a life that nobody has seen before', () => {
+describe('rule 16: a store rolled back to before what its node has acknowledged', () => {
+  test('is detected even if the node starts with an incarnation number that no peer has seen', () => {
     const world = running();
     const name = follower(world);
     const copy = copyOf(world, name);
@@ -71,7 +71,7 @@ describe('rule 16: a store that is older than what its member has promised', () 
     expect(world.host(name).logs.join()).toContain('it had acknowledged entry');
   });
 
-  test('is noticed when it comes to the number of a life that it has had already', () => {
+  test('is detected if the node reuses an incarnation number', () => {
     const world = running();
     const name = follower(world);
     const copy = copyOf(world, name);
@@ -82,7 +82,7 @@ describe('rule 16: a store that is older than what its member has promised', () 
     expect(world.host(name).logs.join()).toContain('another life 2');
   });
 
-  test('is noticed when starts without anybody in reach have led it past the lives it has forgotten', () => {
+  test('is detected even after isolated restarts have raised the incarnation past the lost ones', () => {
     const world = running();
     const name = follower(world);
     const copy = copyOf(world, name);
@@ -95,7 +95,7 @@ describe('rule 16: a store that is older than what its member has promised', () 
     expect(world.run(2000, isOutdated(world, name))).toBe(true);
   });
 
-  test('is noticed by one who was started again since, and alone is left', () => {
+  test('is detected by the only remaining peer, even if that peer has restarted in the meantime', () => {
     const world = running();
     const name = follower(world);
     const copy = copyOf(world, name);
@@ -110,7 +110,7 @@ describe('rule 16: a store that is older than what its member has promised', () 
     expect(world.run(2000, isOutdated(world, name))).toBe(true);
   });
 
-  test('is marked: it ends at every later start, before it says a word', () => {
+  test('is marked as outdated, so that the daemon exits at every later start before sending anything', () => {
     const world = running();
     const name = follower(world);
     const copy = copyOf(world, name);
@@ -124,7 +124,7 @@ describe('rule 16: a store that is older than what its member has promised', () 
     expect(world.host(name).exit?.reason).toBe('STORE_OUTDATED');
   });
 
-  test('takes the vote of its member, which may join anew under its name', () => {
+  test('costs the node its vote, and the node can rejoin under the same name', () => {
     const world = running();
     const leader = world.leader()?.name ?? '';
     const name = follower(world);
@@ -148,7 +148,7 @@ describe('rule 16: a store that is older than what its member has promised', () 
     expect(world.host(leader).node?.status()?.warnings.join()).not.toContain('older than');
   });
 
-  test('that lacks nothing of what was promised may be used', () => {
+  test('is accepted if it still contains everything that was acknowledged', () => {
     const world = running();
     const name = follower(world);
     world.run(5000);
@@ -159,7 +159,7 @@ describe('rule 16: a store that is older than what its member has promised', () 
     expect(world.host(name).node?.inspect().authority).toBe(true);
   });
 
-  test('of a time when its member was the only voter is noticed before that leads again', () => {
+  test('from when its node was the sole voter is detected before the node becomes leader again', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1']);
     joinMember(world, 'n1', 'n2', ['n1', 'n2']);
@@ -179,8 +179,8 @@ describe('rule 16: a store that is older than what its member has promised', () 
   });
 });
 
-describe('whoever has newer news of the member list', () => {
-  test('tells a member whose log names a machine that was replaced since, and now leads', () => {
+describe('a node with a newer member list', () => {
+  test('updates a node whose log still has the old identity of the current leader', () => {
     const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const world = running(names);
     world.isolate('n5');

@@ -27,9 +27,9 @@ const SLOW_STOPS: AttributeBlock = {
   pairs: [{ id: 'op-options-timeout', name: 'timeout', value: '300s' }],
 };
 
-describe('what a member stops on its own account (rule 15)', () => {
-  // A seed of the simulator found it (200186, wide): to the leader it was active until the stop had ended.
-  test('is on its way down for a leader that has it back: nothing is built on it', () => {
+describe('the stops that a node initiates on quorum loss (rule 15)', () => {
+  // Regression test (simulator seed 200186, wide): the leader considered the resource active until the stop finished.
+  test('are seen as in progress by the leader after the node rejoins, so no dependent is started', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     world.configure('n1', { resources: [SITE], constraints: [THERE], options: [STOPS] });
@@ -50,7 +50,7 @@ describe('what a member stops on its own account (rule 15)', () => {
     expect(world.where('web')).toEqual(['n3']);
   });
 
-  test('have the time that the defaults of operations give now, though the copy began with less', () => {
+  test('use the current default timeout, even if the instance was started with a shorter one', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const configured = { resources: [SITE], constraints: [THERE], options: [STOPS] };

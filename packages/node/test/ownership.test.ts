@@ -7,7 +7,7 @@ const ON_N3 = (id: string) => `location on-n3 ${id} 100: n3`;
 const PROMOTABLE = `clone top db meta promotable=true notify=true
   \nlocation on-n3 top rule role=Promoted 100: #uname eq n3`;
 
-/** `db` in each form that an absent node can hold. It runs, or is promoted, on n3. */
+/** Each form in which an absent node can own `db`. In all of them it runs, or is promoted, on n3. */
 const FORMS = {
   primitive: `${service('db')}\n${ON_N3('db')}`,
   'primitive with numeric parameters': `primitive db ocf:test:Dummy params port=5432\n${ON_N3('db')}`,
@@ -40,7 +40,7 @@ describe.each([FENCING, UNFENCED])('a daemon that is restarted in node maintenan
     cluster.load('node n3 attributes maintenance=true');
     cluster.takeOperations();
     cluster.stopDaemon('n3');
-    // A new leader has only the log.
+    // After the restarts, the new leader knows only the replicated state.
     cluster.restartFromSnapshot(['n1', 'n2']);
     expect(cluster.resource('db')?.copies).toContainEqual(
       expect.objectContaining({ node: 'n3', role: isPromotable ? 'Promoted' : 'Started', unmanaged: true }),
@@ -59,7 +59,7 @@ describe.each([FENCING, UNFENCED])('a daemon that is restarted in node maintenan
     expect(cluster.fenceRuns).toEqual([]);
   });
 
-  test('leaves the other instances of a clone managed, and its holding ends with its return', () => {
+  test('leaves the other clone instances managed, and its ownership record is released when it returns', () => {
     const cluster = new CrmCluster(`${fencing}\n${service('db', 'op monitor interval=1s')}\nclone top db`);
     cluster.load('node n3 attributes maintenance=true');
     cluster.stopDaemon('n3');
@@ -95,7 +95,7 @@ describe('a service that is renamed while the daemon of its node is stopped', ()
     });
   });
 
-  test('is reported under both names, and moves to the new one when the daemon returns', () => {
+  test('is reported under both names, and is restarted under the new one when the daemon returns', () => {
     const cluster = leftInMaintenance(`${FENCING}\n${FORMS.primitive}`);
     cluster.edit(rename('db', 'pg'));
     cluster.maintenance(false);
@@ -145,8 +145,8 @@ describe('a service that is renamed while the daemon of its node is stopped', ()
   });
 });
 
-describe('the holding of a resource that was deleted while its node was shut down', () => {
-  /** Makes the stored snapshot one of version 0.9.0, which has no deleted definitions. */
+describe('the ownership record of a resource that was deleted while its node was shut down', () => {
+  /** Converts the stored snapshot to the format of version 0.9.0, which has no deleted definitions. */
   function withoutDefinitions(cluster: CrmCluster, name: string): void {
     const { records } = cluster.host(name);
     for (const [key, value] of records)
@@ -158,7 +158,7 @@ describe('the holding of a resource that was deleted while its node was shut dow
     ['primitive', true],
     ['promotable clone', true],
     ['unique clone', true],
-  ] as const)('ends when the node has booted (%s, snapshot of 0.9.0: %s)', (form, isOld) => {
+  ] as const)('is released once the node has rebooted (%s, snapshot of 0.9.0: %s)', (form, isOld) => {
     const cluster = leftInMaintenance(`${FENCING}\n${FORMS[form]}`);
     cluster.kill('n3', true);
     cluster.edit((draft) => draft.delete(form === 'primitive' ? ['on-n3', 'db'] : ['on-n3', 'top', 'db']));
@@ -171,7 +171,7 @@ describe('the holding of a resource that was deleted while its node was shut dow
     expect(cluster.fenceRuns).toEqual([]);
   });
 
-  test('lasts until the instance is stopped if the node has not booted', () => {
+  test('is kept until the instance is stopped if the node has not rebooted', () => {
     const cluster = leftInMaintenance(`${FENCING}\n${FORMS.primitive}`);
     cluster.edit((draft) => draft.delete(['on-n3', 'db']));
     cluster.restartFromSnapshot(['n1', 'n2'], (name) => withoutDefinitions(cluster, name));
@@ -182,25 +182,28 @@ describe('the holding of a resource that was deleted while its node was shut dow
     expect([cluster.where('db'), cluster.holdings()]).toEqual([[], []]);
   });
 
-  test.each([true, false])('ends for an instance above a lowered clone-max (booted: %s)', (booted) => {
-    const clone = (most: number) => `clone top db meta globally-unique=true clone-max=${most}`;
-    const cluster = leftInMaintenance(
-      `${FENCING}\n${service('db')}\n${clone(2)} clone-node-max=2\n${ON_N3('top')}`,
-    );
-    expect(cluster.holdings()).toContain('db:1@n3');
-    cluster.kill('n3', booted);
-    cluster.load(clone(1));
-    cluster.boot('n3');
-    cluster.run(4000);
-    cluster.maintenance(false);
-    expect([cluster.where('db:1'), cluster.holdings()]).toEqual([[], ['db:0@n3']]);
-  });
+  test.each([true, false])(
+    'is released for an instance above a lowered clone-max (rebooted: %s)',
+    (booted) => {
+      const clone = (most: number) => `clone top db meta globally-unique=true clone-max=${most}`;
+      const cluster = leftInMaintenance(
+        `${FENCING}\n${service('db')}\n${clone(2)} clone-node-max=2\n${ON_N3('top')}`,
+      );
+      expect(cluster.holdings()).toContain('db:1@n3');
+      cluster.kill('n3', booted);
+      cluster.load(clone(1));
+      cluster.boot('n3');
+      cluster.run(4000);
+      cluster.maintenance(false);
+      expect([cluster.where('db:1'), cluster.holdings()]).toEqual([[], ['db:0@n3']]);
+    },
+  );
 });
 
 test.each([
   ['deleted and created as a primitive', undefined],
   ['made globally unique', 'clone top db meta globally-unique=true clone-max=3'],
-])('a clone that a lost node may run does not start elsewhere when it is %s', (_how, text) => {
+])('a clone that may be running on a lost node does not start elsewhere when it is %s', (_how, text) => {
   const cluster = new CrmCluster(`${UNFENCED}\n${service('db')}\nclone top db`);
   cluster.isolate('n3');
   cluster.run(5000);
@@ -210,7 +213,7 @@ test.each([
   expect(activations(cluster)).toEqual([]);
 });
 
-test('deleting a clone whose instances report before they stop is no split brain', () => {
+test('instances of a deleted clone that are reported before they stop are not taken for a split brain', () => {
   const cluster = new CrmCluster(`${FENCING}\n${service('db')}\nclone top db`);
   cluster.maintenance(true);
   cluster.edit((draft) => draft.delete(['top', 'db']));
@@ -223,7 +226,7 @@ test('deleting a clone whose instances report before they stop is no split brain
   expect([cluster.where('db'), cluster.holdings(), cluster.logged('running-twice')]).toEqual([[], [], []]);
 });
 
-test('an instance keeps its parameters through a daemon that stops before it has probed (rule 20)', () => {
+test('rule 20: an instance keeps its start parameters if the daemon exits before probing it', () => {
   const cluster = new CrmCluster(FENCING);
   cluster.byParameter = true;
   cluster.load(FORMS.primitive);
@@ -296,7 +299,7 @@ describe('with an agent that identifies the service by its parameters', () => {
 describe('a refresh of a resource without a monitor', () => {
   const text = `${FENCING}\n${FORMS.primitive}\n${service('web')}\nlocation on-n2 web 100: n2\norder o Mandatory: db web`;
 
-  test('disturbs neither it nor its dependents', () => {
+  test('disturbs neither the resource nor its dependents', () => {
     const cluster = new CrmCluster(text);
     cluster.takeOperations();
     cluster.slow.set('n3 monitor db', 700);
@@ -305,7 +308,7 @@ describe('a refresh of a resource without a monitor', () => {
     expect(cluster.takeOperations().filter((line) => !line.includes('power'))).toEqual([]);
   });
 
-  test('notices that it was stopped by hand', () => {
+  test('detects that the resource was stopped manually', () => {
     const cluster = new CrmCluster(text);
     cluster.host('n3').active.delete('db');
     cluster.ask({ kind: 'cleanup', resource: 'db', refresh: true, origin: 'test' });
@@ -313,7 +316,7 @@ describe('a refresh of a resource without a monitor', () => {
     expect(cluster.where('db')).toEqual(['n3']);
   });
 
-  test('accepts a move by hand during maintenance, when its monitor is cancelled', () => {
+  test('accepts a manual move during maintenance, while the monitor is cancelled', () => {
     const cluster = new CrmCluster(
       `${FENCING}\n${service('db', 'op monitor interval=1s meta resource-stickiness=100')}`,
     );

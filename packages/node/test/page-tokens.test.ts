@@ -30,8 +30,8 @@ function restored(state: ReplicatedState, without: readonly string[] = []): Repl
     }
 }
 
-describe('tokens for the page', () => {
-  test('are in snapshots, and absent in older ones', () => {
+describe('dashboard tokens', () => {
+  test('are stored in snapshots, and an older snapshot restores none', () => {
     const state = new ReplicatedState();
     expect(state.snapshotText()).not.toContain('pageTokens');
     state.apply(1, [{ kind: 'pageToken', token: tokenOf('a'), by, atMs: 1 }]);
@@ -39,7 +39,7 @@ describe('tokens for the page', () => {
     expect(restored(state, ['pageTokens']).pageTokens.list).toEqual([]);
   });
 
-  test('make room when they have ended, and are bounded', () => {
+  test('are limited in number, and expired ones are removed to make room', () => {
     const state = new ReplicatedState();
     state.apply(1, [{ kind: 'pageToken', token: tokenOf('old', 10), atMs: 1 }]);
     const many = Array.from({ length: 300 }, (_, at) => tokenOf(`t${at}`, 1000 + at));
@@ -48,7 +48,7 @@ describe('tokens for the page', () => {
       many.map((token) => ({ kind: 'pageToken', token, atMs: 20 })),
     );
     expect(state.pageTokens.list).toHaveLength(200);
-    // The next one is refused, instead of one that somebody uses.
+    // A new token is refused rather than evicting one that may be in use.
     const request = { kind: 'addPageToken', token: tokenOf('more', 5000), origin: 'ann' } as const;
     const add = (atMs: number) =>
       pageTokenCommand({ replica: { state } as NodeContext['replica'] }, request, { atMs });
@@ -58,7 +58,7 @@ describe('tokens for the page', () => {
     expect(state.pageTokens.list.map(({ id }) => id)).not.toContain('old');
   });
 
-  test('are made and revoked on every member, with who did it, once all members can keep them', () => {
+  test('are created and revoked on every node, with an audit record, once all nodes support them', () => {
     const world = new SmallWorld();
     world.featureLevels.set('n1', 2);
     bootCluster(world, ['n1', 'n2', 'n3']);
@@ -102,7 +102,7 @@ describe('tokens for the page', () => {
   });
 });
 
-describe('the authority for the certificates of the page', () => {
+describe('the dashboard CA', () => {
   const authority = (key: string, signsUntilMs = 1e15): PageAuthority => ({
     certificate: 'c',
     key,
@@ -112,7 +112,7 @@ describe('the authority for the certificates of the page', () => {
   const request = (key: string) =>
     ({ kind: 'pageAuthority', authority: authority(key), origin: 'dashboard', by }) as const;
 
-  test('is the first that was proposed, on every member, and the record of changes has no key', () => {
+  test('is the first one proposed, on every node, and its key is not in the audit trail', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     for (const [name, key] of Object.entries({ n1: 'secret-1', n2: 'secret-2' })) {
@@ -125,11 +125,11 @@ describe('the authority for the certificates of the page', () => {
       expect(world.host(name).node?.pageAuthority()).toEqual(authority('secret-1'));
     const records = world.host('n3').node?.audits() ?? [];
     expect(JSON.stringify(records)).not.toContain('secret');
-    // Pages ask again twice a minute: only what is new is recorded.
+    // Dashboards repeat the request twice a minute, so only a new CA is audited.
     expect(records.filter(({ action }) => action.startsWith('authority'))).toHaveLength(1);
   });
 
-  test('is replaced before its time once every member can read that', () => {
+  test('can be revoked and replaced before it expires, once all nodes support that', () => {
     const world = new SmallWorld();
     for (const name of ['n1', 'n2', 'n3']) world.featureLevels.set(name, 5);
     bootCluster(world, ['n1', 'n2', 'n3']);
@@ -162,7 +162,7 @@ describe('the authority for the certificates of the page', () => {
     });
   });
 
-  test('is in snapshots, absent in older ones, and kept from members that could not read it', () => {
+  test('is stored in snapshots, is absent from older ones, and is refused until all nodes support it', () => {
     const state = new ReplicatedState();
     expect(state.snapshotText()).not.toContain('pageAuthority');
     state.featureLevel = 3;
@@ -176,7 +176,7 @@ describe('the authority for the certificates of the page', () => {
     expect(restored(state, ['pageAuthority']).pageTokens.authority).toBeUndefined();
   });
 
-  test('is followed by another one before what it signs would outlive it', () => {
+  test('is replaced before the certificates that it signs would outlive it', () => {
     const state = new ReplicatedState();
     for (const [key, atMs] of Object.entries({ old: 10, late: 90, next: 100 }))
       state.apply(atMs, [{ kind: 'pageAuthority', authority: authority(key, atMs + 90), by, atMs }]);

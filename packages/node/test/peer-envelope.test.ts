@@ -31,7 +31,7 @@ test.each([
   expect(code([part])).toBe('FRAME_MALFORMED');
 });
 
-test('a valid message passes', () => {
+test('a valid message is accepted', () => {
   const body = { type: 'probe', incarnation: 1, sentAtMs: 4.5 };
   expect(code([{ kind: 'membership', body }])).toBe('accepted');
 });

@@ -10,7 +10,7 @@ function prefers(resource: string, node: string): Constraint {
   return { kind: 'location', id: `${resource}-on`, resource, node, score: '100', sets: [], rules: [] };
 }
 
-/** Number of times that a service became active from here on. */
+/** Returns a function that counts how often a service has become active since this call. */
 function activations(world: SmallWorld, service: string): () => number {
   let count = 0;
   world.onActive = (each) => {
@@ -19,7 +19,7 @@ function activations(world: SmallWorld, service: string): () => number {
   return () => count;
 }
 
-describe('while something takes long to start', () => {
+describe('during a slow start', () => {
   function slowStart(more: readonly Constraint[] = []): SmallWorld {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
@@ -33,7 +33,7 @@ describe('while something takes long to start', () => {
     return world;
   }
 
-  test('what has nothing to do with it is recovered, and it is left alone', () => {
+  test('an unrelated resource is recovered, and the slow start is not disturbed', () => {
     const world = slowStart();
     const started = activations(world, 'slow');
     world.host('n2').active.delete('web');
@@ -45,7 +45,7 @@ describe('while something takes long to start', () => {
     expect(world.trail.filter((line) => line.endsWith('slow'))).toEqual([]);
   });
 
-  test('what an order ties to it waits', () => {
+  test('a resource that is ordered after the starting one waits', () => {
     const first: Constraint = { kind: 'order', id: 'o', first: 'slow', then: 'web', sets: [] };
     const world = slowStart([first]);
     const started = activations(world, 'slow');
@@ -57,7 +57,7 @@ describe('while something takes long to start', () => {
   });
 });
 
-describe('families', () => {
+describe('resource families', () => {
   const template = { ...primitive('database'), kind: 'template' } as const;
   const configuration = (constraints: readonly Constraint[]) =>
     ({
@@ -80,12 +80,12 @@ describe('families', () => {
     sets: [],
   });
 
-  test('what only shares a template or a tag is independent', () => {
+  test('resources that only share a template or a tag are independent', () => {
     const families = new Families(configuration([]));
     expect(new Set(['a', 'b', 'c'].map((id) => families.of(id))).size).toBe(3);
   });
 
-  test('an order that names a template, a tag or a bundle ties all that it stands for', () => {
+  test('an order constraint on a template, tag or bundle joins all the resources that it covers', () => {
     const byTemplate = new Families(configuration([order('database', 'c')]));
     expect(new Set(['a', 'b', 'c'].map((id) => byTemplate.of(id))).size).toBe(1);
     const byTag = new Families(configuration([order('a', 'shown')]));
@@ -96,7 +96,7 @@ describe('families', () => {
   });
 });
 
-test('an answer that never came is asked for again', () => {
+test('the result of an action is requested again if it was lost', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   let lost = 0;
@@ -116,7 +116,7 @@ test('an answer that never came is asked for again', () => {
   expect(world.where('web')).toEqual(['n3']);
 });
 
-test('a daemon that comes back to many services is probed in one round', () => {
+test('a restarted daemon with many running services is probed in one round', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   const ids = Array.from({ length: 80 }, (_, at) => `s${at}`);

@@ -5,7 +5,7 @@ import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-/** Its monitor may fail, and nobody minds. */
+/** Returns a primitive whose monitor has `on-fail=ignore`. */
 function tolerant(id: string): Primitive {
   const plain = primitive(id);
   const operations = plain.operations.map((each) => ({
@@ -15,9 +15,9 @@ function tolerant(id: string): Primitive {
   return { ...plain, operations };
 }
 
-describe('a plan that cannot be carried out', () => {
-  // A seed of the simulator made three thousand plans in half a minute (747).
-  test('is made again after a wait, though it ends a monitor each time', () => {
+describe('a transition that cannot be completed', () => {
+  // Regression test (simulator seed 747): 3,000 transitions were computed in half a minute.
+  test('is recomputed with a backoff, even if it cancels a monitor each time', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const pairs = [{ id: 'fe', name: 'fencing-enabled', value: 'true' }];
@@ -31,7 +31,7 @@ describe('a plan that cannot be carried out', () => {
     const [home = ''] = world.where('web');
     world.faults.set(`${home} monitor web`, 1);
     world.run(3000);
-    // Its monitor is ended now, and the record of the failure is what remains of it.
+    // Node maintenance cancels the monitor, so that only the record of its failure remains.
     const maintenance = [{ id: 'm', name: 'maintenance', value: 'true' }];
     const nodes = [
       {

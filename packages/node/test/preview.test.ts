@@ -28,7 +28,7 @@ function seconds({ header }: ClusterInformation): number {
 }
 
 describe('a preview', () => {
-  test('tells the state of now, not that of the last plan', () => {
+  test('returns the current state, not the input of the last transition', () => {
     const world = running();
     const before = preview(world);
     world.run(120_000);
@@ -38,20 +38,20 @@ describe('a preview', () => {
     expect(later.after).toBeNull();
   });
 
-  test('tells what a change would make of the configuration, and changes nothing', () => {
+  test('returns the configuration that a change would produce, without applying it', () => {
     const world = running();
     const { configuration } = preview(world).now;
     const resources = configuration.resources.filter(({ id }) => id === 'web');
     const change = changeToJson(diffConfigurations(configuration, { ...configuration, resources }));
     const { after } = preview(world, change);
     expect(after?.configuration.resources?.map(({ id }) => id)).toEqual(['web']);
-    // Its only fence device is gone.
+    // The change removes the only fence device, so fencing is disabled.
     expect(JSON.stringify(after?.configuration.options)).toContain('"fencing-enabled","value":"false"');
     expect(preview(world).now.configuration.resources).toHaveLength(2);
   });
 });
 
-test('a parameter with which no agent could be executed is refused before it is committed', () => {
+test('a parameter too long to pass to an agent is refused before it is committed', () => {
   const world = running();
   const blocks = (value: string) => [{ id: 'own', rules: [], pairs: [{ id: 'own-x', name: 'x', value }] }];
   const limit = 131_071 - 'OCF_RESKEY_x='.length;
@@ -83,7 +83,7 @@ test('a parameter with which no agent could be executed is refused before it is 
   });
 });
 
-test('a wrong value of an option that older members do not know is refused before it is committed', () => {
+test('an invalid value for an option that older nodes do not know is refused before it is committed', () => {
   const world = running();
   const set = (value: string) => {
     const pairs = [{ name: 'early-warning-health', value }];

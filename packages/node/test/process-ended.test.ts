@@ -9,14 +9,14 @@ const MAINTENANCE: Partial<Configuration> = {
   options: [{ id: 'o', rules: [], pairs: [{ name: 'maintenance-mode', value: 'true' }] }],
 };
 
-/** `web` with a monitor. */
+/** Returns `web` with a monitor at the given interval. */
 function service(intervalMs = INTERVAL_MS): Primitive {
   const web = primitive('web');
   const operations = web.operations.map((each) => ({ ...each, attributes: { interval: `${intervalMs}ms` } }));
   return { ...web, operations };
 }
 
-/** A service that is monitored every 30 s, 5 s after its last monitor. */
+/** Returns a one-node cluster, 5 s after the last monitor of `web`. The default interval is 30 s. */
 function cluster(intervalMs = INTERVAL_MS): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, ['n1']);
@@ -26,14 +26,14 @@ function cluster(intervalMs = INTERVAL_MS): SmallWorld {
   return world;
 }
 
-/** The service ends, and whoever watched its process says so. */
+/** Kills the service and reports the exit to the node, as the process watcher would. */
 function end(world: SmallWorld): void {
   const host = world.host('n1');
   host.active.delete('web');
   world.feed(host, { kind: 'processEnded', resource: 'web' });
 }
 
-/** Times at which somebody was told of it: by a monitor that has failed, or as the end itself. */
+/** Returns the times at which the exit was logged, either as a failed monitor or as a process exit. */
 function tellings(world: SmallWorld): number[] {
   const told = world.host('n1').logs.filter((line) => / (operation-failed|process-ended) /.test(line));
   return told.map((line) => Number(line.split(' ')[0]));
@@ -43,8 +43,8 @@ function failures(world: SmallWorld): string[] {
   return world.host('n1').logs.filter((line) => line.includes('operation-failed'));
 }
 
-describe('the end of a process', () => {
-  test('is found by a monitor at once, which counts as the recurring one', () => {
+describe("the exit of a service's process", () => {
+  test('triggers an immediate monitor, whose failure is counted against the recurring monitor', () => {
     const world = cluster();
     end(world);
     expect(world.run(200, () => world.where('web').length === 1)).toBe(true);
@@ -53,7 +53,7 @@ describe('the end of a process', () => {
     expect(attributes).toContain(`fail-count-web#monitor_${INTERVAL_MS}`);
   });
 
-  test('is no failure where the monitor finds the service', () => {
+  test('is not a failure if the monitor finds the service running', () => {
     const world = cluster();
     const monitors: number[] = [];
     world.onRun = (_, run) => run.operation === 'monitor' && monitors.push(world.nowMs);
@@ -64,7 +64,7 @@ describe('the end of a process', () => {
     expect(world.trail.filter((line) => line.endsWith('stop web'))).toEqual([]);
   });
 
-  test('again and again is found at once only a few times in an interval', () => {
+  test('triggers an immediate monitor only a few times per interval if it keeps recurring', () => {
     const world = cluster();
     world.onActive = () => world.after(50, () => end(world));
     end(world);
@@ -76,7 +76,7 @@ describe('the end of a process', () => {
     expect(failures(world).length - inOne).toBeLessThanOrEqual(40);
   });
 
-  test('is only told in maintenance', () => {
+  test('is only logged during maintenance', () => {
     const world = cluster();
     world.configure('n1', { resources: [service()], ...MAINTENANCE });
     world.run(2000);
@@ -86,7 +86,7 @@ describe('the end of a process', () => {
     expect(world.host('n1').logs.filter((line) => line.includes(' process-ended '))).toHaveLength(1);
   });
 
-  test('seldom, but each time at once or within a minute, however far apart its monitors are', () => {
+  test('is always detected within a minute, however long the monitor interval is', () => {
     const world = cluster(600_000);
     for (let death = 1; death <= 8; death++) {
       end(world);
@@ -98,11 +98,11 @@ describe('the end of a process', () => {
   });
 });
 
-/** Moments from the beginning of something on, in milliseconds: from one step of it to the next. */
+/** Delays in milliseconds, spaced closely enough to fall between all consecutive steps of an operation. */
 const MOMENTS = Array.from({ length: 24 }, (_, each) => each * 4);
 
-describe('the end of a process is told, whenever it comes', () => {
-  test.each([5, 50])('while maintenance begins, with monitors that take %i ms', (monitorMs) => {
+describe('a process exit is logged regardless of its timing', () => {
+  test.each([5, 50])('while maintenance is being enabled, with monitors that take %i ms', (monitorMs) => {
     for (const moment of MOMENTS) {
       const world = cluster();
       if (monitorMs > 5) world.slow.set('n1 monitor web', monitorMs);
@@ -114,7 +114,7 @@ describe('the end of a process is told, whenever it comes', () => {
     }
   });
 
-  test('while the service starts, and until it has a monitor', () => {
+  test('while the service is starting and has no monitor yet', () => {
     for (const moment of MOMENTS) {
       const world = new SmallWorld();
       bootCluster(world, ['n1']);
@@ -130,7 +130,7 @@ describe('the end of a process is told, whenever it comes', () => {
     }
   });
 
-  test('while a monitor is at work that has looked before', () => {
+  test('while a monitor that has already checked the service is still running', () => {
     const world = cluster();
     const monitors: number[] = [];
     world.onRun = (_, run) => run.operation === 'monitor' && monitors.push(world.nowMs);
@@ -142,7 +142,7 @@ describe('the end of a process is told, whenever it comes', () => {
     expect(monitors).toHaveLength(2);
   });
 
-  test('after the daemon was started again, before its monitor is there', () => {
+  test('after a daemon restart, before the monitor is scheduled again', () => {
     for (const moment of MOMENTS) {
       const world = cluster();
       world.kill('n1', false);
@@ -154,7 +154,7 @@ describe('the end of a process is told, whenever it comes', () => {
     }
   });
 
-  test('while the records of the service are forgotten', () => {
+  test("while the service's history is being refreshed", () => {
     const world = cluster();
     world.request('n1', { kind: 'cleanup', resource: 'web', refresh: true, origin: 'test' });
     world.run(1);
@@ -163,7 +163,7 @@ describe('the end of a process is told, whenever it comes', () => {
     expect(tellings(world)).not.toEqual([]);
   });
 
-  test('but not where it is stopped', () => {
+  test('except while the service is being stopped', () => {
     const world = cluster();
     world.slow.set('n1 stop web', 200);
     const pairs = [{ name: 'target-role', value: 'Stopped' }];

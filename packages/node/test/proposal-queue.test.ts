@@ -6,22 +6,22 @@ const change: ReplicatedCommand = { kind: 'configure', change: {}, origin: 'test
 const urgent: ReplicatedCommand = { kind: 'admit', node: 'n1', incarnation: 1, life: 'a' };
 const proposal = (command: ReplicatedCommand) => ({ commands: [command], decided: undefined });
 
-/** A queue with a configuration change under way at index 7, of which 6 entries are committed. */
+/** Returns a queue with a configuration change in flight at index 7. The tests start at commit index 6. */
 function withOneUnderWay(): ProposalQueue {
   const queue = new ProposalQueue();
   queue.placed(proposal(change), 7);
   return queue;
 }
 
-describe('proposals', () => {
-  test('a change goes at once when none is under way', () => {
+describe('the proposal queue', () => {
+  test('proposes a change immediately if none is in flight', () => {
     const queue = new ProposalQueue();
     queue.add(proposal(change));
     queue.gather(1000, 6);
     expect(queue.ready).toBe(true);
   });
 
-  test('changes that come while one is under way are proposed together, once it is committed', () => {
+  test('batches the changes that arrive while one is in flight, until that one is committed', () => {
     const queue = withOneUnderWay();
     queue.add(proposal(change));
     queue.gather(1000, 6);
@@ -34,7 +34,7 @@ describe('proposals', () => {
     expect(queue.take()).toHaveLength(2);
   });
 
-  test('they wait no longer than the limit', () => {
+  test('holds a change no longer than the maximum delay', () => {
     const queue = withOneUnderWay();
     queue.add(proposal(change));
     queue.gather(1000, 6);
@@ -43,7 +43,7 @@ describe('proposals', () => {
     expect(queue.ready).toBe(true);
   });
 
-  test('after a round of two, the first that comes waits a moment for the second', () => {
+  test('waits briefly for a second change after a batch of two', () => {
     const queue = withOneUnderWay();
     queue.placed(proposal(change), 8);
     queue.gather(999, 8);
@@ -55,7 +55,7 @@ describe('proposals', () => {
     expect(queue.ready).toBe(true);
   });
 
-  test('who waited out a round waits for those it answered', () => {
+  test('waits briefly after a commit for the clients just served, if a change is already queued', () => {
     const queue = withOneUnderWay();
     queue.add(proposal(change));
     queue.gather(996, 6);
@@ -66,7 +66,7 @@ describe('proposals', () => {
     expect(queue.ready).toBe(true);
   });
 
-  test('and goes alone when the second does not come', () => {
+  test('proposes a change alone if the expected second one does not arrive', () => {
     const queue = withOneUnderWay();
     queue.placed(proposal(change), 8);
     queue.gather(999, 8);
@@ -82,7 +82,7 @@ describe('proposals', () => {
     expect(queue.ready).toBe(true);
   });
 
-  test('what the cluster needs to act takes everything along at once', () => {
+  test('flushes the queued changes immediately along with an urgent command', () => {
     const queue = withOneUnderWay();
     queue.add(proposal(change));
     queue.gather(1000, 6);
@@ -92,7 +92,7 @@ describe('proposals', () => {
     expect(queue.take()).toHaveLength(2);
   });
 
-  test('what a former leader had under way holds nothing up', () => {
+  test('does not wait for the in-flight proposals of a previous leadership', () => {
     const queue = withOneUnderWay();
     queue.forgetPlaced();
     queue.add(proposal(change));

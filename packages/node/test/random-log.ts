@@ -9,7 +9,7 @@ const IDS = ['a', 'b', 'c', 'd'];
 export const INSTANCES = IDS.flatMap((id) => [id, `${id}:0`, `${id}#promoted`, `${id}box-podman-0`]);
 
 type Kind = ReplicatedCommand['kind'];
-/** The compiler demands a generator for every kind of command. */
+/** One generator per kind of command, so that the compiler rejects a missing one. */
 type Generators = { readonly [K in Kind]: () => Omit<Extract<ReplicatedCommand, { kind: K }>, 'kind'> };
 const FREQUENT: readonly Kind[] = ['configure', 'configure', 'grant', 'admit', 'addMember'];
 

@@ -13,7 +13,7 @@ function on(node: string, resource = 'web', score = '100'): Constraint {
   return { kind: 'location', id: 'place', resource, node, score, sets: [], rules: [] };
 }
 
-/** A cluster of three at rest. */
+/** Returns a settled cluster of three nodes. */
 function cluster(resources: readonly (Primitive | Clone)[], constraints: readonly Constraint[]): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
@@ -27,7 +27,7 @@ function ask(world: SmallWorld, resource: string, refresh: boolean): void {
 }
 
 describe('a refresh', () => {
-  test('finds what somebody has started by hand, which a cleanup does not', () => {
+  test('detects a manually started instance, which a cleanup does not', () => {
     const world = cluster([primitive('web')], [on('n3')]);
     expect(world.where('web')).toEqual(['n3']);
     world.host('n2').active.add('web');
@@ -39,7 +39,7 @@ describe('a refresh', () => {
     expect(world.where('web')).toHaveLength(1);
   });
 
-  test('waits for every member before it has something started again', () => {
+  test('waits for the probes of all nodes before starting a resource again', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     for (const name of ['n1', 'n2', 'n3']) world.faults.set(`${name} start web`, 1);
@@ -47,7 +47,7 @@ describe('a refresh', () => {
     world.run(5000);
     expect(world.where('web')).toEqual([]);
     world.faults.clear();
-    // Somebody has helped himself, and that machine is the last to answer.
+    // An operator has started the service manually, on the node that is the last to respond.
     world.host('n2').active.add('web');
     world.pause('n2');
     world.after(400, () => world.resume('n2'));
@@ -60,7 +60,7 @@ describe('a refresh', () => {
     expect([most, world.where('web')]).toEqual([0, ['n2']]);
   });
 
-  test('leaves alone what runs, and has nothing started twice while a plan is carried out', () => {
+  test('does not restart a running resource or start one twice during a transition', () => {
     for (let afterMs = 0; afterMs <= 120; afterMs += 12) {
       const world = cluster([primitive('web')], [on('n3')]);
       let most = 0;
@@ -78,7 +78,7 @@ describe('a refresh', () => {
       expect([afterMs, most, world.where('web')]).toEqual([afterMs, 1, ['n2']]);
       const starts = world.trail.filter((line) => line.endsWith(' start web'));
       expect([afterMs, starts.length]).toEqual([afterMs, 2]);
-      // It is monitored there.
+      // The resource must be monitored on its new node.
       let monitors = 0;
       world.onRun = (host, run) => {
         if (host === 'n2' && run.operation === 'monitor' && run.resource === 'web') monitors++;
@@ -108,7 +108,7 @@ describe('a refresh', () => {
     }
   });
 
-  test('reaches each instance of a unique clone, as a cleanup does', () => {
+  test('applies to every instance of a unique clone, as does a cleanup', () => {
     const meta = [block('m', { 'globally-unique': 'true', 'clone-max': '2' })];
     const clone: Clone = { kind: 'clone', id: 'all', child: primitive('web'), meta, params: [] };
     const world = cluster([clone], []);

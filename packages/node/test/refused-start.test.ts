@@ -7,9 +7,9 @@ function prefers(resource: string, node: string): Constraint {
   return { kind: 'location', id: `${resource}-on`, resource, node, score: '100', sets: [], rules: [] };
 }
 
-describe('a start that the log refuses for long', () => {
-  // In a seed of the simulator nothing at all was started for four minutes (729).
-  test('does not keep anything else from starting, also not where the instance may be active', () => {
+describe('a start that an ownership record blocks for a long time', () => {
+  // Regression test (simulator seed 729): no resource at all was started for four minutes.
+  test('does not block other starts, even on the node where the instance may be active', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const pairs = [{ id: 'fe', name: 'fencing-enabled', value: 'true' }];
@@ -17,7 +17,8 @@ describe('a start that the log refuses for long', () => {
     const constraints = [prefers('web', 'n3')];
     world.configure('n1', { resources: [primitive('web'), fenceDevice()], constraints, options });
     expect(world.run(5000, () => world.where('web').join() === 'n3')).toBe(true);
-    // The probe of the next life proves nothing: the engine takes its answer for "not running", the log does not.
+    // The new incarnation's probe is inconclusive: the policy engine reads it as "not running", but it does not release
+    // the grant.
     world.faults.set('n3 monitor web', 2);
     world.kill('n3', false);
     world.boot('n3');

@@ -12,7 +12,7 @@ import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-/** An address: its agent knows it by the parameter `at` alone. */
+/** Returns a virtual IP whose agent identifies it by the parameter `at` alone. */
 function address(id: string): Primitive {
   const pairs = [{ id: `${id}-at`, name: 'at', value: 'a' }];
   return { ...primitive(id), params: [{ id: `${id}-params`, rules: [], pairs }] };
@@ -38,7 +38,7 @@ function cluster(): SmallWorld {
   return world;
 }
 
-/** A cluster that has promised the start of `old` to n3, whom the order never reaches. */
+/** Returns a cluster in which `old` is granted to n3, but the start command to n3 was lost. */
 function promised(resource: Resource = address('old')): SmallWorld {
   const world = cluster();
   let isOrdered = false;
@@ -70,8 +70,8 @@ function rename(world: SmallWorld): void {
   expect(world.run(2000, () => world.answers.get(request)?.ok === true)).toBe(true);
 }
 
-describe('a service renamed while the daemon of the member that was to run it is down', () => {
-  test('starts, though the order to start it had never reached that member', () => {
+describe('a service renamed while the daemon of its assigned node is down', () => {
+  test('starts even though the start command never reached that node', () => {
     const world = promised();
     world.kill('n3', false);
     rename(world);
@@ -79,7 +79,7 @@ describe('a service renamed while the daemon of the member that was to run it is
     expect(world.run(15_000, () => world.where('Dummy a').length === 1)).toBe(true);
   });
 
-  test('runs once, though its start was not on the disk of that member', () => {
+  test('runs only once even though that node had not persisted its start', () => {
     const world = cluster();
     let most = 0;
     world.onActive = () => {
@@ -100,7 +100,7 @@ describe('a service renamed while the daemon of the member that was to run it is
   });
 });
 
-describe('the primitive of a unique clone, renamed while the daemon of its holder is down', () => {
+describe('the primitive of a unique clone, renamed while the daemon of its owner is down', () => {
   const unique = (child: Primitive | Group): Resource => {
     const pairs = Object.entries({ 'globally-unique': 'true', 'clone-max': '1' });
     const meta = [

@@ -2,34 +2,37 @@ import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-// It was reset every twelve seconds, and its services went there and back each time.
+// Regression test: the node was reset every twelve seconds, and its services failed over and back each time.
 test.each([
   ['three', ['n1', 'n2', 'n3']],
   ['two', ['n1', 'n2']],
-])('of %s machines one whose network fails every few seconds is not reset for ever', (_count, names) => {
-  const world = new SmallWorld();
-  world.rebootMs = 5000;
-  bootCluster(world, names);
-  world.configure('n1', { resources: [fenceDevice(), ...['a', 'b'].map(primitive)] });
-  world.run(12_000);
-  const good = world.leader()!.name;
-  const bad = names.find((name) => name !== good)!;
-  const flap = (forMs: number) => {
-    for (const endMs = world.nowMs + forMs; world.nowMs < endMs; world.run(10_000)) {
-      world.isolate(bad);
-      world.run(2000);
-      world.cuts.clear();
-    }
-  };
-  flap(300_000);
-  const resets = world.fenceRuns.length;
-  expect(resets).toBeLessThan(17);
-  expect(world.host(good).node!.status()!.warnings.join()).toContain(`${bad} was reset again and again`);
-  flap(100_000);
-  expect(world.fenceRuns).toHaveLength(resets);
-  for (const name of ['a', 'b']) expect(world.where(name)).not.toContain(bad);
-  world.run(60_000);
-  const { nodes, warnings } = world.host(good).node!.status()!;
-  expect(nodes.map(({ state }) => state)).toEqual(names.map(() => 'online'));
-  expect(warnings.join()).not.toContain('again and again');
-});
+])(
+  'in a cluster of %s nodes, one whose network fails every few seconds is not reset indefinitely',
+  (_count, names) => {
+    const world = new SmallWorld();
+    world.rebootMs = 5000;
+    bootCluster(world, names);
+    world.configure('n1', { resources: [fenceDevice(), ...['a', 'b'].map(primitive)] });
+    world.run(12_000);
+    const good = world.leader()!.name;
+    const bad = names.find((name) => name !== good)!;
+    const flap = (forMs: number) => {
+      for (const endMs = world.nowMs + forMs; world.nowMs < endMs; world.run(10_000)) {
+        world.isolate(bad);
+        world.run(2000);
+        world.cuts.clear();
+      }
+    };
+    flap(300_000);
+    const resets = world.fenceRuns.length;
+    expect(resets).toBeLessThan(17);
+    expect(world.host(good).node!.status()!.warnings.join()).toContain(`${bad} was reset again and again`);
+    flap(100_000);
+    expect(world.fenceRuns).toHaveLength(resets);
+    for (const name of ['a', 'b']) expect(world.where(name)).not.toContain(bad);
+    world.run(60_000);
+    const { nodes, warnings } = world.host(good).node!.status()!;
+    expect(nodes.map(({ state }) => state)).toEqual(names.map(() => 'online'));
+    expect(warnings.join()).not.toContain('again and again');
+  },
+);

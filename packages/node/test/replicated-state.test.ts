@@ -44,7 +44,7 @@ const grant = (instance: string, node: string, incarnation: number): ReplicatedC
 });
 
 describe('replicated state', () => {
-  test('rule 16: another life with the number of the present one is not acknowledged', () => {
+  test('rule 16: a different incarnation with the same number as the current one is not admitted', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1));
     log.add({ kind: 'lost', node: 'n1', incarnation: 1, unsafe: false, atMs: 1 });
@@ -54,7 +54,7 @@ describe('replicated state', () => {
     expect(log.state.members.get('n1')).toMatchObject({ status: 'admitted', life: 'n1-1' });
   });
 
-  test('a claim counts by the life that made it, ends with its proof alone, and is in snapshots', () => {
+  test('a claim is bound to its incarnation, survives snapshots and is released by power fencing only', () => {
     const log = new Log();
     const by = (node: string, incarnation: number): ReplicatedCommand => ({
       kind: 'claim',
@@ -80,7 +80,7 @@ describe('replicated state', () => {
     expect(owner()).toBe('n2');
   });
 
-  test('a member is there since it came back, not since its daemon was restarted', () => {
+  test("a node's online-since time is reset by a return after a loss, but not by a daemon restart", () => {
     const log = new Log();
     const since = () => log.state.members.get('n1')?.sinceMs;
     const admitAt = (incarnation: number, atMs: number) =>
@@ -89,7 +89,7 @@ describe('replicated state', () => {
     expect(since()).toBe(1000);
     log.add({ kind: 'lost', node: 'n1', incarnation: 2, unsafe: false, atMs: 1 }, admitAt(2, 3000));
     expect(since()).toBe(3000);
-    // Left in maintenance, with a service that goes on.
+    // The node leaves during maintenance, and its service keeps running.
     log.add(
       grant('web', 'n1', 2),
       { kind: 'left', node: 'n1', incarnation: 2, keeps: ['web'] },
@@ -98,7 +98,7 @@ describe('replicated state', () => {
     expect(since()).toBe(3000);
   });
 
-  test('rule 11: a late word about a watchdog does not undo a newer one', () => {
+  test('rule 11: a delayed watchdog announcement does not override a newer one', () => {
     const log = new Log();
     const word = (round: number, timeoutMs: number | null) =>
       ({ kind: 'watchdog', node: 'n1', incarnation: 1, timeoutMs, round }) as const;
@@ -110,7 +110,7 @@ describe('replicated state', () => {
     expect(log.state.members.get('n1')?.watchdogMs).toBe(5000);
   });
 
-  test('rule 11: time is no proof when the log does not say that a watchdog counts it', () => {
+  test('rule 11: a watchdog confirmation is ignored unless the log records an armed watchdog', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1), grant('web', 'n1', 1));
     log.add({ kind: 'lost', node: 'n1', incarnation: 1, unsafe: false, atMs: 1 });
@@ -119,7 +119,7 @@ describe('replicated state', () => {
     expect(log.state.holders.get('web')).toHaveLength(1);
   });
 
-  test('rule 16: an outdated store is not acknowledged again; a new identity of that name is', () => {
+  test('rule 16: a node with an outdated store is not readmitted, but a new identity with its name is', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1));
     log.add({ kind: 'outdated', node: 'n1', peerId: 'peer-of-before', problem: 'old news', atMs: 1 });
@@ -131,7 +131,7 @@ describe('replicated state', () => {
     expect(log.state.members.get('n1')).toMatchObject({ outdated: false, status: 'admitted', life: 'n1-3' });
   });
 
-  test('a snapshot from before lives had names can be read', () => {
+  test('a snapshot without incarnation ids can be read', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1));
     const snapshot = JSON.parse(log.state.snapshotText());
@@ -144,7 +144,7 @@ describe('replicated state', () => {
     expect(restored.members.get('n1')).toMatchObject({ status: 'admitted', life: null, outdated: false });
   });
 
-  test('S2: a holding lasts until a release or a proof, through loss and return', () => {
+  test('S2: an ownership record survives the loss and return of its node, until it is released', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1), grant('web', 'n1', 1));
     log.add({ kind: 'lost', node: 'n1', incarnation: 1, unsafe: false, atMs: 1 });
@@ -159,7 +159,7 @@ describe('replicated state', () => {
     expect(log.state.holders.has('web')).toBe(false);
   });
 
-  test('proof that comes after a name was given to a new machine does not bar that machine', () => {
+  test('a fencing confirmation that arrives after a node was replaced does not bar the replacement', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 3));
     log.add({ kind: 'lost', node: 'n1', incarnation: 3, unsafe: false, atMs: 1 }, proof('n1', 3));
@@ -172,7 +172,7 @@ describe('replicated state', () => {
     expect(log.state.members.get('n1')?.status).toBe('admitted');
   });
 
-  test('S2: a member to which a start was granted meanwhile has not left', () => {
+  test('S2: a node cannot leave if a start was granted to it in the meantime', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1));
     log.add({ kind: 'leaving', node: 'n1', incarnation: 1, demote: true });
@@ -188,21 +188,21 @@ describe('replicated state', () => {
     expect(log.state.members.get('n1')?.status).toBe('left');
   });
 
-  test('rule 8: proof ends the holdings of that life and older ones', () => {
+  test('rule 8: a fencing confirmation releases the grants of that incarnation and of older ones', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 3), grant('web', 'n1', 2), grant('db', 'n1', 3), proof('n1', 3));
     expect(log.state.holders.size).toBe(0);
     expect(log.state.members.get('n1')?.status).toBe('fenced');
   });
 
-  test('rule 8: proof is void when the target has joined with a newer life', () => {
+  test('rule 8: a fencing confirmation is void if the target has joined with a newer incarnation', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 3), grant('web', 'n1', 3), admit('n1', 4), proof('n1', 3));
     expect(log.state.members.get('n1')?.status).toBe('admitted');
     expect(log.state.holders.get('web')).toHaveLength(1);
   });
 
-  test('S9: a life proven dead is never acknowledged again', () => {
+  test('S9: a fenced incarnation is never admitted again', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 3), proof('n1', 3), admit('n1', 3));
     expect(log.state.members.get('n1')?.status).toBe('fenced');
@@ -210,7 +210,7 @@ describe('replicated state', () => {
     expect(log.state.members.get('n1')).toMatchObject({ status: 'admitted', incarnation: 4, probed: false });
   });
 
-  test('rule 6: a new life has no probes yet, and words about an older life change nothing', () => {
+  test('rule 6: a new incarnation starts unprobed, and entries about an older one have no effect', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 3), { kind: 'probed', node: 'n1', incarnation: 3 }, admit('n1', 4));
     log.add({ kind: 'probed', node: 'n1', incarnation: 3 });
@@ -218,7 +218,7 @@ describe('replicated state', () => {
     expect(log.state.members.get('n1')).toMatchObject({ status: 'admitted', probed: false });
   });
 
-  test('an invitation admits one machine in time and is used up', () => {
+  test('an invitation admits a single node, and only before it expires', () => {
     const log = new Log();
     const invitation = { kind: 'ticket' as const, voter: true, witness: false };
     log.add({ ...invitation, peerId: 't1', name: 'n2', expiresAtMs: 2000 });
@@ -227,11 +227,11 @@ describe('replicated state', () => {
     expect(log.add(member('n3', 't2'))).toEqual(['TOKEN_EXPIRED']);
     expect(log.add(member('n2', 't1'))).toEqual(['ok']);
     expect(log.add(member('n4', 't1'))).toEqual(['TOKEN_INVALID']);
-    // The answer was lost and the same machine asks again.
+    // The response was lost, and the same node retries.
     expect(log.add(member('n2', 't1'))).toEqual(['ok']);
   });
 
-  test('the refusal of an invitation that has expired says when, for people', () => {
+  test('the error for an expired invitation gives the expiry time in readable form', () => {
     const invitation = { kind: 'ticket' as const, peerId: 't1', name: null, voter: true, witness: false };
     const [, refused] = new ReplicatedState().apply(1, [
       { ...invitation, expiresAtMs: 500 },
@@ -240,7 +240,7 @@ describe('replicated state', () => {
     expect(refused).toMatchObject({ error: { details: { expiredAt: '1970-01-01T00:00:00.500Z' } } });
   });
 
-  test('an invitation keeps its stored name in a snapshot, and admits after it', () => {
+  test('an invitation is stored under `tickets` in a snapshot, and is still valid after a restore', () => {
     const log = new Log();
     const invitation = { peerId: 't1', name: 'n2', voter: true, witness: false, expiresAtMs: 2000 };
     log.add({ kind: 'ticket', ...invitation });
@@ -250,7 +250,7 @@ describe('replicated state', () => {
     expect(log.add(member('n2', 't1'))).toEqual(['ok']);
   });
 
-  test('a change with an outdated revision is refused the same way everywhere', () => {
+  test('a change with a stale revision is refused deterministically', () => {
     const pairs = [{ id: 'p', name: 'cluster-name', value: 'x' }];
     const entity = { kind: 'options' as const, value: { id: 'o', rules: [], pairs } };
     const change = (expectedRevision: number) =>
@@ -268,7 +268,7 @@ describe('replicated state', () => {
     expect(log.state.configIndex).toBe(1);
   });
 
-  test('S5: equal commands give equal hashes, over a snapshot too', () => {
+  test('S5: equal commands give equal state hashes, even across a snapshot', () => {
     const first = new Log();
     const second = new Log();
     for (const log of [first, second]) log.add(member('n1'), admit('n1', 1), grant('web', 'n1', 1));

@@ -10,7 +10,7 @@ function address(id: string, values: Record<string, string>): Primitive {
   return { ...primitive(id), params: [{ id: `${id}-params`, rules: [], pairs }] };
 }
 
-/** Pairs of names: the second one starts after the deleted first one has stopped. */
+/** Returns the generated orderings as "deleted new": the new resource starts after the deleted one stops. */
 function heirsAfter(before: readonly Primitive[], after: readonly Primitive[]): string[] {
   const [old, next] = [before, after].map((resources) => ({ ...EMPTY_CONFIGURATION, resources }));
   const retired = new RetiredResources();
@@ -19,7 +19,7 @@ function heirsAfter(before: readonly Primitive[], after: readonly Primitive[]): 
   return constraints.flatMap((each) => (each.kind === 'order' ? [`${each.first} ${each.then}`] : []));
 }
 
-test('a deleted service is waited for under its new name, not by those that were beside it', () => {
+test('a deleted service is ordered before its renamed successor, but not before unrelated services', () => {
   const [one, two] = [address('one', { ip: '10.0.0.1', nic: 'eth0' }), address('two', { nic: 'eth0' })];
   const renamed = address('new', { ip: '10.0.0.1', nic: 'eth0' });
   expect(heirsAfter([one, two], [two])).toEqual([]);
@@ -30,14 +30,14 @@ test('a deleted service is waited for under its new name, not by those that were
   expect(heirsAfter([one, two], [taken])).toEqual(['one two']);
 });
 
-test('without parameters only a new name may be the same service', () => {
+test('without parameters, only a newly added resource can be a renamed service', () => {
   const [one, two, three] = ['one', 'two', 'three'].map(primitive) as [Primitive, Primitive, Primitive];
   expect(heirsAfter([one, two], [two])).toEqual([]);
   expect(heirsAfter([one, two], [{ ...two, description: 'changed' }])).toEqual([]);
   expect(heirsAfter([one, two], [two, three])).toEqual(['one three']);
 });
 
-test('one that was kept stopped to take the place of the deleted one waits for its end', () => {
+test('a resource that was kept stopped to replace the deleted one waits for it to stop', () => {
   const pairs = [{ id: 'r', name: 'target-role', value: 'Stopped' }];
   const [one, two] = [primitive('one'), primitive('two')];
   const ready = { ...two, meta: [{ id: 'm', rules: [], pairs }] };
@@ -52,8 +52,8 @@ test('one that was kept stopped to take the place of the deleted one waits for i
   expect(heirsAfter([one, group], [two])).toEqual(['one two']);
 });
 
-// The plan had 250,000 constraints, and ten members lost their leaders over it one after the other.
-test('half of a thousand services of one kind are deleted without a constraint for each pair', () => {
+// Regression test: the transition had 250,000 constraints, which made a ten-node cluster lose one leader after another.
+test('deleting half of a thousand similar services does not create a constraint for each pair', () => {
   const all = Array.from({ length: 1000 }, (_, at) => primitive(`d${at}`));
   const before = process.threadCpuUsage();
   expect(heirsAfter(all, all.slice(500))).toEqual([]);

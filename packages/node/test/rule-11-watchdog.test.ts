@@ -4,7 +4,7 @@ import { bootCluster, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
-/** Not on the founder, which leads. */
+/** Keeps `web` away from n1, which bootstrapped the cluster and is the leader. */
 const PREFERS: Constraint = {
   kind: 'location',
   id: 'prefers',
@@ -37,14 +37,14 @@ function running(): SmallWorld {
   return world;
 }
 
-describe('rule 11: watchdog time as proof', () => {
-  test('an armed watchdog is committed, and fed while all is well', () => {
+describe('rule 11: watchdog fencing', () => {
+  test('an armed watchdog is recorded in the log, and is fed while the node is healthy', () => {
     const world = running();
     world.run(20_000);
     expect(NAMES.every((name) => world.host(name).node !== null)).toBe(true);
   });
 
-  test('where each has one, nobody is told that nothing would be recovered', () => {
+  test('the status does not warn about missing fencing if every node has a watchdog', () => {
     const world = running();
     const warnings = () => world.leader()?.node?.status()?.warnings.join('\n');
     expect(warnings()).not.toContain('No fencing');
@@ -53,7 +53,7 @@ describe('rule 11: watchdog time as proof', () => {
     expect(warnings()).toContain('No fencing is configured');
   });
 
-  test('nor is who goes on alone after a tie', () => {
+  test('the status of a sole voter with a watchdog does not warn about missing fencing', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1']);
     world.configure('n1', { resources: [primitive('web')], options: [timeout('2s')] });
@@ -61,14 +61,14 @@ describe('rule 11: watchdog time as proof', () => {
     expect(world.host('n1').node?.status()?.warnings.join('\n')).not.toContain('No fencing');
   });
 
-  test('a member cut off is reset by its watchdog before the majority recovers', () => {
+  test('an isolated node is reset by its watchdog before the majority recovers its resources', () => {
     const world = running();
     const [victim = ''] = world.where('web');
     let most = 0;
     world.onActive = () => {
       most = Math.max(most, world.where('web').length);
     };
-    // Its agents hang, so only the watchdog can end what runs there.
+    // The stop fails, so only the watchdog can terminate the service on the victim.
     world.faults.set(`${victim} stop web`, 1);
     world.isolate(victim);
     expect(world.run(15_000, () => world.where('web').some((name) => name !== victim))).toBe(true);
@@ -76,7 +76,7 @@ describe('rule 11: watchdog time as proof', () => {
     expect(world.host(victim).node).toBeNull();
   });
 
-  test('it is no proof before lease and twice the timeout have passed', () => {
+  test('a lost node does not count as fenced until the lease and twice the timeout have passed', () => {
     const world = running();
     const [victim = ''] = world.where('web');
     world.kill(victim, true);
@@ -84,9 +84,9 @@ describe('rule 11: watchdog time as proof', () => {
     expect(world.run(3000, () => world.where('web').length === 1)).toBe(true);
   });
 
-  // The log still had the old time when the device was let go: others would have counted on it.
+  // Regression test: the watchdog was disarmed while the log still had the old timeout, on which other nodes rely.
   test.each(['0', '20s'])(
-    'a member that never hears that its record changed keeps the old time: %s',
+    'a node keeps the old timeout until it learns that the log has withdrawn it (new value: %s)',
     (value) => {
       const world = running();
       const [victim = ''] = world.where('web');
@@ -95,7 +95,7 @@ describe('rule 11: watchdog time as proof', () => {
       world.onActive = () => {
         most = Math.max(most, world.where('web').length);
       };
-      // It obeys the new configuration, and is cut off before the leader has heard of it.
+      // The victim applies the new configuration, but is isolated before the leader receives its announcement.
       for (const name of NAMES) if (name !== victim) world.cuts.add(`${victim}>${name}`);
       setTimeout(world, value);
       world.run(300);
@@ -105,7 +105,7 @@ describe('rule 11: watchdog time as proof', () => {
     },
   );
 
-  test('another time is armed once the log has taken the old one back', () => {
+  test('a new timeout is armed once the log has withdrawn the old one', () => {
     const world = running();
     setTimeout(world, '4s');
     world.run(3000);
@@ -116,14 +116,14 @@ describe('rule 11: watchdog time as proof', () => {
     expect(world.run(4000, () => world.where('web').length === 1)).toBe(true);
   });
 
-  test('it is let go when it is not wanted any more', () => {
+  test('the watchdog is disarmed when its timeout is set to 0', () => {
     const world = running();
     setTimeout(world, '0');
     world.run(3000);
     expect(NAMES.map((name) => world.host(name).watchdogMs)).toEqual([0, 0, 0]);
   });
 
-  test('a member that leaves cleanly lets it go, and the host is not reset', () => {
+  test('a node that leaves cleanly disarms its watchdog, and the host is not reset', () => {
     const world = running();
     world.feed(world.host('n2'), { kind: 'shutdown', timeoutMs: 60_000 });
     world.run(10_000);
@@ -132,8 +132,8 @@ describe('rule 11: watchdog time as proof', () => {
     expect(world.host('n2').boots).toBe(1);
   });
 
-  // The services of the life before still ran, and the new one knew of none.
-  test('a life whose probes are not recorded does not feed it on its own account', () => {
+  // Regression test: the previous incarnation's services were still running, and the new one knew of none.
+  test('an incarnation whose probes are not yet recorded does not feed the watchdog without a lease', () => {
     const world = running();
     const [victim = ''] = world.where('web');
     world.kill(victim, false);

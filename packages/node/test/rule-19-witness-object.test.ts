@@ -8,7 +8,7 @@ import { SmallWorld } from './small-world.ts';
 class Pair extends SmallWorld {
   readonly objects = new Map<string, string>();
   isAtomic = true;
-  /** Nodes that do not reach the store. */
+  /** Nodes that cannot reach the object store. */
   readonly unserved = new Set<string>();
 
   constructor(featureLevel?: number) {
@@ -56,7 +56,7 @@ class Pair extends SmallWorld {
   }
 }
 
-/** n1 loses power, and n2 wins the tie and takes over. The link stays cut. */
+/** Returns a pair in which n1 lost power, and n2 won the tie and took over. The link stays cut. */
 function afterTie(featureLevel?: number): Pair {
   const pair = new Pair(featureLevel);
   pair.cut('n1', 'n2');
@@ -66,9 +66,9 @@ function afterTie(featureLevel?: number): Pair {
   return pair;
 }
 
-describe('rule 19: the store loses its objects', () => {
+describe('rule 19: when the object store loses the witness objects', () => {
   test.each([7, 6])(
-    'and the loser boots alone: it waits, though the winner cannot repair them (level %i)',
+    'a loser that boots alone waits, even if the winner cannot restore them (level %i)',
     (level) => {
       const pair = afterTie(level);
       pair.unserved.add('n2');
@@ -80,7 +80,7 @@ describe('rule 19: the store loses its objects', () => {
     },
   );
 
-  test('after a tie: the winner writes them again and warns, also after its own restart', () => {
+  test('after a tie, the winner writes them again and warns, even after its own restart', () => {
     const pair = afterTie();
     pair.kill('n2', false);
     pair.boot('n2');
@@ -96,7 +96,7 @@ describe('rule 19: the store loses its objects', () => {
     expect(pair.host('n2').records.has('witness-won')).toBe(false);
   });
 
-  test('before a tie: the leader replaces them, and the next tie is decided', () => {
+  test('before a tie, the leader replaces them, so that the next tie can be decided', () => {
     const pair = new Pair();
     pair.objects.clear();
     pair.run(65_000);
@@ -106,7 +106,7 @@ describe('rule 19: the store loses its objects', () => {
   });
 });
 
-describe('rule 19: an object without markers', () => {
+describe('rule 19: a witness object without markers', () => {
   function upgrade(pair: Pair): void {
     pair.featureLevels.clear();
     for (const name of ['n1', 'n2']) pair.kill(name, true);
@@ -114,7 +114,7 @@ describe('rule 19: an object without markers', () => {
     pair.run(10_000);
   }
 
-  test('is replaced after the upgrade, so that a node that boots alone may go on', () => {
+  test('is replaced after the upgrade, so that a node that boots alone can take over', () => {
     const pair = new Pair(6);
     upgrade(pair);
     for (const name of ['n1', 'n2']) pair.kill(name, true);
@@ -123,7 +123,7 @@ describe('rule 19: an object without markers', () => {
     expect(pair.where('db')).toEqual(['n2']);
   });
 
-  test('is given up after the upgrade if its store is not atomic', () => {
+  test('is abandoned after the upgrade if the object store is not atomic', () => {
     const pair = new Pair(6);
     pair.isAtomic = false;
     upgrade(pair);

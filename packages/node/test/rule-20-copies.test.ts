@@ -7,15 +7,15 @@ import { SmallWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-/** An address: its agent knows it by the parameter `at` alone. */
+/** Returns a virtual IP whose agent identifies it by the parameter `at` alone. */
 function address(id: string, at: string, more: Partial<Primitive> = {}): Primitive {
   const pairs = [{ id: `${id}-at`, name: 'at', value: at }];
   return { ...primitive(id), params: [{ id: `${id}-params`, rules: [], pairs }], ...more };
 }
 
 /**
- * Creates `renamed` from a template, which hides from the leader that it has the agent of a deleted resource. Only the
- * node on which both are active notices that they are one service.
+ * Creates `renamed` from a template, so the leader cannot see that it has the same agent as a deleted resource. Only
+ * the node on which both are active detects that they are the same service.
  */
 function putDisguised(at: string) {
   const { class: _class, provider: _provider, type: _type, ...own } = address('renamed', at);
@@ -51,7 +51,7 @@ function remove(world: SmallWorld, through: string, ...ids: string[]): void {
   expect(world.answers.get(request)?.ok).toBe(true);
 }
 
-/** Everything active on any host. */
+/** Returns the services that are active on any host. */
 function everything(world: SmallWorld): string[] {
   return [...world.hosts.values()].flatMap(({ active }) => [...active]).sort();
 }
@@ -60,7 +60,7 @@ function boots(world: SmallWorld): number[] {
   return [...world.hosts.values()].map((host) => host.boots);
 }
 
-describe('a copy is stopped with what it was started with', () => {
+describe('an instance is stopped with the parameters that it was started with', () => {
   test('after its parameters have changed', () => {
     const { world } = running();
     world.configure('n1', { resources: [address('vip', 'b')] });
@@ -107,7 +107,7 @@ describe('a copy is stopped with what it was started with', () => {
     expect(boots(world)).toEqual([1, 1, 1]);
   });
 
-  test('when its records are forgotten at the moment it is deleted', () => {
+  test('when a cleanup erases its history just as it is deleted', () => {
     const { world } = running();
     world.request('n1', { kind: 'cleanup', origin: 'test' });
     remove(world, 'n1', 'vip');
@@ -115,7 +115,7 @@ describe('a copy is stopped with what it was started with', () => {
     expect(everything(world)).toEqual([]);
   });
 
-  test('under a new leader', () => {
+  test('after a leader change', () => {
     const { world } = running();
     const leader = world.leader()?.name ?? '';
     const other = NAMES.find((name) => name !== leader) ?? '';
@@ -128,7 +128,7 @@ describe('a copy is stopped with what it was started with', () => {
     expect(everything(world)).toEqual(['Dummy b']);
   });
 
-  test('and is given the time it was started with, though it was deleted', () => {
+  test('and with its original stop timeout, even after it was deleted', () => {
     const world = cluster();
     const stop = {
       id: 'vip-stop',
@@ -151,8 +151,8 @@ describe('a copy is stopped with what it was started with', () => {
   });
 });
 
-describe('what is deleted while it runs', () => {
-  /** Events of services, without times and hosts. */
+describe('a resource that is deleted while it is running', () => {
+  /** Returns the service events from position `from` of the trail, without times and hosts. */
   const since = (world: SmallWorld, from: number) =>
     world.trail.slice(from).map((line) => line.split(' ').slice(2).join(' '));
 
@@ -165,7 +165,7 @@ describe('what is deleted while it runs', () => {
     return world;
   }
 
-  test('stops in the order of its group', () => {
+  test('stops in reverse group order', () => {
     const world = site();
     const from = world.trail.length;
     remove(world, 'n1', 'site');
@@ -173,7 +173,7 @@ describe('what is deleted while it runs', () => {
     expect(since(world, from)).toEqual(['stop ip', 'stop db', 'stop fs']);
   });
 
-  test('stops after what needs it, which starts again without it', () => {
+  test('stops after its dependents, which then restart without it', () => {
     const world = site();
     const from = world.trail.length;
     const members = ['fs', 'ip'].map((id) => address(id, id));
@@ -182,7 +182,7 @@ describe('what is deleted while it runs', () => {
     expect(since(world, from)).toEqual(['stop ip', 'stop db', 'start ip']);
   });
 
-  test('is told of until it is gone', () => {
+  test('is shown in the status until it has stopped', () => {
     const { world, where } = running();
     world.slow.set(`${where} stop vip`, 5000);
     remove(world, 'n1', 'vip');
@@ -197,7 +197,7 @@ describe('what is deleted while it runs', () => {
     expect(of()).toBeUndefined();
   });
 
-  test('ends before the same service starts under another name, wherever that is', () => {
+  test('stops before the same service starts under another name, even on another node', () => {
     const { world, where, other } = running();
     const prefers = { kind: 'location', id: 'there', resource: 'moved', node: other, score: '100' } as const;
     const change = changeToJson({
@@ -218,7 +218,7 @@ describe('what is deleted while it runs', () => {
   });
 });
 
-test('a renamed resource runs on once, though its copy was found by the new name first', () => {
+test('a renamed resource ends up running once, even if a probe under its new name finds the old instance', () => {
   const { world, where } = running();
   const change = changeToJson({
     operations: [
@@ -233,8 +233,8 @@ test('a renamed resource runs on once, though its copy was found by the new name
   expect(boots(world)).toEqual([1, 1, 1]);
 });
 
-// Found on real daemons: the monitor by the new name ended after the stop by the old one, and counted as a failure.
-test('a renamed resource has not failed because it is watched while its old name is stopped', () => {
+// Regression test: the monitor under the new name finished after the stop under the old name, and counted as a failure.
+test('a renamed resource does not fail if it is monitored while its old name is being stopped', () => {
   const { world, where } = running('5');
   const change = changeToJson({
     operations: [{ kind: 'delete', entityKind: 'resource', id: 'vip' }, ...putDisguised('5')],
@@ -247,39 +247,43 @@ test('a renamed resource has not failed because it is watched while its old name
   expect(world.leader()?.node?.status()?.failures).toEqual([]);
 });
 
-// Found on real daemons: the old copy had ended when the order came to watch what the new name had been found with.
-test.each(['5', 'a'])('a renamed resource has not failed, whenever its old name (%s) is stopped', (place) => {
-  const failed: string[] = [];
-  for (const slowMs of [100, 120, 140, 160]) {
-    const { world, where } = running(place);
-    world.configure('n1', { resources: [address('vip', place), address('slow', 'slow')] });
-    world.run(10_000, () => world.where('Dummy slow').length === 1);
-    world.run(2000);
-    const change = changeToJson({
-      operations: [
-        { kind: 'delete', entityKind: 'resource', id: 'vip' },
-        { kind: 'delete', entityKind: 'resource', id: 'slow' },
-        ...(place === '5'
-          ? putDisguised(place)
-          : [{ kind: 'put', entity: { kind: 'resource', value: address('renamed', place) } } as const]),
-      ],
-    });
-    world.policyMs = 50;
-    world.slow.set(`${where} stop vip`, slowMs);
-    for (const name of NAMES) world.slow.set(`${name} stop slow`, 2000);
-    world.request('n1', { kind: 'change', change, origin: 'test' });
-    world.run(15_000);
-    expect(everything(world)).toEqual([`Dummy ${place}`]);
-    if (world.leader()?.node?.status()?.failures.length !== 0) failed.push(`${slowMs} ms`);
-    // A new name that the leader recognizes is probed only after the stop.
-    const found = world.host(where).logs.some((line) => line.includes('monitor of renamed failed'));
-    expect(found).toBe(place === '5');
-  }
-  expect(failed).toEqual([]);
-});
+// Regression test: a probe found the old instance under the new name, and it had stopped when the monitor command
+// arrived.
+test.each(['5', 'a'])(
+  'a renamed resource does not fail, regardless of when its old name is stopped (at=%s)',
+  (place) => {
+    const failed: string[] = [];
+    for (const slowMs of [100, 120, 140, 160]) {
+      const { world, where } = running(place);
+      world.configure('n1', { resources: [address('vip', place), address('slow', 'slow')] });
+      world.run(10_000, () => world.where('Dummy slow').length === 1);
+      world.run(2000);
+      const change = changeToJson({
+        operations: [
+          { kind: 'delete', entityKind: 'resource', id: 'vip' },
+          { kind: 'delete', entityKind: 'resource', id: 'slow' },
+          ...(place === '5'
+            ? putDisguised(place)
+            : [{ kind: 'put', entity: { kind: 'resource', value: address('renamed', place) } } as const]),
+        ],
+      });
+      world.policyMs = 50;
+      world.slow.set(`${where} stop vip`, slowMs);
+      for (const name of NAMES) world.slow.set(`${name} stop slow`, 2000);
+      world.request('n1', { kind: 'change', change, origin: 'test' });
+      world.run(15_000);
+      expect(everything(world)).toEqual([`Dummy ${place}`]);
+      if (world.leader()?.node?.status()?.failures.length !== 0) failed.push(`${slowMs} ms`);
+      // If the leader recognizes the rename, it probes the new name only after the stop.
+      const found = world.host(where).logs.some((line) => line.includes('monitor of renamed failed'));
+      expect(found).toBe(place === '5');
+    }
+    expect(failed).toEqual([]);
+  },
+);
 
-// Found on real daemons: the record of a copy was forgotten without a word, and a database stayed down for good.
-test('a renamed resource runs again, though a monitor by its new name outlasts the stop by its old one', () => {
+// Regression test: an instance's history was dropped without a report, and a database stayed down permanently.
+test("a renamed resource is restarted even if a monitor under its new name outlasts the old name's stop", () => {
   const down: string[] = [];
   for (const slowMs of [1600, 1700]) {
     const { world, where } = running('5');
@@ -296,7 +300,7 @@ test('a renamed resource runs again, though a monitor by its new name outlasts t
   expect(down).toEqual([]);
 });
 
-describe('what never ran', () => {
+describe('a resource that never ran', () => {
   const mistyped = (): Primitive => primitive('newip');
 
   function loaded(): SmallWorld {
@@ -306,7 +310,7 @@ describe('what never ran', () => {
     return world;
   }
 
-  test('costs no machine when its agent cannot do anything with its parameters', () => {
+  test('causes no fencing if its agent rejects its parameters', () => {
     const world = loaded();
     expect(boots(world)).toEqual([1, 1, 1]);
     expect(everything(world)).toEqual(['Dummy a']);
@@ -321,7 +325,7 @@ describe('what never ran', () => {
   });
 
   test.each([1, 2, 3, 4, 5])(
-    'costs none when its agent fails with exit code %i, and starts after a cleanup',
+    'causes no fencing if its agent fails with exit code %i, and starts after a cleanup',
     (rcCode) => {
       const { world } = running();
       const operations = ['monitor', 'stop'];
@@ -347,14 +351,14 @@ describe('what never ran', () => {
     expect(boots(world)).toEqual([1, 1, 1]);
   });
 
-  test('starts once its parameters are right', () => {
+  test('starts once its parameters are corrected', () => {
     const world = loaded();
     world.configure('n1', { resources: [address('newip', 'c')] });
     world.run(10_000);
     expect(everything(world)).toEqual(['Dummy a', 'Dummy c']);
   });
 
-  test('lets a member leave', () => {
+  test('does not prevent a node from leaving', () => {
     const world = loaded();
     const leaver = NAMES.find((name) => name !== world.leader()?.name) ?? '';
     world.request(leaver, { kind: 'leave', timeoutMs: 30_000 });
@@ -362,7 +366,7 @@ describe('what never ran', () => {
     expect(world.host(leaver).exit).toMatchObject({ clean: true });
   });
 
-  test('costs a machine when it did run, by the log, and does not stop', () => {
+  test('differs from one that the log shows as started, whose failed stop causes fencing', () => {
     const { world, where } = running();
     world.rebootMs = 3000;
     world.faults.set(`${where} stop vip`, 1);
@@ -379,7 +383,7 @@ describe('notifications', () => {
     return { kind: 'clone', id: `${id}-clone`, meta, params: [], child: address(id, id) } as const;
   };
 
-  test.each([0, 3])('are no state of a clone, and end no plan (exit code %i)', (rcCode) => {
+  test.each([0, 3])("do not affect a clone's state or abort the transition (exit code %i)", (rcCode) => {
     const { world } = running();
     if (rcCode > 0) for (const name of NAMES) world.faults.set(`${name} notify web`, rcCode);
     world.configure('n1', { resources: [notifying('web')] });

@@ -23,7 +23,7 @@ function cutAll(world: SmallWorld): void {
 }
 
 describe('rule 21: a daemon that is stopped with an armed watchdog', () => {
-  test.each(Object.entries(OF_DB))('leaves the machine and its service running under %s', (_, statement) => {
+  test.each(Object.entries(OF_DB))('leaves the host and its service running under %s', (_, statement) => {
     const world = clusterWith(3, service('db', 'n2'), service('web', 'n1'), WATCHDOG);
     configure(world, statement);
     world.run(1000);
@@ -33,7 +33,7 @@ describe('rule 21: a daemon that is stopped with an armed watchdog', () => {
     expect([resets(world), world.where('db')]).toEqual([[], ['n2']]);
   });
 
-  test('also when the whole cluster stops and the leader keeps an unmanaged service', () => {
+  test('resets no host when the whole cluster stops and the leader keeps an unmanaged service', () => {
     const world = clusterWith(3, service('db', 'n1'), service('web', 'n2'), WATCHDOG);
     configure(world, service('db', 'n1', 'meta is-managed=false'));
     world.request('n1', { kind: 'stopAll', origin: 'test' });
@@ -49,17 +49,22 @@ describe('rule 21: a daemon that is stopped with an armed watchdog', () => {
 });
 
 describe('rule 21: a cut link', () => {
-  test.each(Object.entries(CLUSTER_WIDE))('makes neither of two nodes fence under %s', (_, statement) => {
-    const world = clusterWith(2, POWER, service('web', 'n1'), service('db', 'n2'));
-    configure(world, statement);
-    world.run(1000);
-    cutAll(world);
-    world.run(60_000);
-    expect([world.fenceRuns, world.where('web'), world.where('db')]).toEqual([[], ['n1'], ['n2']]);
-    expect(world.host('n1').node?.status()?.warnings.join()).toContain('n2 is not fenced during maintenance');
-  });
+  test.each(Object.entries(CLUSTER_WIDE))(
+    'causes no fencing in a two-node cluster under %s',
+    (_, statement) => {
+      const world = clusterWith(2, POWER, service('web', 'n1'), service('db', 'n2'));
+      configure(world, statement);
+      world.run(1000);
+      cutAll(world);
+      world.run(60_000);
+      expect([world.fenceRuns, world.where('web'), world.where('db')]).toEqual([[], ['n1'], ['n2']]);
+      expect(world.host('n1').node?.status()?.warnings.join()).toContain(
+        'n2 is not fenced during maintenance',
+      );
+    },
+  );
 
-  test('finds both nodes informed a moment after the maintenance is acknowledged', () => {
+  test('causes no fencing even immediately after maintenance mode is acknowledged', () => {
     const world = clusterWith(2, POWER, service('db', 'n2'));
     world.policyMs = 500;
     configure(world, CLUSTER_WIDE['maintenance-mode']);
@@ -68,7 +73,7 @@ describe('rule 21: a cut link', () => {
     expect(world.fenceRuns).toEqual([]);
   });
 
-  test('is decided by fencing again once the maintenance has ended', () => {
+  test('is resolved by fencing again after maintenance mode is turned off', () => {
     const world = clusterWith(2, POWER, service('db', 'n2'), 'property maintenance-mode=true');
     configure(world, 'property maintenance-mode=false');
     world.run(3000);
@@ -86,7 +91,7 @@ describe('rule 21: a cut link', () => {
     expect([resets(world), world.where('db')]).toEqual([[], ['n2']]);
   });
 
-  test('still stops the managed resources beside an unmanaged one', () => {
+  test('still stops the managed resources on a node that also has an unmanaged one', () => {
     const world = clusterWith(
       3,
       POWER,
@@ -102,7 +107,7 @@ describe('rule 21: a cut link', () => {
   });
 
   test.each([WATCHDOG, `${WATCHDOG} no-quorum-policy=fence`, 'property unsafe-recovery=true'])(
-    'costs nothing with "%s", and no second copy starts after the maintenance',
+    'resets no node with "%s", and no second instance starts after maintenance',
     (option) => {
       const world = clusterWith(3, service('db', 'n2'), option);
       configure(world, CLUSTER_WIDE['maintenance-mode']);
@@ -115,7 +120,7 @@ describe('rule 21: a cut link', () => {
     },
   );
 
-  test('resets a node with an unmanaged service by its watchdog, since the others count on that', () => {
+  test('lets the watchdog reset a node with an unmanaged service, because the other nodes rely on that', () => {
     const world = clusterWith(3, service('db', 'n2'), service('web', 'n1'), WATCHDOG);
     configure(world, OF_DB['is-managed=false']);
     world.run(1000);
@@ -129,7 +134,7 @@ describe('rule 21: a cut link', () => {
 });
 
 describe('rule 21: the watchdog', () => {
-  test('is disarmed for the maintenance of its node, and armed again after it', () => {
+  test('is disarmed while its node is in maintenance, and armed again afterwards', () => {
     const world = clusterWith(3, service('db', 'n2'), WATCHDOG);
     const timeouts = () => [...world.hosts.values()].map(({ watchdogMs }) => watchdogMs);
     configure(world, OF_DB['node maintenance']);

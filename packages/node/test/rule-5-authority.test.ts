@@ -6,9 +6,10 @@ import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
 describe('rule 5: the authority lease', () => {
-  test('counts from the send time of what the leader heard, never from when the answer came', () => {
+  test('starts when the node sent its request, not when the grant arrived', () => {
     const desk = new LeaseDesk();
-    // Sent at 100 by the member's clock, heard at 5000 by the leader's, which had a majority 30 ms before that.
+    // The request is sent at 100 (node's clock) and received at 5000 (leader's clock), 30 ms after the last majority
+    // contact.
     desk.note('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 5000);
     const grant = desk.grant('n2', 3, 4970);
     expect(grant && leaseBaseMs(grant)).toBe(70);
@@ -18,34 +19,35 @@ describe('rule 5: the authority lease', () => {
     expect(lease.holds(870)).toBe(false);
   });
 
-  test('a majority that answered later than the ask gives no more than the ask itself', () => {
+  test("starts no later than the request, even if the leader's majority contact is more recent", () => {
     expect(leaseBaseMs({ kind: 'lease', term: 1, incarnation: 1, sentAtMs: 100, quorumOffsetMs: 50 })).toBe(
       100,
     );
   });
 
-  test('late and repeated grants never shorten or renew it', () => {
+  test('is neither shortened nor renewed by a late or repeated grant', () => {
     const lease = new AuthorityLease(800);
     expect(lease.extend(500)).toBe(true);
     expect(lease.extend(400)).toBe(false);
     expect(lease.untilMs).toBe(1300);
   });
 
-  test('a leader without a majority grants nothing', () => {
+  test('is not granted by a leader without a majority', () => {
     const desk = new LeaseDesk();
     desk.note('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 5000);
     expect(desk.grant('n2', 3, undefined)).toBeUndefined();
     expect(desk.grant('n3', 3, 5000)).toBeUndefined();
   });
 
-  test('it ends before anybody may call the member lost or elect another leader', () => {
+  test('expires before the node can be declared lost or another leader can be elected', () => {
     const options = { heartbeatIntervalMs: 200, detectionTimeoutMs: 1000 };
     const { leaseMs, detectionMs } = deriveTiming(options as Parameters<typeof deriveTiming>[0]);
     expect(leaseMs).toBeLessThan(detectionMs);
   });
 
-  // Found by simulation: a grant for the life before, whose clock was far ahead, held for minutes after a cut.
-  test('a grant that was meant for an earlier life of the member is void', () => {
+  // Regression test: a grant for the previous incarnation, whose clock was far ahead, stayed valid for minutes after a
+  // partition.
+  test('is not extended by a grant meant for an earlier incarnation', () => {
     const world = new SmallWorld();
     const names = ['n1', 'n2', 'n3'];
     bootCluster(world, names);
@@ -63,7 +65,7 @@ describe('rule 5: the authority lease', () => {
     expect(world.host('n3').node?.inspect().authority).toBe(false);
   });
 
-  test('a member cut off has no authority before the others have a new leader', () => {
+  test('expires on an isolated leader before the other nodes elect a new one', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
@@ -78,7 +80,7 @@ describe('rule 5: the authority lease', () => {
   });
 });
 
-describe('rule 15: the losing side ends', () => {
+describe('rule 15: a partition without quorum', () => {
   const isolated = (policy: string) => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
@@ -94,12 +96,12 @@ describe('rule 15: the losing side ends', () => {
     return world;
   };
 
-  test('without a majority anywhere exclusive resources stop', () => {
+  test('stops its exclusive resources with no-quorum-policy=stop', () => {
     const world = isolated('stop');
     expect([...world.where('a'), ...world.where('b')]).toEqual([]);
   });
 
-  test('no-quorum-policy=freeze leaves them running and starts nothing', () => {
+  test('keeps its resources running and starts nothing with no-quorum-policy=freeze', () => {
     const world = isolated('freeze');
     expect([world.where('a').length, world.where('b').length]).toEqual([1, 1]);
   });

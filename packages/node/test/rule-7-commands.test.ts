@@ -74,7 +74,7 @@ class Bench {
   }
 }
 
-/** The resource runs, and nobody waits for an answer. */
+/** Returns a harness in which the resource is running and no result is pending. */
 function started(): Bench {
   const bench = new Bench();
   bench.command(action(9, 'start'));
@@ -84,7 +84,7 @@ function started(): Bench {
 }
 
 describe('rule 7: commands and their tokens', () => {
-  test('older terms, transitions, configurations and other lives are refused', () => {
+  test('a token with an older term, transition or configuration, or another incarnation, is refused', () => {
     const guard = new CommandGuard();
     guard.raise(3, 7, 50);
     const token = { term: 3, transition: 7, configIndex: 50, incarnation: 4 };
@@ -95,8 +95,8 @@ describe('rule 7: commands and their tokens', () => {
     expect(guard.refuse({ ...token, incarnation: 3 }, 4)).not.toBeNull();
   });
 
-  // The leader raises a barrier when a command gave no answer in time, and then counts on it never taking effect.
-  test('a command that waits for the log is void once a barrier was obeyed', () => {
+  // The leader sends a barrier when a command times out, and then relies on the command never taking effect.
+  test('a command that waits for a log entry is refused after a barrier', () => {
     const bench = new Bench();
     bench.command(action(1, 'start'), {}, 11);
     expect(bench.runs()).toEqual([]);
@@ -107,7 +107,7 @@ describe('rule 7: commands and their tokens', () => {
     expect(bench.outcomes()).toEqual(['1 refused']);
   });
 
-  test('a command is executed once, however often it comes', () => {
+  test('a command is executed only once, however often it is delivered', () => {
     const bench = new Bench();
     bench.command(action(1, 'start'));
     const runs = bench.runs();
@@ -119,7 +119,7 @@ describe('rule 7: commands and their tokens', () => {
     expect(bench.outcomes()).toEqual(['1 done', '1 done']);
   });
 
-  test('a command waits until the log entry that allows it is applied here', () => {
+  test('a command waits until the log entry that allows it is applied locally', () => {
     const bench = new Bench();
     bench.command(action(1, 'start'), {}, 12);
     expect(bench.runs()).toEqual([]);
@@ -128,7 +128,7 @@ describe('rule 7: commands and their tokens', () => {
     expect(bench.runs()).toHaveLength(1);
   });
 
-  test('rules 5 and 6: without authority no start, but stops and probes', () => {
+  test('rules 5 and 6: a node without authority refuses starts, but still executes probes', () => {
     const bench = new Bench();
     bench.refusal = 'no authority';
     bench.command(action(1, 'start'));
@@ -137,7 +137,7 @@ describe('rule 7: commands and their tokens', () => {
     expect(bench.outcomes()).toEqual(['1 refused']);
   });
 
-  test('a stop ends the monitor under way, and those that wait are not begun any more', () => {
+  test('a stop cancels the running monitor, and queued monitors are not started', () => {
     const bench = new Bench();
     bench.command(action(1, 'start'));
     bench.finish(bench.runs()[0]);
@@ -153,7 +153,7 @@ describe('rule 7: commands and their tokens', () => {
     expect(bench.outcomes()).toEqual(['1 done', '2 failed', '3 failed', '4 done']);
   });
 
-  test('a start that waited behind a long stop is refused when authority went meanwhile', () => {
+  test('a start queued behind a long stop is refused if authority was lost in the meantime', () => {
     const bench = new Bench();
     bench.command(action(1, 'stop'));
     const [stop] = bench.runs();
@@ -164,7 +164,7 @@ describe('rule 7: commands and their tokens', () => {
     expect(bench.outcomes()).toEqual(['1 done', '2 refused']);
   });
 
-  test('S6: a newer leader makes what still waits of an older one void', () => {
+  test('S6: a newer leader invalidates the queued commands of an older one', () => {
     const bench = new Bench();
     bench.command(action(1, 'stop'));
     const [stop] = bench.runs();
@@ -176,8 +176,8 @@ describe('rule 7: commands and their tokens', () => {
   });
 });
 
-describe('a stop that waited behind a long start', () => {
-  test('is carried out though the same leader has made another plan since', () => {
+describe('a stop queued behind a long start', () => {
+  test('is executed even if the same leader has since started another transition', () => {
     const bench = new Bench();
     bench.command(action(1, 'start'));
     const [start] = bench.runs();
@@ -187,7 +187,7 @@ describe('a stop that waited behind a long start', () => {
     expect(bench.runs().map(({ operation }) => operation)).toEqual(['stop']);
   });
 
-  test('is void once another leader decides: it may want the resource here', () => {
+  test('is refused after a leader change, because the new leader may want to keep the resource', () => {
     const bench = new Bench();
     bench.command(action(1, 'start'));
     const [start] = bench.runs();
@@ -200,14 +200,14 @@ describe('a stop that waited behind a long start', () => {
 });
 
 describe('recurring operations', () => {
-  test('are refused for what there is no record of', () => {
+  test('are refused for a resource without history', () => {
     const bench = new Bench();
     bench.command(action(1, 'monitor', { CRM_meta_interval: '1000' }));
     expect(bench.outcomes()).toEqual(['1 refused']);
     expect(bench.runs()).toEqual([]);
   });
 
-  test('repeat by themselves and report only changes', () => {
+  test('repeat locally and report only changes', () => {
     const bench = new Bench();
     bench.command(action(1, 'start'));
     bench.finish(bench.runs()[0]);
@@ -227,7 +227,7 @@ describe('recurring operations', () => {
     expect(bench.desk.attributes.toRecord()['fail-count-web#monitor_1000']).toBe('1');
   });
 
-  test('a stop ends them', () => {
+  test('are cancelled by a stop', () => {
     const bench = started();
     bench.command(action(1, 'monitor', { CRM_meta_interval: '1000' }));
     bench.finish(bench.runs()[0]);
@@ -239,7 +239,7 @@ describe('recurring operations', () => {
 
   const everySecond = (id: number) => action(id, 'monitor', { CRM_meta_interval: '1000' });
 
-  /** A monitor that was answered, and runs again. */
+  /** Returns a harness whose recurring monitor has reported its first result and is running again. */
   function repeating(): { readonly bench: Bench; readonly repeat: AgentRun | undefined } {
     const bench = started();
     bench.command(everySecond(1));
@@ -249,7 +249,7 @@ describe('recurring operations', () => {
     return { bench, repeat: bench.runs()[0] };
   }
 
-  test('go on when the order to begin them anew was void before its turn came', () => {
+  test('continue if a queued command to restart them becomes stale', () => {
     const { bench, repeat } = repeating();
     bench.command(everySecond(2));
     bench.desk.intake.guard.raise(3, 1);
@@ -261,7 +261,7 @@ describe('recurring operations', () => {
     expect(bench.desk.attributes.toRecord()['fail-count-web#monitor_1000']).toBe('1');
   });
 
-  test('are answered once, though a stop comes while they run again', () => {
+  test("report their command's result only once, even if a stop arrives during a repeat", () => {
     const { bench, repeat } = repeating();
     bench.command(action(2, 'stop'));
     bench.finish(repeat);
@@ -270,7 +270,7 @@ describe('recurring operations', () => {
   });
 
   test.each(['stop', 'cancel', 'monitor'])(
-    'are answered when a %s comes before a second try',
+    "report their command's result if a %s arrives before a retry",
     (operation) => {
       const bench = started();
       bench.retries = 1;
@@ -282,7 +282,7 @@ describe('recurring operations', () => {
     },
   );
 
-  test('a failed start counts as INFINITY, and the resource may be active', () => {
+  test('a failed start sets the fail count to INFINITY, and the resource counts as possibly active', () => {
     const bench = new Bench();
     bench.command(action(1, 'start'));
     bench.finish(bench.runs()[0], 1);
@@ -291,8 +291,8 @@ describe('recurring operations', () => {
   });
 });
 
-// A mount that hangs in the kernel survives KILL and can be done later, after the stop has found nothing to unmount.
-describe('a start that could not be ended', () => {
+// A mount that hangs in the kernel survives SIGKILL and may complete after the stop has found nothing to unmount.
+describe('a timed-out start whose process could not be killed', () => {
   const TIMEOUT = { opStatus: 2, unknown: true } as const;
 
   function stuck(): Bench {
@@ -302,7 +302,7 @@ describe('a start that could not be ended', () => {
     return bench;
   }
 
-  test('is not undone by a stop: that fails, as it proves nothing', () => {
+  test('makes the following stop fail, because that stop proves nothing', () => {
     const bench = stuck();
     bench.command(action(2, 'stop'), { transition: 2 });
     bench.finish(bench.runs()[0]);
@@ -312,7 +312,7 @@ describe('a start that could not be ended', () => {
     expect(bench.desk.slots.activeResources()).toEqual(['web']);
   });
 
-  test('nor is a probe that finds nothing believed, until an operator has cleaned up', () => {
+  test('makes a probe that finds nothing fail, until an operator runs a cleanup', () => {
     const bench = stuck();
     bench.command(action(2, 'monitor', { CRM_meta_op_target_rc: '7' }), { transition: 2 });
     bench.finish(bench.runs()[0], 7);
@@ -323,7 +323,7 @@ describe('a start that could not be ended', () => {
     expect(bench.outcomes()).toContain('3 done');
   });
 
-  test('one that was killed for good is undone by a stop', () => {
+  test('differs from one that was killed, after which a stop succeeds', () => {
     const bench = new Bench();
     bench.command(action(1, 'start'));
     bench.finish(bench.runs()[0], 1, { opStatus: 2 });
@@ -333,10 +333,10 @@ describe('a start that could not be ended', () => {
   });
 });
 
-describe('a record that was forgotten', () => {
+describe('an erased operation history', () => {
   const basis = { incarnation: 4, bootSince: 0, appliedIndex: 10, stateHash: '', fencings: [] };
 
-  /** A service that its leader knows to run. */
+  /** Returns a harness whose service has been reported to the leader as running. */
   function told(): { readonly bench: Bench; readonly next: () => MemberReport | undefined } {
     const bench = started();
     const reporter = new Reporter(bench.desk, 100);
@@ -350,8 +350,8 @@ describe('a record that was forgotten', () => {
     return { bench, next };
   }
 
-  // The leader would go by the old record, and nobody would watch the service.
-  test('is told as such although a notification has come since', () => {
+  // Otherwise the leader would rely on the old history, and the service would not be monitored.
+  test('is reported as empty even if a notify operation has run since', () => {
     const { bench, next } = told();
     bench.desk.slots.forget('web');
     bench.command(action(3, 'notify'));
@@ -359,7 +359,7 @@ describe('a record that was forgotten', () => {
     expect(next()?.histories.map(({ id, operations }) => [id, operations])).toEqual([['web', []]]);
   });
 
-  test('is told again to a leader that orders a monitor by it', () => {
+  test('is reported again to a leader that orders a monitor based on the old history', () => {
     const { bench, next } = told();
     bench.desk.slots.forget('web');
     next();

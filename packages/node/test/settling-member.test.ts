@@ -5,7 +5,7 @@ import { SmallWorld } from './small-world.ts';
 
 const SLOW_PROBE_MS = 4000;
 
-/** `web` is to run on n3, whose machine boots 2 s after it was reset. */
+/** Returns a cluster in which `web` prefers n3. A host boots 2 s after it is reset. */
 function running(
   configuration: Partial<Configuration> = { resources: [fenceDevice(), primitive('web')] },
 ): SmallWorld {
@@ -16,12 +16,12 @@ function running(
   world.configure('n1', { ...configuration, constraints });
   expect(world.run(5000, () => world.where('web').join() === 'n3')).toBe(true);
   world.rebootMs = 2000;
-  // All have been here for a while.
+  // Wait until no node counts as recently booted.
   world.run(15_000);
   return world;
 }
 
-/** Runs until n3 is acknowledged anew, and 100 ms more. */
+/** Runs until 100 ms after n3 is admitted again. */
 function untilBack(world: SmallWorld): void {
   const count = () => [...world.hosts.values()].flatMap(({ logs }) => logs.filter(isAcknowledged)).length;
   const before = count();
@@ -31,15 +31,15 @@ function untilBack(world: SmallWorld): void {
 
 const isAcknowledged = (line: string) => line.includes('n3 is acknowledged');
 
-/** A machine that is too busy to be heard for longer than the detection time. */
+/** Pauses n3, like a host that is too busy to send heartbeats for longer than the detection timeout. */
 function stall(world: SmallWorld, forMs: number): void {
   world.pause('n3');
   world.run(forMs);
   world.resume('n3');
 }
 
-describe('a member that has just booted', () => {
-  test('is not fenced for a short silence while it is probed', () => {
+describe('a node that has just booted', () => {
+  test('is not fenced for a short stall while it is being probed', () => {
     const world = running();
     world.slow.set('n3 monitor web', SLOW_PROBE_MS);
     world.kill('n3', true);
@@ -49,7 +49,7 @@ describe('a member that has just booted', () => {
     expect(world.fenceRuns).toHaveLength(1);
   });
 
-  test('is fenced when it stays silent', () => {
+  test('is fenced if it stays unreachable', () => {
     const world = running();
     world.slow.set('n3 monitor web', SLOW_PROBE_MS);
     world.kill('n3', true);
@@ -60,7 +60,7 @@ describe('a member that has just booted', () => {
     expect(world.nowMs - sinceMs).toBeGreaterThan(5000);
   });
 
-  test('is fenced at once when it may hold something of its life before', () => {
+  test('is fenced without a grace period if it may still run a resource of its previous incarnation', () => {
     const world = running();
     world.slow.set('n3 monitor web', SLOW_PROBE_MS);
     world.kill('n3', false);
@@ -72,7 +72,7 @@ describe('a member that has just booted', () => {
     expect(world.where('web')).not.toContain('n3');
   });
 
-  test('keeps its right to run services when it arms a watchdog before it is heard well again', () => {
+  test('keeps its authority if it arms its watchdog before its links have recovered', () => {
     const pairs = [{ id: 'wd', name: 'fencing-watchdog-timeout', value: '2s' }];
     const world = running({ resources: [primitive('web')], options: [{ id: 'o', rules: [], pairs }] });
     world.kill('n3', true);
@@ -89,7 +89,7 @@ describe('a member that has just booted', () => {
     expect(world.host('n3')).toMatchObject({ boots, watchdogMs: 2000 });
   });
 
-  test('gets more time with its services when its last life was lost as early', () => {
+  test('gets a grace period even with running services if its previous incarnation was also lost early', () => {
     const world = running();
     const returnAndStall = () => {
       untilBack(world);

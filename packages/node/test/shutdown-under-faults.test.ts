@@ -4,7 +4,7 @@ import type { SmallWorld } from './small-world.ts';
 
 const exits = (world: SmallWorld) => [...world.hosts.values()].map(({ exit }) => exit?.clean);
 
-describe('of two nodes, the one that is shutting down loses the tie', () => {
+describe('in a two-node cluster, the node that is shutting down loses the tie', () => {
   test.each([
     ['after the log has recorded the shutdown', 1000],
     ['before the other node has heard of the shutdown', 0],
@@ -18,7 +18,7 @@ describe('of two nodes, the one that is shutting down loses the tie', () => {
     expect([resets(world), world.where('db')]).toEqual([['n2'], ['n1']]);
   });
 
-  test('if the shutdown begins just after the link has failed', () => {
+  test('if the shutdown starts just after the link has failed', () => {
     const world = clusterWith(2, POWER, service('db', 'n2'));
     world.cut('n1', 'n2');
     world.run(300);
@@ -27,7 +27,7 @@ describe('of two nodes, the one that is shutting down loses the tie', () => {
     expect([resets(world), world.where('db')]).toEqual([['n2'], ['n1']]);
   });
 
-  test('but still fences a node that is dead, and then leaves cleanly', () => {
+  test('but it still fences a dead peer, and then leaves cleanly', () => {
     const world = clusterWith(2, POWER, service('db', 'n2'));
     world.kill('n1', true);
     shutDown(world, 'n2');
@@ -38,14 +38,14 @@ describe('of two nodes, the one that is shutting down loses the tie', () => {
 
 describe('cluster stop --all', () => {
   test.each([0, 100, 1000])(
-    'resets nobody when the leader is cut off after %i ms and loses its role',
+    'resets no node if the leader is isolated after %i ms and steps down',
     (afterMs) => {
       const world = clusterWith(3, POWER, service('db', 'n3'));
       world.slow.set('n3 stop db', 8000);
       const stop = world.request('n1', { kind: 'stopAll', origin: 'test' });
       world.run(1000, () => world.answers.has(stop));
       world.run(afterMs);
-      // No side has a majority meanwhile, so nobody can be fenced for the partition itself.
+      // No partition has a majority, so no node can be fenced because of the partition itself.
       for (const name of world.hosts.keys()) world.isolate(name);
       world.run(5000);
       world.cuts.clear();
@@ -54,7 +54,7 @@ describe('cluster stop --all', () => {
     },
   );
 
-  test('leaves no node to be fenced when the others start again without it', () => {
+  test('does not get a node fenced when the others restart without it', () => {
     const world = clusterWith(3, POWER, service('db', 'n1'));
     world.request('n1', { kind: 'stopAll', origin: 'test' });
     world.run(10_000);
@@ -74,7 +74,7 @@ describe('cluster stop --all', () => {
 });
 
 describe('a daemon that is stopped before it is admitted', () => {
-  test.each([2, 3])('has the services of its crashed predecessor stopped first (%i nodes)', (size) => {
+  test.each([2, 3])('first stops the services left by its crashed predecessor (%i nodes)', (size) => {
     const world = clusterWith(size, POWER, service('db', 'n2'));
     world.kill('n2', false);
     world.boot('n2');
@@ -85,7 +85,7 @@ describe('a daemon that is stopped before it is admitted', () => {
     expect(world.where('db')).not.toContain('n2');
   });
 
-  test('does not report a clean exit while they still run', () => {
+  test("does not report a clean exit while its predecessor's services are still running", () => {
     const world = clusterWith(3, service('db', 'n2'));
     world.kill('n2', false);
     world.isolate('n2');
@@ -96,7 +96,7 @@ describe('a daemon that is stopped before it is admitted', () => {
     expect([world.host('n2').exit?.clean, world.where('db')]).toEqual([false, ['n2']]);
   });
 
-  test('exits at once after a reboot, and the other one of two nodes takes over', () => {
+  test('exits immediately if the host has rebooted, and its peer in a two-node cluster takes over', () => {
     const world = clusterWith(2, POWER, service('db', 'n2'));
     world.kill('n2', true);
     world.cuts.add('n1>n2');
@@ -109,7 +109,7 @@ describe('a daemon that is stopped before it is admitted', () => {
   });
 });
 
-test('after repeated partitions no node says both "no quorum" and who leads', () => {
+test('after repeated partitions, no node reports both a leader and a lack of quorum', () => {
   const world = clusterWith(3, service('db', 'n2'));
   for (let round = 0; round < 4; round++) {
     for (const name of world.hosts.keys()) world.isolate(name);
@@ -135,7 +135,7 @@ test('a daemon that starts during cluster stop --all does not leave the last nod
   world.request('n2', { kind: 'stopAll', origin: 'test' });
   world.run(200);
   world.boot('n1');
-  // The node is admitted, which ends the stop, but does not get its vote back in time.
+  // The admission of n1 cancels the cluster stop, and the pause keeps n1 from regaining its vote in time.
   world.run(5000, () => world.host('n1').node?.status()?.nodes[0]?.incarnation === 2);
   world.pause('n1');
   world.run(900);
@@ -145,7 +145,7 @@ test('a daemon that starts during cluster stop --all does not leave the last nod
   expect(world.where('db')).toEqual(['n1']);
 });
 
-// With these delays, the second change is committed after the start is planned and before its grant is.
+// With these delays, the second change commits after the start is scheduled but before its grant commits.
 test.each([7, 8, 9])(
   'a node exits cleanly after a start that was granted and never sent (%i ms)',
   (afterMs) => {

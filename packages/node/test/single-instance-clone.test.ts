@@ -12,7 +12,7 @@ function cloneOf(cloneMax: number): string {
   ].join('\n');
 }
 
-/** Cuts n3 off, and returns the largest number of instances that ran at the same time. */
+/** Isolates n3 and returns the largest number of instances that ran at the same time. */
 function mostInstancesWithoutN3(world: SmallWorld): number {
   expect(world.where('one')).toEqual(['n3']);
   let most = 1;
@@ -25,7 +25,7 @@ function mostInstancesWithoutN3(world: SmallWorld): number {
 }
 
 describe('S1: the instance of an anonymous clone with clone-max=1', () => {
-  test('is not recovered from a lost node without a proof', () => {
+  test('is not recovered from a lost node without a fencing confirmation', () => {
     const world = clusterWith(3, NO_DEVICE, cloneOf(1));
     expect(mostInstancesWithoutN3(world)).toBe(1);
     expect(world.where('one')).toEqual(['n3']);
@@ -38,7 +38,7 @@ describe('S1: the instance of an anonymous clone with clone-max=1', () => {
     expect(world.where('one')).not.toContain('n3');
   });
 
-  test('follows changes of clone-max without an alarm, and is protected again afterwards', () => {
+  test('follows changes of clone-max without a split-brain warning, and is exclusive again afterwards', () => {
     const world = clusterWith(3, NO_DEVICE, cloneOf(1));
     configure(world, cloneOf(3));
     world.run(3000);

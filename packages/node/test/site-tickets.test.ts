@@ -18,7 +18,7 @@ function restored(text: string): ReplicatedState {
   return state;
 }
 
-test('tickets are in snapshots, and absent in older ones', () => {
+test('tickets are stored in snapshots, and an older snapshot restores none', () => {
   const state = new ReplicatedState();
   const before = state.snapshotText();
   expect(before).not.toContain('siteTickets');
@@ -33,7 +33,7 @@ test('tickets are in snapshots, and absent in older ones', () => {
   expect(state.siteTickets.list).toEqual([]);
 });
 
-test('what cannot be written as XML is refused, and more than is bounded', () => {
+test('a ticket change is refused if it cannot be written as XML or exceeds the ticket limit', () => {
   const state = new ReplicatedState();
   state.featureLevel = 4;
   const ask = (change: unknown, id = 'siteA') =>
@@ -53,7 +53,7 @@ test('what cannot be written as XML is refused, and more than is bounded', () =>
   expect(ask({ owner: '5' }, 't7')).toMatchObject({ kind: 'siteTicket' });
 });
 
-test('nobody keeps tickets before every member can', () => {
+test('tickets are refused until all nodes support them', () => {
   const world = new SmallWorld();
   world.featureLevels.set('n1', 3);
   bootCluster(world, ['n1', 'n2', 'n3']);
@@ -75,7 +75,7 @@ test('nobody keeps tickets before every member can', () => {
   expect(audits.find(({ action }) => action === 'ticket')?.difference).toEqual(['siteA granted=true']);
 });
 
-test('a revoked ticket has a machine fenced only where its constraint says so, and once', () => {
+test('revoking a ticket fences a node only with loss-policy=fence, and only once', () => {
   const world = new SmallWorld();
   const names = ['n1', 'n2', 'n3'];
   bootCluster(world, names);

@@ -4,7 +4,7 @@ import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-test('after the power of all has failed, who boots last is not fenced for it', () => {
+test('after a cluster-wide power failure, the node that boots last is not fenced', () => {
   const world = new SmallWorld();
   const names = ['n1', 'n2', 'n3'];
   bootCluster(world, names);
@@ -21,7 +21,7 @@ test('after the power of all has failed, who boots last is not fenced for it', (
   expect(world.fenceRuns).toEqual([]);
 });
 
-test('after the power of all has failed, machines that do few things at once start all of their services', () => {
+test('after a cluster-wide power failure, nodes with a low action limit start all their services', () => {
   const world = new SmallWorld();
   world.policy = (input) => policyAnswer(computeTransition(input));
   const names = ['n1', 'n2', 'n3'];
@@ -33,6 +33,6 @@ test('after the power of all has failed, machines that do few things at once sta
   for (const name of names) world.kill(name, true);
   world.run(5000);
   for (const name of names) world.boot(name);
-  // Starts that were in the line before probes kept these out, and waited for them (rule 6).
+  // Guards against a deadlock: starts queued ahead of probes would block them while waiting for them (rule 6).
   expect(world.run(20_000, areAllUp)).toBe(true);
 });

@@ -9,7 +9,7 @@ function prefers(resource: string, node: string): Constraint {
   return { kind: 'location', id: `${resource}-on`, resource, node, score: '100', sets: [], rules: [] };
 }
 
-/** Three members, of which n3 has just come back from a loss of power; some agents are slow to answer first. */
+/** Returns three nodes, of which n3 has just rebooted. Its probes of the `slow` resources take 30 s. */
 function returning(slow: readonly string[], places = { web: 'n1', other: 'n2' }): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
@@ -29,16 +29,19 @@ function returning(slow: readonly string[], places = { web: 'n1', other: 'n2' })
   return world;
 }
 
-describe('while a member that has come back answers its probes slowly', () => {
-  test.each([[['other']], [SERVICES]])('a service that fails elsewhere is recovered at once (%s)', (slow) => {
-    const world = returning(slow);
-    world.host('n1').active.delete('web');
-    expect(world.run(3000, () => world.where('web').length === 1)).toBe(true);
-    expect(world.where('web')).toEqual(['n1']);
-  });
+describe('while the probes of a returning node are slow', () => {
+  test.each([[['other']], [SERVICES]])(
+    'a service that fails on another node is recovered immediately (%s)',
+    (slow) => {
+      const world = returning(slow);
+      world.host('n1').active.delete('web');
+      expect(world.run(3000, () => world.where('web').length === 1)).toBe(true);
+      expect(world.where('web')).toEqual(['n1']);
+    },
+  );
 
   test.each(['n1', 'n2'])(
-    'so are the services of a machine that dies, whether it leads or not (%s)',
+    'the services of a node that dies are recovered immediately, whether or not it is the leader (%s)',
     (dies) => {
       const world = returning(SERVICES, { web: dies, other: 'n2' });
       expect(world.leader()?.name).toBe('n1');
@@ -48,7 +51,7 @@ describe('while a member that has come back answers its probes slowly', () => {
     },
   );
 
-  test('a service that prefers it stays where it is until then', () => {
+  test('a service that prefers that node does not move until the probes finish', () => {
     const world = returning(['other'], { web: 'n3', other: 'n2' });
     world.run(20_000);
     expect(world.where('web')).toHaveLength(1);
@@ -56,7 +59,7 @@ describe('while a member that has come back answers its probes slowly', () => {
     expect(world.run(15_000, () => world.where('web').join() === 'n3')).toBe(true);
   });
 
-  test('what nobody had in care waits: somebody may have started it there', () => {
+  test('a newly configured resource waits, because it may have been started manually on that node', () => {
     const world = returning(['new']);
     world.host('n3').active.add('new');
     const resources = [...SERVICES, 'new'].map(primitive);
@@ -67,7 +70,7 @@ describe('while a member that has come back answers its probes slowly', () => {
   });
 });
 
-test('a member that has come back and tells nothing keeps nothing elsewhere from being recovered', () => {
+test('a returning node whose report is missing does not delay recovery on other nodes', () => {
   const world = returning([]);
   world.kill('n3', true);
   world.run(3000);
@@ -86,7 +89,7 @@ test('a member that has come back and tells nothing keeps nothing elsewhere from
   expect(world.run(8000, () => world.where('web').length === 1)).toBe(true);
 });
 
-describe('a first probe that gives no answer in time', () => {
+describe('an initial probe that times out', () => {
   function hanging(): SmallWorld {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
@@ -110,7 +113,7 @@ describe('a first probe that gives no answer in time', () => {
     return world;
   }
 
-  test('stops nothing that runs elsewhere, and is made again', () => {
+  test('does not stop the resource on other nodes, and is retried', () => {
     const world = hanging();
     let again = 0;
     world.onRun = (host, { operation, resource }) => {
@@ -124,7 +127,7 @@ describe('a first probe that gives no answer in time', () => {
     expect(world.trail).toEqual([]);
   });
 
-  test('ends with a copy that somebody started there, once it is found', () => {
+  test('leads to the stop of a manually started instance once a retry finds it', () => {
     const world = hanging();
     world.host('n3').active.add('ip');
     world.run(90_000);

@@ -1,7 +1,7 @@
 import type { Primitive } from '@holdfast/model';
 import type { SmallWorld } from './small-world.ts';
 
-/** A primitive with a monitor. */
+/** Returns a primitive that is monitored every second. */
 export function primitive(id: string): Primitive {
   return {
     kind: 'primitive',
@@ -18,7 +18,7 @@ export function primitive(id: string): Primitive {
   };
 }
 
-/** A fence device for every host. */
+/** Returns a fence device that can fence every host. */
 export function fenceDevice(): Primitive {
   return {
     kind: 'primitive',
@@ -32,7 +32,7 @@ export function fenceDevice(): Primitive {
   };
 }
 
-/** Boots n1 as founder, lets the others join as voters, and waits until all have authority. */
+/** Bootstraps the first node, joins the others as voters and waits until all are in the voter list. */
 export function bootCluster(world: SmallWorld, names: readonly string[]): void {
   const [founder = 'n1', ...joiners] = names;
   world.addHost(founder, 'founder', [founder]);
@@ -42,7 +42,7 @@ export function bootCluster(world: SmallWorld, names: readonly string[]): void {
   world.run(10_000, () => world.host(founder).node?.inspect().voters.length === names.length);
 }
 
-/** Lets a new host join with an invitation and boots it. */
+/** Joins a new host to the cluster with an invitation and boots it. */
 export function joinMember(
   world: SmallWorld,
   through: string,

@@ -1,12 +1,12 @@
 import type { StoredEntry, StoreOperation, TransportPeer } from '@holdfast/ports';
 import type { ClusterNode } from '../src/index.ts';
 
-/** A value as it is after it was written and read. */
+/** Returns a value after a round trip through JSON. */
 export function overJson<T>(value: T): T {
   return JSON.parse(JSON.stringify(value)) as T;
 }
 
-/** One host of the small world: disk, services and, while it is up, a daemon. */
+/** One host of a `SmallWorld`: its disk, its services and, while it is up, its daemon. */
 export class SmallHost {
   readonly name: string;
   readonly records = new Map<string, unknown>();
@@ -15,19 +15,19 @@ export class SmallHost {
   readonly active = new Set<string>();
   life = 0;
   exit: { clean: boolean; reason: string } | undefined;
-  /** Changes with each loss of power. */
+  /** Incremented on each loss of power. */
   boots = 1;
   watchdogMs = 0;
   watchdogRound = 0;
-  /** The life that has armed it; 0 while it is not. */
+  /** The `life` of the daemon that armed the watchdog; 0 while it is disarmed. */
   watchdogLife = 0;
-  /** While paused, inputs wait. */
+  /** Whether the daemon is paused. Its inputs are queued in the meantime. */
   paused = false;
   readonly held: (() => void)[] = [];
   readonly logs: string[] = [];
-  /** Why it made its plans. */
+  /** The causes of the transitions that this node has computed. */
   readonly causes: unknown[] = [];
-  /** Whom it connects to and lets in. */
+  /** The peers that this node connects to and admits. */
   peers: readonly TransportPeer[] = [];
 
   constructor(name: string) {

@@ -32,7 +32,7 @@ interface Event {
   readonly run: () => void;
 }
 
-/** A cluster in memory with a virtual clock: enough to test the node; the simulator proper is a package of its own. */
+/** An in-memory cluster with a virtual clock for unit tests. The full simulator is a separate package. */
 export class SmallWorld {
   /** Metadata that every agent prints. */
   metadata = '<resource-agent name="Dummy"><parameters/><actions/></resource-agent>';
@@ -40,60 +40,60 @@ export class SmallWorld {
   readonly hosts = new Map<string, SmallHost>();
   readonly cuts = new Set<string>();
   readonly answers = new Map<number, ApiResponse>();
-  /** Events of services: `12345 n1 start web`. */
+  /** Log of service events, in the form `12345 n1 start web`. */
   readonly trail: string[] = [];
-  /** Agent results that differ from success: `n1 start web` -> exit code. */
+  /** Injected agent exit codes, keyed like `n1 start web`. */
   readonly faults = new Map<string, number>();
-  /** Stands for the policy engine. */
+  /** The policy engine, which a test can replace. */
   policy: (input: ClusterInformation) => PolicyAnswer = (input) => policyAnswer(computeTransition(input));
-  /** Time until its answer is there. Milliseconds. */
+  /** Time that the policy engine takes, in milliseconds. */
   policyMs = 1;
-  /** Members that were to have the policy engine at hand, in order. */
+  /** The nodes that were asked to warm up the policy engine, in order. */
   readonly prepared: string[] = [];
-  /** Answers what would run nowhere; without it nothing is foreseen. */
+  /** Computes the services that a node's loss would stop. If undefined, no forecast is made. */
   foresee: ((input: ClusterInformation, lost: string | null) => readonly LostService[]) | undefined;
   /**
-   * Agents of things known by their parameter `at`, like addresses: each operation is about what that names, so that
-   * services go by `TYPE AT`, and without it the agent says "not configured".
+   * Whether agents identify a service by the parameter `at`, as with a virtual IP. Services are then named `TYPE AT`,
+   * and an agent called without `at` exits with "not configured".
    */
   byParameter = false;
-  /** Agent runs that take long, in milliseconds: `n1 start web`. */
+  /** Durations of slow operations in milliseconds, keyed like `n1 start web`. */
   readonly slow = new Map<string, number>();
-  /** Agent runs of which the next one gives no answer in time: `n1 monitor web`. */
+  /** Operations whose next run times out, in the form `n1 monitor web`. */
   readonly late = new Set<string>();
   readonly #cancelled = new Set<number>();
   fenceWorks = true;
-  /** Last words of fence agents that fail. */
+  /** The error message of a fence agent that fails. */
   fenceProblem: string | undefined;
-  /** Hosts from which the fence device can be reached; undefined: all. */
+  /** Hosts that can reach the fence device; undefined means all. */
   fenceReach: ReadonlySet<string> | undefined;
-  /** From the order to the end of the target's power, and from there to the agent's answer. Milliseconds. */
+  /** Milliseconds from a fence command to the power cut, and from then to the agent's result. */
   fenceMs = { power: 20, answer: 0 };
-  /** From a question to a fence device until its answer. Milliseconds. */
+  /** Duration of a fence device check or of a failed fence run, in milliseconds. */
   questionMs = 20;
-  /** Runs of fence agents about a target: `12345 n1 reboot n2`. */
+  /** Log of the fence agent runs that have a target, in the form `12345 n1 reboot n2`. */
   readonly fenceRuns: string[] = [];
-  /** Members that were to end a run of a fence agent. */
+  /** The nodes that cancelled a fence agent run. */
   readonly fenceCancels: string[] = [];
-  /** After a reset a host boots again after this long; undefined: never. */
+  /** Milliseconds after which a fenced host boots again; undefined means never. */
   rebootMs: number | undefined;
-  /** Chance that a message is lost. */
+  /** Probability that a message is lost. */
   loss = 0;
   random: () => number = () => 0.5;
   /** Called when a service becomes active. */
   onActive: (service: string) => void = () => undefined;
-  /** Called when an agent is to run. */
+  /** Called before each resource agent run. */
   onRun: (host: string, run: AgentRun) => void = () => undefined;
-  /** Called with the outputs that this world does not carry out. */
+  /** Called with each node output that this class does not handle. */
   onOutput: (host: SmallHost, output: NodeOutput) => void = () => undefined;
-  /** Called when a fence agent is to run. */
+  /** Called before each fence agent run. */
   onFence: (host: string, run: FenceRun) => void = () => undefined;
-  /** Newest feature level that the code of a host speaks, from its next boot on. */
+  /** Highest feature level that each host supports. Takes effect at the next daemon start. */
   readonly featureLevels = new Map<string, number>();
-  /** Stand for the encoders and decoders of different versions; undefined: the frame is refused. */
+  /** Hooks that can alter a message when it is sent or received. Decoding to undefined drops it. */
   encode: (from: SmallHost, envelope: Envelope) => Envelope = (_from, envelope) => envelope;
   decode: (to: SmallHost, envelope: Envelope) => Envelope | undefined = (_to, envelope) => envelope;
-  /** Milliseconds by which the wall clock of a host is ahead. */
+  /** Milliseconds by which each host's wall clock is ahead. */
   readonly wallOffsets = new Map<string, number>();
   steps = 0;
   #events: Event[] = [];
@@ -106,7 +106,7 @@ export class SmallWorld {
     return host;
   }
 
-  /** A host whose store makes it a member. */
+  /** Adds a host whose store already identifies it as a cluster node. */
   addHost(
     name: string,
     origin: FirstRecord['origin'],
@@ -154,7 +154,7 @@ export class SmallWorld {
     this.feed(host, { kind: 'start', stored });
   }
 
-  /** The daemon dies; services go on unless the power goes too. */
+  /** Kills the daemon. Services keep running unless `power` is true, which also cuts the power. */
   kill(name: string, power: boolean): void {
     const host = this.host(name);
     host.node = null;
@@ -163,7 +163,7 @@ export class SmallWorld {
     host.held.length = 0;
     if (power) {
       host.boots++;
-      // A watchdog is disarmed after a boot.
+      // A reboot disarms the watchdog.
       host.watchdogRound++;
       for (const service of host.active) this.trail.push(`${this.nowMs} ${name} lost ${service}`);
       host.active.clear();
@@ -190,7 +190,7 @@ export class SmallWorld {
     for (const deliver of host.held.splice(0)) deliver();
   }
 
-  /** Calls back at a virtual time. */
+  /** Schedules a callback after a delay in virtual time. */
   after(delayMs: number, run: () => void): void {
     this.#at(this.nowMs + delayMs, run);
   }
@@ -201,7 +201,7 @@ export class SmallWorld {
     return requestId;
   }
 
-  /** Puts a whole configuration. */
+  /** Submits a change that puts every entity of the configuration. Returns the request id. */
   configure(name: string, configuration: Partial<Configuration>): number {
     const whole = { ...EMPTY_CONFIGURATION, ...configuration };
     const operations = entitiesOf(whole).map((entity) => ({ kind: 'put' as const, entity }));
@@ -227,7 +227,7 @@ export class SmallWorld {
     return [...this.hosts.values()].find((host) => host.node?.inspect().role === 'leader');
   }
 
-  /** Hosts on which a service is active. */
+  /** Returns the hosts on which a service is active. */
   where(service: string): string[] {
     return [...this.hosts.values()].filter((host) => host.active.has(service)).map(({ name }) => name);
   }
@@ -253,7 +253,7 @@ export class SmallWorld {
     }
   }
 
-  /** An error of the catalogue ends the process, as in the daemon. */
+  /** Steps the node. As in the daemon, a `HoldfastError` makes the process exit. */
   #step(host: SmallHost, input: NodeInput): readonly NodeOutput[] {
     try {
       return host.node?.step(input) ?? [];
@@ -372,7 +372,7 @@ export class SmallWorld {
 
   #watchdog(host: SmallHost, action: 'arm' | 'pet' | 'disarm', timeoutMs: number): void {
     if (action === 'arm') {
-      // As the device of a real host: a process arms it once before it lets it go.
+      // As with a real device, a process cannot arm the watchdog again before disarming it.
       if (host.watchdogLife === host.life) throw new Error(`the watchdog of ${host.name} is armed already`);
       host.watchdogLife = host.life;
       host.watchdogMs = timeoutMs;
@@ -390,7 +390,7 @@ export class SmallWorld {
     });
   }
 
-  /** Acts as a fence device: power off, and on again after a while when `rebootMs` says so. */
+  /** Powers a host off as a fence device would, and boots it after `rebootMs` if that is set. */
   #reset(name: string): void {
     this.kill(name, true);
     const host = this.host(name);
@@ -401,7 +401,7 @@ export class SmallWorld {
     });
   }
 
-  /** An agent that takes its time and can be ended early; it takes effect at its end. */
+  /** Simulates a slow, cancellable agent run that takes effect when it finishes. */
   #runSlowly(host: SmallHost, run: AgentRun, untilMs: number): void {
     this.#later(host, 10, () => {
       const ended = this.#cancelled.delete(run.runId);
@@ -431,7 +431,7 @@ export class SmallWorld {
     const { operation, attributes } = run;
     const resource = this.#serviceOf(run);
     if (operation === 'stop' || operation === 'migrate_to') host.active.delete(resource);
-    // As with a virtual machine: it is on the target with the first half.
+    // As with a virtual machine, the service is active on the target once `migrate_to` finishes.
     const target = attributes.CRM_meta_migrate_target ?? '';
     const place = operation === 'start' ? host : operation === 'migrate_to' ? this.host(target) : undefined;
     if (!place) return;

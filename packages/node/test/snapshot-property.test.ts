@@ -13,7 +13,7 @@ const LOCAL_COUNTERS = new Set(['ReplicatedState.memberVersion', 'AuditTrail.cou
 const session = new Session();
 session.connect();
 
-/** The `#private` fields of an object. Only the debugger can list them, and a forgotten field is likely to be one. */
+/** Returns an object's `#private` fields via the inspector. A field missing from snapshots is likely private. */
 function privateFields(object: object): [string, unknown][] {
   const found: [string, unknown][] = [];
   Object.assign(globalThis, { inspected: object, found });
@@ -34,7 +34,7 @@ function privateFields(object: object): [string, unknown][] {
   return found;
 }
 
-/** Every field of a value, as plain data. The order of maps and sets does not count. */
+/** Returns every field of a value as plain data, ignoring the order of maps and sets. */
 function dump(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(dump);
@@ -63,7 +63,7 @@ test('rule 22: a state restored from a snapshot equals the original in every fie
   const changed = new Set<string>();
   const empty = dump(new ReplicatedState()) as Record<string, unknown>;
   let formerNames = 0;
-  // Restoring over the state of another seed shows what `restore` fails to replace.
+  // Restoring over the previous seed's state reveals any field that `restore` fails to replace.
   const restored = new ReplicatedState();
   for (let seed = 1; seed <= 30; seed++) {
     const state = new ReplicatedState();
@@ -85,7 +85,7 @@ test('rule 22: a state restored from a snapshot equals the original in every fie
     for (let count = 0; count < 40; count++) log.append([state, restored]);
     compare();
   }
-  // A field that the random commands never change is not tested.
+  // Every field must be changed by some random command, or it would not be tested.
   expect(Object.keys(empty).filter((name) => !changed.has(name))).toEqual([]);
   expect(formerNames).toBeGreaterThan(50);
   expect(JSON.stringify(empty)).toContain('#retirements');

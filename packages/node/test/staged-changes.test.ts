@@ -25,8 +25,8 @@ function codeOf(result: number | HoldfastError): string | number {
   return result instanceof HoldfastError ? result.code : result;
 }
 
-describe('parts of a change that is too large for one entry', () => {
-  test('are put together in order, each read by itself', () => {
+describe('the parts of a staged change', () => {
+  test('are parsed separately and assembled in order', () => {
     const staged = new StagedChanges();
     expect(staged.add('a', 0, part(1, 2))).toBe(1);
     expect(staged.add('b', 0, part('x'))).toBe(1);
@@ -40,7 +40,7 @@ describe('parts of a change that is too large for one entry', () => {
     ]);
   });
 
-  test('that come again count once, as they came first', () => {
+  test('ignore a duplicate and keep the first version', () => {
     const staged = new StagedChanges();
     staged.add('a', 0, part(1));
     staged.add('a', 1, part(2));
@@ -49,7 +49,7 @@ describe('parts of a change that is too large for one entry', () => {
     expect(whole(staged, 'a', 2)).toEqual([1, 2]);
   });
 
-  test('with one missing are refused, and the change is forgotten', () => {
+  test('are refused if one is skipped, and the change is discarded', () => {
     const staged = new StagedChanges();
     expect(codeOf(staged.add('a', 1, part(1)))).toBe('STAGED_INCOMPLETE');
     staged.add('a', 0, part(1));
@@ -58,7 +58,7 @@ describe('parts of a change that is too large for one entry', () => {
     expect(whole(staged, 'a', 1)).toBe('STAGED_INCOMPLETE');
   });
 
-  test('are not a change before, or after, all of them are there', () => {
+  test('cannot be read with a part count other than the number staged', () => {
     const staged = new StagedChanges();
     staged.add('a', 0, part(1));
     staged.add('a', 1, part(2));
@@ -68,7 +68,7 @@ describe('parts of a change that is too large for one entry', () => {
     expect(whole(staged, 'nobody', 1)).toBe('STAGED_INCOMPLETE');
   });
 
-  test('of a change above the limit are refused, and what was there is given back', () => {
+  test('are refused above the size limit of one change, and their space is freed', () => {
     const staged = new StagedChanges();
     const large = part('x'.repeat(MAX_STAGED_CHARS / 4));
     let taken = 0;
@@ -78,7 +78,7 @@ describe('parts of a change that is too large for one entry', () => {
     for (let at = 0; at < 3; at++) expect(staged.add('b', at, large)).toBe(at + 1);
   });
 
-  test('of many changes are bounded together, in number and in size', () => {
+  test('are limited in number and total size across all changes', () => {
     const staged = new StagedChanges();
     for (let at = 0; at < MAX_STAGED; at++) expect(staged.add(`c${at}`, 0, part(at))).toBe(1);
     expect(codeOf(staged.add('more', 0, part(1)))).toBe('STAGE_FULL');
@@ -92,7 +92,7 @@ describe('parts of a change that is too large for one entry', () => {
     expect(staged.add('again', 0, large)).toBe(1);
   });
 
-  test('are in the snapshot', () => {
+  test('are included in the snapshot', () => {
     const staged = new StagedChanges();
     staged.add('a "quoted"', 0, part({ kind: 'put', text: 'é\n"' }));
     staged.add('a "quoted"', 1, part());

@@ -20,7 +20,7 @@ function cluster(values: Record<string, string>): SmallWorld {
   return world;
 }
 
-/** Ends the service, and lets no start of it succeed: its name server is away. */
+/** Kills the service and makes its start fail on every node, as if a DNS server were down. */
 function breakEverywhere(world: SmallWorld): void {
   for (const name of NAMES) {
     world.faults.set(`${name} start web`, 5);
@@ -32,7 +32,7 @@ const starts = (world: SmallWorld) =>
   world.trail.filter((line) => line.includes(' start web')).map((line) => Number(line.split(' ')[0]));
 
 describe('a resource that has failed on every node', () => {
-  test('is tried again with growing pauses, and runs once its cause is gone', () => {
+  test('is retried with exponential backoff, and runs once the cause is fixed', () => {
     const world = cluster({ 'start-retry-interval': '10s' });
     breakEverywhere(world);
     const sinceMs = world.nowMs;
@@ -41,7 +41,7 @@ describe('a resource that has failed on every node', () => {
       .filter((atMs) => atMs > sinceMs)
       .filter((atMs, at, all) => at === 0 || atMs - (all[at - 1] ?? 0) > 5000)
       .map((atMs) => Math.round((atMs - sinceMs) / 1000));
-    // Tried at once, then after 10, 20 and 40 seconds.
+    // The first attempt is immediate, and the retries follow at intervals of 10, 20 and 40 seconds.
     expect(rounds.map((atS, at) => atS - (rounds[at - 1] ?? 0)).slice(1)).toEqual([10, 20, 40]);
     const status = world.request(world.leader()?.name ?? '', { kind: 'status' });
     expect(JSON.stringify(world.answers.get(status))).toMatch(/tried again by itself in \d+ s/);
@@ -50,7 +50,7 @@ describe('a resource that has failed on every node', () => {
     expect(world.run(81_000, () => world.where('web').length === 1)).toBe(true);
   });
 
-  test('waits for a person without that option', () => {
+  test('waits for an operator if start-retry-interval is not set', () => {
     const world = cluster({});
     breakEverywhere(world);
     world.run(5000);
@@ -61,10 +61,10 @@ describe('a resource that has failed on every node', () => {
   });
 });
 
-describe('a retry', () => {
+describe('a start retry', () => {
   const DEFAULTS = `${FENCING}\nrsc_defaults resource-stickiness=1 start-retry-interval=10s`;
 
-  /** `web` has failed to start on every node. */
+  /** Returns a cluster in which `web` has failed to start on every node. */
   function broken(text: string, rcCode = 1): CrmCluster {
     const world = new CrmCluster(DEFAULTS);
     for (const name of NAMES) world.faults.set(`${name} start web`, rcCode);
@@ -94,7 +94,7 @@ describe('a retry', () => {
     expect(world.takeOperations()).toEqual([`${home} start web`]);
   });
 
-  test('is not made where it would displace a healthy resource, and status says so', () => {
+  test('is skipped if it would displace a healthy resource, and the status reports that', () => {
     const world = broken(
       `location l web resource-discovery=exclusive 100: n2
 location m web -inf: n1
@@ -111,7 +111,7 @@ colocation c -inf: db web`,
     expect(world.status().failures.filter(({ retryInMs }) => retryInMs !== undefined)).toEqual([]);
   });
 
-  test('reaches an instance of a unique clone', () => {
+  test('also applies to an instance of a unique clone', () => {
     const world = new CrmCluster(DEFAULTS);
     for (const name of NAMES) world.faults.set(`${name} start web:0`, 1);
     world.load(`${service('web')}\nclone all web meta globally-unique=true clone-max=1`, 5000);
@@ -120,7 +120,7 @@ colocation c -inf: db web`,
     expect(world.run(10_000, () => world.where('web:0').length === 1)).toBe(true);
   });
 
-  test('clears nothing in maintenance, and resumes after it', () => {
+  test('clears no failures during maintenance, and resumes afterwards', () => {
     const world = broken('group g db web');
     world.maintenance(true);
     world.faults.clear();
@@ -131,7 +131,7 @@ colocation c -inf: db web`,
   });
 });
 
-describe('a monitor that gives no answer in time', () => {
+describe('a monitor that times out', () => {
   test.each([
     ['is asked once more with monitor-retries=1', { 'monitor-retries': '1' }, 0],
     ['has failed without', {}, 1],

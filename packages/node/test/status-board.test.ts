@@ -10,7 +10,7 @@ function statesAt(world: SmallWorld, name: string): Record<string, string> {
   return Object.fromEntries(nodes.map((node) => [node.name, node.state]));
 }
 
-test('a member that is cut off calls nobody online whom it does not hear, and counts no vote of theirs', () => {
+test('an isolated node shows unreachable peers as unknown and does not count their votes', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   world.run(2000, () => Object.values(statesAt(world, 'n3')).every((state) => state === 'online'));
@@ -26,7 +26,7 @@ test('a member that is cut off calls nobody online whom it does not hear, and co
   expect(statesAt(world, 'n1')).toMatchObject({ n1: 'online', n2: 'online' });
 });
 
-test('a member that boots while it is cut off has no authority and knows nobody', () => {
+test('a node that boots while isolated shows itself as pending and its peers as unknown', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   world.run(2000);
@@ -37,9 +37,9 @@ test('a member that boots while it is cut off has no authority and knows nobody'
   expect(statesAt(world, 'n3')).toEqual({ n1: 'unknown', n2: 'unknown', n3: 'pending' });
 });
 
-// A balancer that hears for one moment that a database is not there ends all its connections.
+// A load balancer closes all connections to a database that is reported as down, however briefly.
 test.each([0, 2000])(
-  'a member knows what it runs during an election, with reports lost for %i ms',
+  'a node keeps reporting its own resources during an election, with reports lost for %i ms',
   (lossMs) => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
@@ -68,8 +68,8 @@ test.each([0, 2000])(
   },
 );
 
-// On real daemons a script that waited for "idle" right after a change went on before the change was carried out.
-test('nobody reads that nothing is under way from before a change made through the same member', () => {
+// Regression test: a script that waited for "idle" right after a change continued before the change had taken effect.
+test('the node that accepted a change does not report a stale idle state afterwards', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('a')] });
@@ -85,8 +85,8 @@ test('nobody reads that nothing is under way from before a change made through t
   expect(world.where('b')).toHaveLength(1);
 });
 
-// With 1,000 resources the report takes as long as all else together, and members waited behind it for heartbeats.
-test('a report never travels in the step that has heartbeats, and is made rarely where it takes long', () => {
+// With 1,000 resources, building the status takes as long as all other work together, which would delay heartbeats.
+test('the status is never published in a step that sends heartbeats, and less often if it is slow to build', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   const resources = Array.from({ length: 100 }, (_, at) => primitive(`r${at}`));
@@ -98,7 +98,7 @@ test('a report never travels in the step that has heartbeats, and is made rarely
   const nextDeadlineMs = node.nextDeadlineMs.bind(node);
   let reports = 0;
   let takesMs = 0;
-  // The clock of a leader that is busy for so long with each report.
+  // Advances the leader's clock by the time that it spends building each status.
   let aheadMs = 0;
   node.nextDeadlineMs = () => nextDeadlineMs() - aheadMs;
   node.step = (input) => {
@@ -131,8 +131,9 @@ test('a report never travels in the step that has heartbeats, and is made rarely
   expect(reportsOf(5000)).toBeLessThan(13);
 });
 
-// The daemon took it for a timer that fired minutes late, and the status for one that takes minutes to make.
-test('a member that leads anew has nothing due from when it led before', () => {
+// Regression test: an old deadline looked like a timer that fired minutes late, and like a status that took minutes to
+// build.
+test('a re-elected leader has no overdue deadline from its previous leadership', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   const [first = '', ...others] = NAMES;
@@ -144,7 +145,7 @@ test('a member that leads anew has nothing due from when it led before', () => {
     const outputs = step(input);
     if (!isCut && outputs.some(({ kind }) => kind === 'gossip')) {
       isCut = true;
-      // Its next step comes after it has lost its place.
+      // The node's next step runs only after it has lost the leadership.
       world.isolate(first);
       world.pause(first);
     }

@@ -4,7 +4,7 @@ import { SmallWorld } from './small-world.ts';
 
 const COUNT = 250;
 
-test('while a plan of a large cluster goes on for long, its status follows what members tell', () => {
+test("the status of a large cluster follows the nodes' reports during a long transition", () => {
   const world = new SmallWorld();
   const names = ['n1', 'n2', 'n3'];
   bootCluster(world, names);
@@ -22,7 +22,7 @@ test('while a plan of a large cluster goes on for long, its status follows what 
     );
   const placeOf = (id: string) => world.where(id).join();
   const differing = () => [...told()].filter(([id, nodes]) => id !== 'slow' && nodes !== placeOf(id));
-  // Read on the way, too, so that each reading begins from the one before.
+  // Read the status repeatedly, so that each one is built incrementally from the previous one.
   for (let looks = 0; looks < 40; looks++) {
     world.run(100);
     told();
@@ -35,7 +35,7 @@ test('while a plan of a large cluster goes on for long, its status follows what 
   expect(onVictim.length).toBeGreaterThan(10);
   world.kill(victim, true);
   world.run(3000);
-  // Without fencing nobody knows whether they run there still.
+  // Without fencing, the resources may still be running on the lost node, so they are blocked.
   const states = world.host(leader).node?.status()?.resources ?? [];
   const blocked = states.filter(({ blocked }) => blocked).map(({ id }) => id);
   expect(blocked).toEqual(expect.arrayContaining(onVictim));

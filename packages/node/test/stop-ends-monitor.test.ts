@@ -10,7 +10,7 @@ function stopped(resource: Primitive): Primitive {
   };
 }
 
-/** `web` runs, and its monitor has just begun to hang. */
+/** Returns a cluster in which `web` is running and its monitor has just started to hang. */
 function hanging(): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, ['n1']);
@@ -28,7 +28,7 @@ function hanging(): SmallWorld {
 }
 
 describe('a monitor that hangs', () => {
-  test('is ended by a stop, which does not wait for its timeout', () => {
+  test("is killed by a stop, which does not wait for the monitor's timeout", () => {
     const world = hanging();
     world.configure('n1', { resources: [stopped(primitive('web'))] });
     expect(world.run(500, () => world.where('web').length === 0)).toBe(true);
@@ -36,7 +36,7 @@ describe('a monitor that hangs', () => {
     expect(world.host('n1').logs.filter((line) => line.includes('operation-failed'))).toEqual([]);
   });
 
-  test('is ended when the cluster wants it no more', () => {
+  test('is killed when maintenance mode cancels it', () => {
     const world = hanging();
     const pairs = [{ name: 'maintenance-mode', value: 'true' }];
     world.configure('n1', {

@@ -14,7 +14,7 @@ function attributes(values: Readonly<Record<string, string>>): AttributeBlock[] 
   return [{ id: 'o', rules: [], pairs }];
 }
 
-/** `web` runs on n3, which does not lead. */
+/** Returns a cluster in which `web` runs on the follower n3. */
 function withWeb(): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
@@ -30,55 +30,58 @@ function shutDown(world: SmallWorld, name: string, timeoutMs = 60_000): void {
 }
 
 describe('a daemon that is stopped in maintenance', () => {
-  test.each(['cluster', 'node', 'resource'])('of the %s ends at once, and its next life adopts', (of) => {
-    const world = withWeb();
-    if (of === 'node')
+  test.each(['cluster', 'node', 'resource'])(
+    'of the %s exits immediately, and its next incarnation adopts the running service',
+    (of) => {
+      const world = withWeb();
+      if (of === 'node')
+        world.request('n1', {
+          kind: 'attribute',
+          node: 'n3',
+          name: 'maintenance',
+          value: 'true',
+          lifetime: 'forever',
+          origin: 'test',
+        });
+      else {
+        const meta = of === 'resource' ? attributes({ maintenance: 'true' }) : [];
+        world.configure('n1', {
+          resources: [{ ...primitive('web'), meta }, fenceDevice()],
+          constraints: [prefers('web', 'n3')],
+          ...(of === 'cluster' ? { options: attributes({ 'maintenance-mode': 'true' }) } : {}),
+        });
+      }
+      world.run(2000);
+      world.trail.length = 0;
+      shutDown(world, 'n3');
+      expect(world.run(2000, () => world.host('n3').node === null)).toBe(true);
+      expect(world.host('n3').logs.filter((line) => line.includes('could not leave'))).toEqual([]);
+      world.run(20_000);
+      expect(world.fenceRuns).toEqual([]);
+      expect(world.where('web')).toEqual(['n3']);
+      world.boot('n3');
+      world.run(5000);
       world.request('n1', {
         kind: 'attribute',
         node: 'n3',
         name: 'maintenance',
-        value: 'true',
+        value: null,
         lifetime: 'forever',
         origin: 'test',
       });
-    else {
-      const meta = of === 'resource' ? attributes({ maintenance: 'true' }) : [];
       world.configure('n1', {
-        resources: [{ ...primitive('web'), meta }, fenceDevice()],
+        resources: [primitive('web'), fenceDevice()],
         constraints: [prefers('web', 'n3')],
-        ...(of === 'cluster' ? { options: attributes({ 'maintenance-mode': 'true' }) } : {}),
       });
-    }
-    world.run(2000);
-    world.trail.length = 0;
-    shutDown(world, 'n3');
-    expect(world.run(2000, () => world.host('n3').node === null)).toBe(true);
-    expect(world.host('n3').logs.filter((line) => line.includes('could not leave'))).toEqual([]);
-    world.run(20_000);
-    expect(world.fenceRuns).toEqual([]);
-    expect(world.where('web')).toEqual(['n3']);
-    world.boot('n3');
-    world.run(5000);
-    world.request('n1', {
-      kind: 'attribute',
-      node: 'n3',
-      name: 'maintenance',
-      value: null,
-      lifetime: 'forever',
-      origin: 'test',
-    });
-    world.configure('n1', {
-      resources: [primitive('web'), fenceDevice()],
-      constraints: [prefers('web', 'n3')],
-    });
-    world.run(5000);
-    expect(world.where('web')).toEqual(['n3']);
-    expect(world.trail.filter((line) => line.endsWith(' web'))).toEqual([]);
-    expect(world.host('n3').node?.inspect().holders.get('web')).toMatchObject([{ node: 'n3' }]);
-  });
+      world.run(5000);
+      expect(world.where('web')).toEqual(['n3']);
+      expect(world.trail.filter((line) => line.endsWith(' web'))).toEqual([]);
+      expect(world.host('n3').node?.inspect().holders.get('web')).toMatchObject([{ node: 'n3' }]);
+    },
+  );
 });
 
-test('what goes on without a daemon is started elsewhere once a person has seen the machine off', () => {
+test('a service left running without a daemon starts elsewhere once an operator confirms its node is off', () => {
   const world = withWeb();
   const options = (on: boolean) => ({
     resources: [primitive('web'), fenceDevice()],
@@ -99,7 +102,7 @@ test('what goes on without a daemon is started elsewhere once a person has seen 
 });
 
 describe('a daemon that is stopped', () => {
-  test('waits as long as the stop timeouts of its services say', () => {
+  test('waits as long as the stop timeouts of its services allow', () => {
     const world = withWeb();
     world.slow.set('n3 stop web', 8000);
     shutDown(world, 'n3', 2000);
@@ -109,7 +112,7 @@ describe('a daemon that is stopped', () => {
     expect(world.where('web')).not.toEqual(['n3']);
   });
 
-  test('together with all others ends, however slow the stops of the leader are', () => {
+  test("with the whole cluster exits cleanly, even if the leader's stops are slow", () => {
     const world = withWeb();
     const leader = world.leader()?.name ?? '';
     world.configure('n1', {

@@ -6,7 +6,7 @@ const members = makeMembers([voter('n1')]);
 const snapshot = (data: string): Snapshot => ({ index: 7, term: 2, members, data });
 const LARGE = Array.from({ length: 100_000 }, (_, at) => `${at} é \u{1f525}`).join();
 
-/** Content of a disk after some snapshots, one in the place of the other. */
+/** Returns the contents of the store after writing these snapshots, each replacing the previous one. */
 function stored(...texts: readonly string[]) {
   const records = new Map<string, unknown>();
   for (const text of texts) {
@@ -23,28 +23,28 @@ function stored(...texts: readonly string[]) {
   return { records, entries: [] };
 }
 
-describe('a snapshot on the disk', () => {
-  test('is one record when it is small', () => {
+describe('a stored snapshot', () => {
+  test('is a single record if it is small', () => {
     const { records, entries } = stored('{}');
     expect(records.size).toBe(1);
     expect(readConsensus({ records, entries })?.snapshot).toEqual(snapshot('{}'));
   });
 
-  test('has its text in records of bounded length when it is large', () => {
+  test('is split into records of bounded size if it is large', () => {
     const { records, entries } = stored(LARGE);
     expect(records.size).toBeGreaterThan(3);
     for (const record of records.values()) expect(JSON.stringify(record).length).toBeLessThan(600_000);
     expect(readConsensus({ records, entries })?.snapshot).toEqual(snapshot(LARGE));
   });
 
-  test('leaves nothing behind of a larger or smaller one before it', () => {
+  test('leaves no records of a larger or smaller predecessor behind', () => {
     for (const before of [LARGE + LARGE, LARGE.slice(0, 300_000), '{}']) {
       expect(stored(before, LARGE).records).toEqual(stored(LARGE).records);
       expect(stored(LARGE, before).records).toEqual(stored(before).records);
     }
   });
 
-  test('of which a record is missing is not taken for whole', () => {
+  test('is rejected if one of its records is missing', () => {
     const { records, entries } = stored(LARGE);
     records.delete('consensus/snapshot/1');
     expect(() => readConsensus({ records, entries })).toThrow(/all its records/);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-test('the next in line for the leadership, and nobody else, has the policy engine at hand', () => {
+test('only the node that is next in line for leadership warms up the policy engine', () => {
   const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const world = new SmallWorld();
   bootCluster(world, names);

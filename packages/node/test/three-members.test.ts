@@ -12,8 +12,8 @@ function running(resources = ['web']): SmallWorld {
   return world;
 }
 
-describe('three members', () => {
-  test('elect, join, commit a configuration, start and monitor', () => {
+describe('a three-node cluster', () => {
+  test('elects a leader, admits its nodes, commits a configuration and starts a resource', () => {
     const world = running();
     const voters = NAMES.map((name) => world.host(name).node?.inspect().voters);
     expect(voters).toEqual([NAMES, NAMES, NAMES]);
@@ -22,7 +22,7 @@ describe('three members', () => {
     expect(new Set(hashes).size).toBe(1);
   });
 
-  test('a killed member is fenced and its resource recovered within 1.5 s', () => {
+  test('fences a killed node and recovers its resource within 1.5 s', () => {
     const world = running();
     world.run(3000);
     const [victim = ''] = world.where('web');
@@ -34,7 +34,7 @@ describe('three members', () => {
     expect(world.where('web')).not.toContain(victim);
   });
 
-  test('a failed monitor restarts the resource', () => {
+  test('restarts a resource whose monitor fails', () => {
     const world = running();
     world.run(3000);
     const [where = ''] = world.where('web');
@@ -42,7 +42,7 @@ describe('three members', () => {
     expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);
   });
 
-  test('an idle cluster is planned for once in each recheck interval', () => {
+  test('computes one transition per recheck interval while idle', () => {
     const world = running();
     world.run(5000);
     const { policy } = world;
@@ -57,7 +57,7 @@ describe('three members', () => {
     expect(world.steps - before).toBeLessThan(31 * 60 * 100);
   });
 
-  test('a member that comes back is acknowledged in its newer life and probed', () => {
+  test('admits a returning node with a new incarnation and restores its authority', () => {
     const world = running();
     world.run(1000);
     world.kill('n3', true);
@@ -67,7 +67,7 @@ describe('three members', () => {
     expect(world.host('n3').node?.inspect().incarnation).toBe(2);
   });
 
-  test('a member that leaves moves its resources away first', () => {
+  test('moves resources away from a node that leaves', () => {
     const world = running();
     world.run(1000);
     for (const name of ['n1', 'n2']) {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { bootCluster } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-test('a ticket for three machines lets in three, and a machine that asks twice counts once', () => {
+test('an invitation for three nodes admits three, and a repeated request counts once', () => {
   const world = new SmallWorld();
   bootCluster(world, ['a', 'b', 'c']);
   const ask = (request: Parameters<SmallWorld['request']>[1]): unknown => {
@@ -20,7 +20,7 @@ test('a ticket for three machines lets in three, and a machine that asks twice c
   expect(['d', 'd', 'e', 'd', 'f', 'g'].map(join)).toEqual(['ok', 'ok', 'ok', 'ok', 'ok', 'TOKEN_INVALID']);
 });
 
-test('a machine that is too old for the cluster is told so, and the invitation is not used up', () => {
+test('a node that is too old for the cluster is rejected without consuming the invitation', () => {
   const world = new SmallWorld();
   bootCluster(world, ['a', 'b', 'c']);
   const ticketPeerId = 'ticket';
@@ -38,7 +38,7 @@ test('a machine that is too old for the cluster is told so, and the invitation i
   expect(ask({ ...join, featureLevel: FEATURE_LEVEL })).toMatchObject({ ok: true });
 });
 
-test('machines that join at the same moment are counted, too', () => {
+test('concurrent joins cannot exceed the number of uses of an invitation', () => {
   const world = new SmallWorld();
   bootCluster(world, ['a', 'b', 'c']);
   const ticketPeerId = 'ticket';

@@ -18,7 +18,9 @@ const starts = (world: SmallWorld) => world.trail.filter((line) => line.endsWith
 const inSeconds = (world: SmallWorld, seconds: number) =>
   String(1_900_000_000 + Math.ceil(world.nowMs / 1000) + seconds);
 
-/** A site in which `db` needs the granted ticket and runs on the last node; `vip` is colocated and `app` is ordered. */
+/**
+ * Returns a site where `db` needs a granted ticket and runs on the last node, with `vip` colocated and `app` ordered.
+ */
 function site(names: readonly string[], lossPolicy = 'stop'): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, names);
@@ -70,7 +72,7 @@ test.each([[['n1']], [['n1', 'n2']], [THREE]])(
   },
 );
 
-test('a stop of the whole cluster revokes the ticket, also when the first leader is lost at once', () => {
+test('stopping the whole cluster revokes the ticket, even if the first leader afterwards is lost at once', () => {
   const world = site(THREE);
   ask(world, { kind: 'stopAll', origin: 'test' });
   expect(world.run(30_000, () => THREE.every((name) => !world.host(name).node))).toBe(true);
@@ -81,7 +83,7 @@ test('a stop of the whole cluster revokes the ticket, also when the first leader
   expect(statusOf(world).tickets).toMatchObject([{ granted: false }]);
 });
 
-test('a witness that stays up does not keep the grant', () => {
+test('a witness that stays up during a power cut does not keep the ticket granted', () => {
   const world = site(['n1', 'n2']);
   joinMember(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
   world.run(3000);
@@ -89,7 +91,7 @@ test('a witness that stays up does not keep the grant', () => {
   expect(starts(world)).toBe(1);
 });
 
-test.each([[['n1', 'n2']], [THREE]])('a restart of %j one by one keeps the grant', (names) => {
+test.each([[['n1', 'n2']], [THREE]])('a rolling restart of %j keeps the ticket granted', (names) => {
   const world = site(names);
   for (const name of names) powerCycle(world, [name], 200);
   expect(world.where('db')).toHaveLength(1);
@@ -110,7 +112,7 @@ test.each([
   },
 );
 
-test('a restart of all daemons in maintenance revokes the ticket, and neither stops nor fences', () => {
+test('restarting all daemons in maintenance revokes the ticket without stopping or fencing anything', () => {
   const world = site(THREE, 'fence');
   world.configure('n1', {
     options: [{ id: 'o', rules: [], pairs: [{ id: 'm', name: 'maintenance-mode', value: 'true' }] }],
@@ -123,7 +125,7 @@ test('a restart of all daemons in maintenance revokes the ticket, and neither st
   expect({ db: world.where('db'), fenced: world.fenceRuns }).toEqual({ db: ['n3'], fenced: [] });
 });
 
-test('a grant expires without any other event, unless it is renewed', () => {
+test('a ticket grant expires by time alone, unless it is renewed', () => {
   const world = site(THREE);
   change(world, { expires: inSeconds(world, 10) });
   world.run(8000);
@@ -141,7 +143,7 @@ test('a grant expires without any other event, unless it is renewed', () => {
 });
 
 test.each([{ standby: 'true' }, { granted: 'false' }])(
-  'after %j the dependents are stopped on purpose',
+  "after %j, the ticket's dependents are reported as intentionally stopped",
   (attributes) => {
     const world = site(THREE);
     change(world, attributes);
@@ -155,7 +157,7 @@ test.each([{ standby: 'true' }, { granted: 'false' }])(
   },
 );
 
-test('a ticket is in use while a lost node may still run its resource', () => {
+test('a ticket is in use while a lost node may still be running its resource', () => {
   const world = site(THREE);
   world.fenceWorks = false;
   world.isolate('n3');

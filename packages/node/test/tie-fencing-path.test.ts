@@ -3,7 +3,7 @@ import { clusterWith, configure, service } from './operated-cluster.ts';
 
 const device = (id: string) => `primitive ${id} stonith:fence_test params pcmk_host_check=none plug=${id}`;
 
-/** The runs of fence agents against n2, as `ACTION DEVICE`, that an operator's request or a cut link leads to. */
+/** Returns the fence agent runs against n2, as `ACTION DEVICE`, caused by an operator's request or a cut link. */
 function runsAgainstIdleNode(cause: 'operator' | 'tie', statements: readonly string[]): string[] {
   const world = clusterWith(2, service('db', 'n1'), ...statements);
   const runs: string[] = [];
@@ -17,7 +17,7 @@ function runsAgainstIdleNode(cause: 'operator' | 'tie', statements: readonly str
   return runs;
 }
 
-describe('a tie fences with the same devices as the leader', () => {
+describe('the tiebreaker selects the same fence devices as the leader', () => {
   const both = ['off pdu-a', 'off pdu-b', 'on pdu-a', 'on pdu-b'];
   const racks = 'node n1 attributes rack=1\nnode n2 attributes rack=1';
 
@@ -38,7 +38,7 @@ describe('a tie fences with the same devices as the leader', () => {
     expect(runsAgainstIdleNode('operator', statements)).toEqual(expected);
   });
 
-  test('and with none once the clone of the only device is stopped', () => {
+  test('and selects none once the clone of the only device is stopped', () => {
     const world = clusterWith(2, service('db', 'n1'), device('pdu'), 'clone fencing pdu');
     configure(world, 'clone fencing pdu meta target-role=Stopped');
     world.run(2000);

@@ -8,7 +8,7 @@ function options(values: Record<string, string>): AttributeBlock[] {
   return [{ id: 'cib-bootstrap-options', rules: [], pairs }];
 }
 
-/** Two voters, one service, and a device that does not work. */
+/** Returns a cluster with two voters, one service and a fence device that does not work. */
 function running(values: Record<string, string>, devices = [fenceDevice()]): SmallWorld {
   const world = new SmallWorld();
   bootCluster(world, ['n1', 'n2']);
@@ -23,14 +23,14 @@ function other(world: SmallWorld): string {
   return world.where('web')[0] === 'n1' ? 'n2' : 'n1';
 }
 
-describe('rule 15: in a tie what runs goes on', () => {
+describe('rule 15: in a tie, running services keep running', () => {
   test.each([
     ['with a device that does not answer', {}, [fenceDevice()]],
     ['without a device', {}, []],
     ['with fencing switched off', { 'fencing-enabled': 'false' }, []],
     ['where ignore was taken over from a cluster of two', { 'no-quorum-policy': 'ignore' }, [fenceDevice()]],
     ['with an armed watchdog, whose time proves nothing', { 'fencing-watchdog-timeout': '2s' }, []],
-  ])('when the idle machine dies, %s', (_name, values, devices) => {
+  ])('when the idle node dies, %s', (_name, values, devices) => {
     const world = running(values, devices);
     const before = world.trail.length;
     const [runner] = world.where('web');
@@ -40,7 +40,7 @@ describe('rule 15: in a tie what runs goes on', () => {
     expect(world.trail.slice(before).filter((line) => !line.includes('lost'))).toEqual([]);
   });
 
-  test('and when the link is cut; the other side starts nothing', () => {
+  test('when the link is cut, and the other node starts nothing', () => {
     const world = running({});
     const [runner] = world.where('web');
     const before = world.trail.length;
@@ -53,14 +53,14 @@ describe('rule 15: in a tie what runs goes on', () => {
     expect(world.trail.slice(before)).toEqual([]);
   });
 
-  test('but not against the word of the operator', () => {
+  test('unless the operator has set no-quorum-policy=stop', () => {
     const world = running({ 'no-quorum-policy': 'stop' });
     world.kill(other(world), true);
     expect(world.run(10_000, () => world.where('web').length === 0)).toBe(true);
   });
 });
 
-describe('rule 15: who is cut off from a majority', () => {
+describe('rule 15: a node that is partitioned from the majority', () => {
   function cutOff(values: Record<string, string>, devices = [fenceDevice()]): readonly string[] {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2']);
@@ -75,12 +75,12 @@ describe('rule 15: who is cut off from a majority', () => {
     return world.where('web').filter((name) => name === runner);
   }
 
-  test('goes on where only power control or a person can end it', () => {
+  test("keeps its services if takeover requires power fencing or an operator's confirmation", () => {
     expect(cutOff({})).toHaveLength(1);
     expect(cutOff({}, [])).toHaveLength(1);
   });
 
-  test('stops where others go on by time, or by cutting off its storage', () => {
+  test('stops its services if the others take over after a timeout or by fabric fencing', () => {
     expect(cutOff({ 'fencing-enabled': 'false', 'unsafe-recovery': 'true' }, [])).toHaveLength(0);
     expect(cutOff({ 'fencing-watchdog-timeout': '2s' }, [])).toHaveLength(0);
     expect(cutOff({}, [{ ...fenceDevice(), type: 'fence_scsi' }])).toHaveLength(0);

@@ -8,7 +8,7 @@ function powerControl(delays: Readonly<Record<string, string>>): Primitive {
   return { ...fenceDevice(), params: [{ id: 'power-params', rules: [], pairs }] };
 }
 
-/** Two machines, one service, and power control that has been tested. */
+/** Returns a cluster with two nodes, one service and a fence device that has been tested on both. */
 function running(delays: Readonly<Record<string, string>> = {}): SmallWorld {
   const world = new SmallWorld();
   world.rebootMs = 3000;
@@ -26,7 +26,7 @@ function running(delays: Readonly<Record<string, string>> = {}): SmallWorld {
   return world;
 }
 
-/** Resets of the machine with the service, and of the idle one, after a silence. */
+/** Cuts the link for `silenceMs` and returns the number of resets of the active node and of the idle node. */
 function resets(world: SmallWorld, silenceMs: number): readonly [number, number] {
   const [runner = ''] = world.where('web');
   const [one, other] = [world.host(runner), world.host(runner === 'n1' ? 'n2' : 'n1')];
@@ -39,19 +39,20 @@ function resets(world: SmallWorld, silenceMs: number): readonly [number, number]
   return [one.boots - before[0], other.boots - before[1]];
 }
 
-test('a silence below the detection time harms nobody, a longer one the idle machine', () => {
+test('a link outage below the detection timeout resets no node, and a longer one resets the idle node', () => {
   const world = running();
   expect(resets(world, 700)).toEqual([0, 0]);
   expect(resets(world, 3000)).toEqual([0, 1]);
   expect(resets(world, 10_000)).toEqual([0, 1]);
 });
 
-// The link is back while the fence agent is at work: its answer was dropped, and the machine reset again, and again.
+// Regression test: if the link returned while the fence agent was running, its result was dropped and the node was
+// reset repeatedly.
 test.each([
   [1000, 1300],
   [3000, 1500],
 ])(
-  'with power control that takes %i ms, a silence of %i ms has one machine reset once',
+  'with a fence device that takes %i ms, a link outage of %i ms resets one node once',
   (power, silenceMs) => {
     const world = running();
     world.fenceMs = { power, answer: 0 };
@@ -64,7 +65,7 @@ test.each([
   { pcmk_delay_base: '15s' },
   { pcmk_delay_base: 'n1:3s' },
   { pcmk_delay_base: 'n2:3s' },
-])('the machine with the service wins whatever delays its devices have (%o)', (delays) => {
+])('the node that runs the service wins a tie regardless of the fencing delays (%o)', (delays) => {
   const world = running(delays);
   let seed = 7;
   world.random = () => {
@@ -75,7 +76,7 @@ test.each([
 });
 
 test.each([[], ['a', 'b', 'c']])(
-  'pcmk_delay_base prefers one of two machines that both have services, or none (%j)',
+  'pcmk_delay_base decides a tie if both nodes run services or neither does (%j)',
   (...ids) => {
     for (const [preferred, other] of [
       ['n1', 'n2'],

@@ -21,7 +21,7 @@ function other(name: string): string {
 }
 
 describe('the status of one of two voters', () => {
-  test('says that services stay, why nothing is taken over, and what a person can do', () => {
+  test('explains in a tie that services stay, why there is no takeover and what the operator can do', () => {
     const world = running();
     const [runner = ''] = world.where('web');
     world.fenceWorks = false;
@@ -38,7 +38,7 @@ describe('the status of one of two voters', () => {
     expect(status?.fencing.history[0]?.error).toBeTruthy();
   });
 
-  test('names the one command that helps where both were off and one is back', () => {
+  test('suggests a forced recovery if both nodes were off and only one is back', () => {
     const world = running();
     world.kill('n1', true);
     world.kill('n2', true);
@@ -50,7 +50,7 @@ describe('the status of one of two voters', () => {
     expect(text).not.toContain('node confirm');
   });
 
-  test('and where this one left before the other one, which may have newer data', () => {
+  test('warns that the peer may have newer data if this node left first', () => {
     const world = running();
     world.feed(world.host('n1'), { kind: 'shutdown', timeoutMs: 30_000 });
     expect(world.run(10_000, () => world.host('n1').node === null)).toBe(true);
@@ -66,7 +66,7 @@ describe('the status of one of two voters', () => {
     expect(world.answers.get(request)).toMatchObject({ ok: false, error: { code: 'GO_ON_REFUSED' } });
   });
 
-  test('names whom it waits for where both were stopped together and one is started', () => {
+  test('names the node that it is waiting for if both were stopped together and only one is started', () => {
     const world = running();
     world.request('n1', { kind: 'stopAll', origin: 'ann' });
     expect(world.run(20_000, () => [...world.hosts.values()].every(({ node }) => node === null))).toBe(true);
@@ -82,7 +82,7 @@ describe('the status of one of two voters', () => {
     expect(world.run(15_000, () => world.where('web').length === 1)).toBe(true);
   });
 
-  test('calls no fencing configured where there is no device', () => {
+  test('reports that no fencing is configured if there is no fence device', () => {
     const world = running([]);
     for (const name of ['n1', 'n2']) expect(world.host(name).node?.status()?.fencing.configured).toBe(false);
     const [runner = ''] = world.where('web');
@@ -92,7 +92,7 @@ describe('the status of one of two voters', () => {
     expect(warningsAt(world, runner)).toContain('No fencing is configured');
   });
 
-  test('asks for a test of power control until it was used', () => {
+  test('suggests a fencing test until the fence device has been used', () => {
     const world = running();
     const leader = world.leader()?.name ?? '';
     expect(warningsAt(world, leader)).toContain(`holdfast node fence ${other(leader)}`);
@@ -104,7 +104,7 @@ describe('the status of one of two voters', () => {
   });
 });
 
-test('with the witness away the status says that one more loss stops the cluster', () => {
+test('the status warns that one more loss stops the cluster while the witness is down', () => {
   const world = running();
   joinMember(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
   world.run(10_000, () => world.host('n1').node?.inspect().voters.length === 3);
@@ -123,7 +123,7 @@ describe('unsafe-recovery with two voters', () => {
     { id: 'cib-bootstrap-options', rules: [], pairs: [{ id: 'u', name: 'unsafe-recovery', value }] },
   ];
 
-  test('is refused, as neither could go on', () => {
+  test('is refused, because neither voter could continue alone', () => {
     const world = running([]);
     const refused = world.configure('n1', { options: block('true') });
     const taken = world.configure('n1', { options: block('false') });
@@ -135,7 +135,7 @@ describe('unsafe-recovery with two voters', () => {
     expect(world.answers.get(taken)?.ok).toBe(true);
   });
 
-  test('that was there before the second one joined has no effect, and status says so', () => {
+  test('has no effect if it was set before the second voter joined, and the status reports that', () => {
     const world = new SmallWorld();
     bootCluster(world, ['n1']);
     const taken = world.configure('n1', { options: block('true'), resources: [primitive('web')] });

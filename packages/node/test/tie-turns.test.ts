@@ -38,35 +38,38 @@ function boots(world: SmallWorld): Record<string, number> {
   return Object.fromEntries([...world.hosts.values()].map(({ name, boots: count }) => [name, count]));
 }
 
-describe('rule 14: when the link is cut one is shot, not both', () => {
-  test.each([100, 1500, 5000, 20_000])('with a device that takes %i ms, never used before', (power) => {
-    for (const leads of [true, false]) {
-      const world = running();
-      const [runner = ''] = world.where('web');
-      // In one of the two cases the leader is not the one that runs the service.
-      if ((world.leader()?.name === runner) !== leads) {
-        const leader = world.leader()?.name ?? '';
-        world.kill(leader, false);
-        world.boot(leader);
-        world.run(10_000);
-        expect(world.leader()?.name).not.toBe(leader);
+describe('rule 14: a cut link gets only one of two nodes fenced', () => {
+  test.each([100, 1500, 5000, 20_000])(
+    'with a fence device that takes %i ms and has never been used',
+    (power) => {
+      for (const leads of [true, false]) {
+        const world = running();
+        const [runner = ''] = world.where('web');
+        // Test both cases: the service runs on the leader, and it runs on the follower.
+        if ((world.leader()?.name === runner) !== leads) {
+          const leader = world.leader()?.name ?? '';
+          world.kill(leader, false);
+          world.boot(leader);
+          world.run(10_000);
+          expect(world.leader()?.name).not.toBe(leader);
+        }
+        world.fenceMs = { power, answer: 0 };
+        const before = boots(world);
+        const from = world.trail.length;
+        world.cut('n1', 'n2');
+        world.run(60_000, () => boots(world)[other(runner)] !== before[other(runner)]);
+        world.run(2000);
+        world.cuts.clear();
+        world.run(40_000);
+        expect(boots(world)[runner]).toBe(before[runner]);
+        expect(boots(world)[other(runner)]).toBe((before[other(runner)] ?? 0) + 1);
+        expect(world.where('web')).toEqual([runner]);
+        expect(world.trail.slice(from)).toEqual([]);
       }
-      world.fenceMs = { power, answer: 0 };
-      const before = boots(world);
-      const from = world.trail.length;
-      world.cut('n1', 'n2');
-      world.run(60_000, () => boots(world)[other(runner)] !== before[other(runner)]);
-      world.run(2000);
-      world.cuts.clear();
-      world.run(40_000);
-      expect(boots(world)[runner]).toBe(before[runner]);
-      expect(boots(world)[other(runner)]).toBe((before[other(runner)] ?? 0) + 1);
-      expect(world.where('web')).toEqual([runner]);
-      expect(world.trail.slice(from)).toEqual([]);
-    }
-  });
+    },
+  );
 
-  test('a survivor waits no longer than the device took the last time', () => {
+  test("the survivor's fencing delay is based on how long the device took last time", () => {
     const world = running();
     const [runner = ''] = world.where('web');
     world.kill(runner, true);
@@ -80,7 +83,7 @@ describe('rule 14: when the link is cut one is shot, not both', () => {
     expect(world.nowMs - sinceMs).toBeLessThan(5000);
   });
 
-  test('the more important service goes on, not the greater number', () => {
+  test('the node with the higher total priority wins, not the one with more services', () => {
     const resources = [withPriority('db', '10'), withPriority('a', '2'), withPriority('b', '2')];
     const world = running({ resources });
     const [important = ''] = world.where('db');
@@ -89,7 +92,7 @@ describe('rule 14: when the link is cut one is shot, not both', () => {
     expect(world.host(important).boots).toBe(1);
   });
 
-  test('who has less to lose waits as long as the operator asks for', () => {
+  test('the node with less to lose waits for the configured priority-fencing-delay', () => {
     const world = running({ options: { 'priority-fencing-delay': '40s' } });
     const [runner = ''] = world.where('web');
     world.kill(runner, true);
@@ -98,7 +101,7 @@ describe('rule 14: when the link is cut one is shot, not both', () => {
     expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);
   });
 
-  test('who reaches its clients goes on, though the other one has the service', () => {
+  test('the node that reaches its clients wins, even if the other one runs the service', () => {
     const world = running({ resources: [primitive('web'), { ...primitive('reach'), type: 'ping' }] });
     const [runner = ''] = world.where('web');
     const cutOff = { node: runner, name: 'pingd', value: '0', lifetime: 'reboot', origin: 'agent' } as const;
@@ -110,7 +113,7 @@ describe('rule 14: when the link is cut one is shot, not both', () => {
     expect(world.run(10_000, () => world.where('web')[0] === other(runner))).toBe(true);
   });
 
-  test('who was shot and is back while the link is still cut shoots nobody', () => {
+  test('a fenced node that reboots while the link is still cut does not fence its peer', () => {
     const world = running();
     const [runner = ''] = world.where('web');
     world.cut('n1', 'n2');
@@ -124,7 +127,7 @@ describe('rule 14: when the link is cut one is shot, not both', () => {
   });
 });
 
-test('the test of power control that ends one of two voters is answered, and the machine reset once', () => {
+test('a fencing test against one of two voters reports success and resets the node once', () => {
   for (const asked of ['n1', 'n2']) {
     const world = running();
     const [runner = ''] = world.where('web');
@@ -136,15 +139,15 @@ test('the test of power control that ends one of two voters is answered, and the
     expect(boots(world)).toEqual({ [runner]: 1, [idle]: 2 });
     expect(world.where('web')).toEqual([runner]);
     expect(world.host(idle).node?.inspect().authority).toBe(true);
-    // It was measured by that: the next takeover does not wait for the longest time that a device may take.
+    // The test has measured the device, so the next takeover does not wait for the full fencing timeout.
     world.run(5000);
     world.kill(runner, true);
     expect(world.run(6000, () => world.where('web')[0] === idle)).toBe(true);
   }
 });
 
-describe('a switch that restarts', () => {
-  test('takes links and power control away, and nobody is shot when it is back', () => {
+describe('a network switch that restarts', () => {
+  test('interrupts both the links and the fence device, and no node is fenced when it returns', () => {
     for (const apartMs of [0, 500, 1500]) {
       const world = running();
       const before = boots(world);
@@ -163,9 +166,9 @@ describe('a switch that restarts', () => {
   });
 });
 
-describe('rule 9 with a person as proof', () => {
+describe("rule 9: an operator's fencing confirmation", () => {
   test.each([true, false])(
-    'the service goes on after a word, and the other one comes back; a device: %s',
+    'lets the survivor take over, and the other node can rejoin (fence device: %s)',
     (has) => {
       const world = running(has ? {} : { options: { 'fencing-enabled': 'false' } });
       world.fenceWorks = false;
@@ -185,7 +188,7 @@ describe('rule 9 with a person as proof', () => {
     },
   );
 
-  test('does not do for one that may lack what the other one did alone', () => {
+  test('is refused on a node that may lack changes that its peer committed alone', () => {
     const world = running();
     world.kill('n1', true);
     world.run(60_000, () => world.where('web')[0] === 'n2');

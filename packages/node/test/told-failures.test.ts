@@ -25,8 +25,8 @@ function status(world: SmallWorld): StatusReport {
   return (answer?.ok ? answer.value : undefined) as StatusReport;
 }
 
-describe('what went wrong is told', () => {
-  test('with what failed and the command that helps, where a resource can run nowhere', () => {
+describe('the status reports', () => {
+  test('each failure and the cleanup command if a resource cannot run anywhere', () => {
     const world = cluster();
     for (const name of NAMES) world.faults.set(`${name} start web`, 5);
     for (const name of NAMES) world.host(name).active.clear();
@@ -38,7 +38,7 @@ describe('what went wrong is told', () => {
     expect(byNode).toEqual([{ nodes: NAMES, why: expect.stringContaining('not installed') }]);
   });
 
-  test('with the resource for which a member was fenced', () => {
+  test('the resource whose failed stop caused a node to be fenced', () => {
     const world = cluster();
     const [node = ''] = world.where('web');
     world.faults.set(`${node} stop web`, 1);
@@ -55,7 +55,7 @@ describe('what went wrong is told', () => {
     expect(status(world).fencing.history[0]?.reason).toBe('web: its stop failed there: error');
   });
 
-  test('with what was fenced under another leader', () => {
+  test('fencing that was done under a previous leader', () => {
     const world = cluster();
     const leader = world.leader()?.name ?? '';
     const [lost = '', next] = NAMES.filter((name) => name !== leader);
@@ -72,7 +72,7 @@ describe('what went wrong is told', () => {
     expect(fenced()).toEqual([`${leader} done`, `${lost} done`]);
   });
 
-  test('with the error of the device that could not fence, beside why it was asked', () => {
+  test('the error of a failed fence device separately from the reason for fencing', () => {
     const world = cluster();
     world.fenceWorks = false;
     world.fenceProblem = 'connection to 10.0.0.9 refused';
@@ -84,7 +84,7 @@ describe('what went wrong is told', () => {
     expect(failed()?.reason).not.toContain('refused');
   });
 
-  test('that nothing is recovered while the policy engine has no answer, and no forecast then', () => {
+  test('that nothing is recovered while the policy engine fails, and omits the forecast', () => {
     const world = cluster();
     const { policy } = world;
     world.policy = () => emptyPolicyAnswer('out of memory');
@@ -97,7 +97,7 @@ describe('what went wrong is told', () => {
     expect(status(world).warnings.join()).not.toContain('recovered');
   });
 
-  test('with the places where a resource ran twice', () => {
+  test('the nodes on which a resource was active at the same time', () => {
     const world = cluster();
     const [node = ''] = world.where('web');
     const other = NAMES.find((name) => name !== node && name !== world.leader()?.name) ?? '';

@@ -11,8 +11,8 @@ function nodeOf(world: SmallWorld, name: string): StatusReport['nodes'][number] 
   return status.nodes.find((each) => each.name === name);
 }
 
-describe('a node that hosts nothing is told as such', () => {
-  test('when it is in standby until its next start only', () => {
+describe('the status shows a node as in standby', () => {
+  test('when the standby attribute lasts only until its next reboot', () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     const lifetime = 'reboot';
@@ -29,7 +29,7 @@ describe('a node that hosts nothing is told as such', () => {
     expect(nodeOf(world, 'n3')).toMatchObject({ standby: false });
   });
 
-  test('when a failure there put it into standby', () => {
+  test('when a failure with on-fail=standby occurred on it', () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     const web = primitive('web');

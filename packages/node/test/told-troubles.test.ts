@@ -14,8 +14,8 @@ function resourceOf(world: SmallWorld, id: string, name?: string) {
   return statusOf(world, name)?.resources.find((each) => each.id === id);
 }
 
-describe('what is in trouble', () => {
-  test('is told with the time since when, also by the next leader', () => {
+describe('the status of a degraded cluster', () => {
+  test('shows since when a node has been lost, and that time does not drift', () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     world.fenceWorks = false;
@@ -34,7 +34,7 @@ describe('what is in trouble', () => {
     expect(statusOf(world)?.nodes.find(({ name }) => name === lost)?.sinceMs).toBe(before);
   });
 
-  test('a start that waits for another one says for which', () => {
+  test('shows which start another start is waiting for', () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     const order: OrderConstraint = { kind: 'order', id: 'first', first: 'slow', then: 'web', sets: [] };
@@ -48,7 +48,7 @@ describe('what is in trouble', () => {
   });
 });
 
-test('a member without a majority tells what runs on it now, and of the rest that it cannot know', () => {
+test('a node without a majority reports its own running resources, and all others as unknown', () => {
   const world = new SmallWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [primitive('web'), primitive('db'), primitive('ip')] });

@@ -28,7 +28,7 @@ function stop(world: SmallWorld, name: string): void {
 
 describe('rule 13: one of two voters leaves', () => {
   for (const who of ['the leader', 'the other one']) {
-    test(`${who} takes its vote along, and its services move once`, () => {
+    test(`${who} is removed from the voter list, and its services move once`, () => {
       const world = running();
       const leader = world.leader()?.name ?? '';
       const leaver = who === 'the leader' ? leader : otherThan(leader);
@@ -53,7 +53,7 @@ describe('rule 13: one of two voters leaves', () => {
     });
   }
 
-  test('who left and is started alone does nothing, and serves again when the other one is back', () => {
+  test('a node that left does nothing when started alone, and rejoins when its peer is back', () => {
     const world = running();
     stop(world, 'n1');
     world.kill('n2', true);
@@ -67,7 +67,7 @@ describe('rule 13: one of two voters leaves', () => {
   });
 });
 
-test('rule 10: the status does not name a forced recovery that is refused while another node is heard', () => {
+test('rule 10: the status does not suggest a forced recovery that a reachable peer would prevent', () => {
   const world = new SmallWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   world.run(2000);
@@ -85,7 +85,7 @@ test('rule 10: the status does not name a forced recovery that is refused while 
   }
 });
 
-test('rule 10: who left and is all that is left goes on by the word of a person, as the status says', () => {
+test('rule 10: a node that left and is the only survivor continues after the suggested forced recovery', () => {
   const world = running();
   stop(world, 'n1');
   world.kill('n2', true);
@@ -98,14 +98,14 @@ test('rule 10: who left and is all that is left goes on by the word of a person,
   world.kill('n1', false);
   const first = host.records.get(FIRST_RECORD_KEY) as FirstRecord;
   const batch = forcedRecovery(host, first, { operator: 'ann', reason: 'n2 burnt', atMs: world.nowMs });
-  // This world knows one epoch only.
+  // The in-memory cluster supports only one epoch, so the record with the new cluster UUID is skipped.
   host.write(batch.filter((each) => each.op !== 'put' || each.key !== FIRST_RECORD_KEY));
   world.boot('n1');
   expect(world.run(15_000, () => world.where('web').includes('n1'))).toBe(true);
   expect(votersOf(world, 'n1')).toEqual(['n1']);
 });
 
-describe('rule 13: two and a witness', () => {
+describe('rule 13: two nodes and a witness', () => {
   function withWitness(): SmallWorld {
     const world = running();
     joinMember(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
@@ -114,7 +114,7 @@ describe('rule 13: two and a witness', () => {
     return world;
   }
 
-  test('one that was stopped goes on when the other one has died meanwhile', () => {
+  test('a node that was stopped takes over on restart if its peer has died in the meantime', () => {
     const world = withWitness();
     stop(world, 'n1');
     world.kill('n2', true);
@@ -122,7 +122,7 @@ describe('rule 13: two and a witness', () => {
     expect(world.run(15_000, () => world.where('web').includes('n1'))).toBe(true);
   });
 
-  test('both stop one after the other without a wait, and either may come back first', () => {
+  test('both nodes can stop one after the other without delay, and either can return first', () => {
     for (const first of ['n1', 'n2']) {
       const world = withWitness();
       stop(world, 'n1');

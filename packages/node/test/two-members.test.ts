@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-/** Time that power control may take: the member with less to lose waits for longer before it fences. */
+/** A short fencing timeout, because the node with less to lose waits longer than that before it fences. */
 const TIMEOUT = {
   id: 'cib-bootstrap-options',
   rules: [],
@@ -19,7 +19,7 @@ function running(): SmallWorld {
 }
 
 describe('rule 9: two voters', () => {
-  test('the survivor of a crash proves it, goes on alone and recovers the resource', () => {
+  test('the survivor of a crash fences its peer, becomes the sole voter and recovers the resource', () => {
     const world = running();
     const [victim = ''] = world.where('web');
     world.kill(victim, true);
@@ -29,7 +29,7 @@ describe('rule 9: two voters', () => {
     expect(world.host(survivor).node?.inspect().voters).toEqual([survivor]);
   });
 
-  test('who waits for its turn to have the other one fenced says until when', () => {
+  test('a node that is waiting out its fencing delay reports when it will fence', () => {
     const world = running();
     const [victim = ''] = world.where('web');
     const survivor = world.host(victim === 'n1' ? 'n2' : 'n1');
@@ -42,7 +42,7 @@ describe('rule 9: two voters', () => {
     expect(told()).not.toContain('has it fenced');
   });
 
-  test('a partition has exactly one survivor and never two copies', () => {
+  test('a partition leaves exactly one survivor and never two instances', () => {
     const world = running();
     let most = 0;
     world.onActive = () => {
@@ -56,7 +56,7 @@ describe('rule 9: two voters', () => {
     expect(alive).toHaveLength(1);
   });
 
-  test('without proof nobody goes on alone', () => {
+  test('neither node continues alone without a fencing confirmation', () => {
     const world = running();
     world.fenceWorks = false;
     const [victim = ''] = world.where('web');
@@ -76,8 +76,8 @@ describe('rule 9: two voters', () => {
     expect(world.where('web')).toEqual(['n2']);
   });
 
-  // A seed of the simulator found it (50176).
-  test('an answer that a paused member hears too late is no proof in the next tie', () => {
+  // Regression test for simulator seed 50176.
+  test('a fence result that a paused node receives too late does not count in the next tie', () => {
     const world = running();
     world.rebootMs = 3000;
     const [shooter = ''] = world.where('web');
@@ -100,7 +100,7 @@ describe('rule 9: two voters', () => {
     expect(world.run(30_000, alone)).toBe(true);
   });
 
-  test('a member that never had authority in this life with the other fences nobody', () => {
+  test('a node does not fence its peer unless both had authority together in its current incarnation', () => {
     const world = running();
     world.kill('n1', true);
     world.kill('n2', true);

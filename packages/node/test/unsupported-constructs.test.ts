@@ -7,8 +7,8 @@ import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
 import { SmallWorld } from './small-world.ts';
 
-// A spy lets a test store what the leader of an earlier version accepted. Other test files may share this process,
-// and the modules that they have loaded do not use the spy.
+// The spy lets a test store a configuration that an earlier version accepted. Modules are reset because other test
+// files may share this process, and the modules that they loaded do not use the spy.
 vi.hoisted(() => vi.resetModules());
 vi.mock('../src/api/unsupported-error.ts', { spy: true });
 
@@ -57,7 +57,7 @@ function configure(world: SmallWorld, configuration: Partial<Configuration>) {
 }
 
 test.each(Object.entries(CONSTRUCTS))(
-  '%s is refused, and is inert where it is stored',
+  '%s is refused, and is ignored if it is already stored',
   (_name, construct) => {
     const world = new SmallWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);

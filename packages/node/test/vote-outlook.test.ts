@@ -8,7 +8,7 @@ import {
   type VoteOutlook,
 } from '../src/status/vote-outlook.ts';
 
-/** Votes of members of which a capital letter is a witness; `without` are not in contact. */
+/** Returns a scenario with one voter per letter. A capital letter is a witness; `without` are unreachable. */
 function outlook(names: string, { without = '', object = false } = {}): VoteOutlook {
   const all = [...names];
   return {
@@ -20,25 +20,28 @@ function outlook(names: string, { without = '', object = false } = {}): VoteOutl
   };
 }
 
-test('of two the witness object lets either go on, if both are there', () => {
+test('a witness object lets either of two voters continue alone, if both are currently present', () => {
   expect(goesOnWithout(outlook('ab'), 'a')).toBe(false);
   expect(goesOnWithout(outlook('ab', { object: true }), 'a')).toBe(true);
   expect(goesOnWithout(outlook('ab', { object: true, without: 'b' }), 'a')).toBe(false);
 });
 
 test.each([
-  // Two are left: they need each other, unless an object decides between them.
+  // The two remaining voters need each other, unless a witness object breaks the tie.
   ['abc', {}, 'ab', 'ab'],
   ['abc', { object: true }, '', 'ab'],
-  // The list of a witness and two keeps the vote of who leaves.
+  // With two nodes and a witness, a node that leaves keeps its vote.
   ['abW', { object: true }, 'aW', 'aW'],
   ['abcd', {}, '', ''],
   ['abcde', {}, '', ''],
-  // Whoever is left alone is not told so.
+  // A sole remaining voter is not listed as indispensable.
   ['ab', { object: true }, '', ''],
-])('of %s with %o %s are bound by a leave, and %s by a fencing', (names, options, left, fenced) => {
-  const now = outlook(names, options);
-  const away = names.includes('W') ? 'b' : names.at(-1)!;
-  expect(boundAfter(now, afterLeave(now, away)).join('')).toBe(left);
-  expect(boundAfter(now, afterFencing(now, away)).join('')).toBe(fenced);
-});
+])(
+  'of the voters %s with %o, "%s" are indispensable after one leaves and "%s" after one is fenced',
+  (names, options, left, fenced) => {
+    const now = outlook(names, options);
+    const away = names.includes('W') ? 'b' : names.at(-1)!;
+    expect(boundAfter(now, afterLeave(now, away)).join('')).toBe(left);
+    expect(boundAfter(now, afterFencing(now, away)).join('')).toBe(fenced);
+  },
+);

@@ -32,7 +32,7 @@ function running(pairs: Record<string, string>): SmallWorld {
 }
 
 describe('rule 17: no fencing', () => {
-  test('an exclusive resource of a lost member is not recovered, and status says why', () => {
+  test('an exclusive resource of a lost node is not recovered, and the status gives the reason', () => {
     const world = running({});
     world.kill('n1', true);
     world.run(10_000);
@@ -43,7 +43,7 @@ describe('rule 17: no fencing', () => {
     expect(report?.nodes.find(({ name }) => name === 'n1')?.state).toBe('unclean');
   });
 
-  test('S11: a named operator may vouch that the member is off', () => {
+  test('S11: a named operator can confirm that a lost node is off', () => {
     const world = running({});
     world.kill('n1', true);
     world.run(5000);
@@ -59,8 +59,8 @@ describe('rule 17: no fencing', () => {
     expect(world.answers.get(early)).toMatchObject({ ok: false, error: { code: 'FENCING_REFUSED' } });
   });
 
-  // Seed 204002 (wide) of the simulator found it: the request was held up, and the machine had come back meanwhile.
-  test('S10: a word that a member is off is about the life that was known when it was given', () => {
+  // Regression test (simulator seed 204002, wide): the request was delayed, and the node had returned in the meantime.
+  test("S10: an operator's confirmation applies only to the incarnation known when it was given", () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     world.configure('n1', { resources: [primitive('web')], constraints: [ON_N3] });
@@ -89,7 +89,7 @@ describe('rule 17: no fencing', () => {
     expect(nodes?.find(({ name }) => name === 'n3')?.state).toBe('unclean');
   });
 
-  test('the member itself coming back and reporting it stopped is proof as well', () => {
+  test('a resource is also recovered when its node returns and reports it as stopped', () => {
     const world = running({});
     world.kill('n1', true);
     world.run(5000);
@@ -105,7 +105,7 @@ describe('rule 17: no fencing', () => {
     expect(world.nowMs - killedMs).toBeLessThan(1500);
   });
 
-  test('a losing side stops before the winning side starts, wherever the partition begins', () => {
+  test('the minority side stops before the majority side starts, whenever the partition occurs', () => {
     for (let offsetMs = 0; offsetMs < 200; offsetMs += 23) {
       const world = running({ 'unsafe-recovery': 'true' });
       world.run(offsetMs);
@@ -121,9 +121,9 @@ describe('rule 17: no fencing', () => {
     }
   });
 
-  // A member that was heard again while the leader waited for its end got a new lease and new work, and was then
-  // declared lost all the same: its services ran twice. Found by simulation.
-  test('a member that comes into reach again before its loss is certain gets no lease to live on', () => {
+  // Regression test: a node that became reachable while the leader waited out its stop allowance got a new lease and
+  // new starts, but was still declared lost, so its services ran twice.
+  test('a node that becomes reachable again just before it is declared lost gets no new lease', () => {
     for (let backMs = 1000; backMs < 4000; backMs += 300) {
       const world = running({ 'unsafe-recovery': 'true', 'unsafe-stop-allowance': '3s' });
       const away = world.where('web')[0] === 'n2' ? 'n3' : 'n2';
@@ -144,7 +144,7 @@ describe('rule 17: no fencing', () => {
   });
 });
 
-describe('unsafe-recovery that is set while a member is cut off', () => {
+describe('unsafe-recovery that is set while a node is isolated', () => {
   function setUnsafe(world: SmallWorld, pairs: Record<string, string>): void {
     const [value] = options(pairs);
     if (!value) return;
@@ -165,9 +165,9 @@ describe('unsafe-recovery that is set while a member is cut off', () => {
     return { world, seen };
   }
 
-  // It did not know that it had to stop at once, and the others did not wait for it.
+  // Regression test: the node did not know that it had to stop immediately, and the others did not wait for it.
   test.each([{}, { 'unsafe-recovery': 'true', 'no-quorum-delay': '30s' }])(
-    'says nothing about that member: %o',
+    'does not apply to that node (previous options: %o)',
     (before) => {
       const { world, seen } = onN3(before);
       world.isolate('n3');
@@ -178,11 +178,11 @@ describe('unsafe-recovery that is set while a member is cut off', () => {
     },
   );
 
-  test('counts for members that are lost once all have said that they know', () => {
+  test('applies to nodes that are lost after all nodes have acknowledged the setting', () => {
     const { world, seen } = onN3({});
     setUnsafe(world, { 'unsafe-recovery': 'true' });
     world.run(1000);
-    // Nor does a change of leaders in between make it forgotten.
+    // The acknowledgements must survive a leader change.
     world.kill('n1', false);
     world.run(1500);
     world.boot('n1');
@@ -193,8 +193,8 @@ describe('unsafe-recovery that is set while a member is cut off', () => {
   });
 });
 
-describe('S2: a start that was held up until its grant was over', () => {
-  /** `web` is to start on n3, and everything that orders it is kept. */
+describe('S2: a start command that is delayed until after its grant was released', () => {
+  /** Returns a cluster in which `web` is to start on n3, with the start commands intercepted. */
   function held(): { world: SmallWorld; orders: Envelope[] } {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
@@ -213,7 +213,7 @@ describe('S2: a start that was held up until its grant was over', () => {
     return { world, orders };
   }
 
-  test('is refused by a member that was lost without proof meanwhile', () => {
+  test('is refused by a node that was declared lost without fencing in the meantime', () => {
     const { world, orders } = held();
     let most = 0;
     world.onActive = () => {
@@ -221,7 +221,7 @@ describe('S2: a start that was held up until its grant was over', () => {
     };
     world.isolate('n3');
     expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);
-    // It does not matter where it runs any more: nothing new is ordered of the member when it is back.
+    // Prefer the current node, so that n3 receives no newer command when it returns.
     const anywhere = { ...ON_N3, node: world.where('web')[0] ?? '' };
     world.configure('n1', { resources: [primitive('web')], constraints: [anywhere] });
     world.cuts.clear();
@@ -233,8 +233,8 @@ describe('S2: a start that was held up until its grant was over', () => {
   });
 });
 
-describe('rule 15: a start under way when authority ends', () => {
-  test('is ended, so that it cannot outlast the stop allowance', () => {
+describe('rule 15: a start in progress when authority expires', () => {
+  test('is cancelled, so that it cannot outlast the stop allowance', () => {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
     world.slow.set('n1 start web', 3000);
@@ -252,8 +252,8 @@ describe('rule 15: a start under way when authority ends', () => {
   });
 });
 
-describe('rule 15: a monitor under way when authority ends', () => {
-  test('is ended, so that the stop need not wait for it', () => {
+describe('rule 15: a monitor in progress when authority expires', () => {
+  test('is cancelled, so that the stop need not wait for it', () => {
     const world = running({ 'unsafe-recovery': 'true' });
     const [home = ''] = world.where('web');
     world.slow.set(`${home} monitor web`, 4000);
@@ -268,7 +268,7 @@ describe('rule 15: a monitor under way when authority ends', () => {
   });
 });
 
-describe('the promoted role of a clone with one promoted copy', () => {
+describe('the promoted role of a clone with one promoted instance', () => {
   function promotable(pairs: Record<string, string>): SmallWorld {
     const world = new SmallWorld();
     bootCluster(world, NAMES);
@@ -309,7 +309,7 @@ describe('the promoted role of a clone with one promoted copy', () => {
 
   const promotions = (world: SmallWorld) => world.trail.filter((line) => / promote db/.test(line));
 
-  test('is in the log before the promotion, like a primitive', () => {
+  test('is granted in the log before the promotion, like the start of a primitive', () => {
     const world = promotable({});
     expect(promotions(world)).toHaveLength(1);
     expect(world.leader()?.node?.inspect().holders.get('db#promoted')).toEqual([
@@ -317,14 +317,14 @@ describe('the promoted role of a clone with one promoted copy', () => {
     ]);
   });
 
-  test('is not given to another copy while a lost member may have it', () => {
+  test('is not given to another instance while a lost node may hold it', () => {
     const world = promotable({});
     world.kill('n2', true);
     world.run(10_000);
     expect(promotions(world)).toHaveLength(1);
   });
 
-  test('moves on once the log says that the old copy has ended', () => {
+  test('moves to another node once the log records that the old instance has stopped', () => {
     const world = promotable({ 'unsafe-recovery': 'true' });
     world.kill('n2', true);
     world.run(10_000, () => promotions(world).length > 1);
@@ -332,14 +332,14 @@ describe('the promoted role of a clone with one promoted copy', () => {
     expect(promotions(world)[1]).toContain('n3');
   });
 
-  test('ends on a member without quorum, though its clone may go on elsewhere', () => {
+  test('is given up by a node without quorum, even though the clone itself is not exclusive', () => {
     const world = promotable({ 'unsafe-recovery': 'true' });
     world.isolate('n2');
     world.run(5000);
     expect(world.trail.some((line) => /n2 stop db/.test(line))).toBe(true);
   });
 
-  /** A promotable clone and a primitive, and the member with the promoted copy cut off. */
+  /** Isolates the node with the promoted instance and returns the demote and stop operations executed there. */
   function cutOff(pairs: Record<string, string>): string[] {
     const world = promotable(pairs);
     const before = world.trail.length;
@@ -350,19 +350,19 @@ describe('the promoted role of a clone with one promoted copy', () => {
     return ended.map((line) => line.split(' ')[2] ?? '');
   }
 
-  test('no-quorum-policy=demote demotes it there and lets the copy go on', () => {
+  test('is demoted on an isolated node with no-quorum-policy=demote, and the instance keeps running', () => {
     expect(cutOff({ 'no-quorum-policy': 'demote' })).toEqual(['demote']);
   });
 
-  test('no-quorum-policy=freeze leaves it, for the others need a proof first', () => {
+  test('is kept with no-quorum-policy=freeze, because the others need a fencing confirmation first', () => {
     expect(cutOff({ 'no-quorum-policy': 'freeze' })).toEqual([]);
   });
 
-  test('no-quorum-policy=freeze stops it nevertheless where others start without proof', () => {
+  test('is stopped despite no-quorum-policy=freeze if the others take over without fencing', () => {
     expect(cutOff({ 'no-quorum-policy': 'freeze', 'unsafe-recovery': 'true' })).toEqual(['stop']);
   });
 
-  test('a demotion that fails is followed by a stop', () => {
+  test('is stopped if its demotion fails', () => {
     const world = promotable({ 'no-quorum-policy': 'demote' });
     world.faults.set('n2 demote db', 1);
     const before = world.trail.length;

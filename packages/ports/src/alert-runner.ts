@@ -1,25 +1,25 @@
-/** One run of a program that tells people what happened. */
+/** One run of an alert agent. */
 export interface AlertRun {
   /** Path of the program. */
   readonly file: string;
   /** @default none */
   readonly args?: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** For standard input. @default nothing */
+  /** Data for standard input. @default empty */
   readonly input?: string;
   readonly timeoutMs: number;
   /**
-   * Form of CRM_alert_timestamp, as for date(1); the time is in CRM_alert_timestamp_epoch and _usec.
-   * @default there is no such variable
+   * The date(1) format of CRM_alert_timestamp. The time comes from CRM_alert_timestamp_epoch and _usec.
+   * @default the variable is not set
    */
   readonly timestampFormat?: string;
 }
 
-/** Runs alert agents as processes of this host. */
+/** Runs alert agents as local processes. */
 export interface AlertRunner {
   start(): void;
-  /** Resolves with why it failed, in words, or with undefined; never later than timeout and kill take. */
+  /** Resolves to an error message, or undefined on success, within the timeout plus the time to kill. */
   run(run: AlertRun): Promise<string | undefined>;
-  /** Ends what runs. */
+  /** Kills the running agents. */
   stop(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Thrown when the program finds itself in a state that must never occur. The daemon stops on it. */
+/** Thrown when an invariant is violated. The daemon exits on it. */
 export class AssertionFailure extends Error {
   override readonly name = 'AssertionFailure';
   readonly details: Readonly<Record<string, unknown>>;
@@ -9,7 +9,7 @@ export class AssertionFailure extends Error {
   }
 }
 
-/** Checks an invariant; stays on in production. @throws AssertionFailure when the condition is false. */
+/** Checks an invariant, also in production. @throws AssertionFailure if the condition is false */
 export function assert(
   condition: unknown,
   message: string,

@@ -5,41 +5,38 @@ export interface FenceRun {
   readonly agent: string;
   /** `off`, `on`, `reboot`, `status`, `monitor`, `list`, `metadata`, `validate-all`. */
   readonly action: string;
-  /**
-   * Value for the agent's target argument (already mapped by the host map); absent for monitor, list,
-   * metadata.
-   */
+  /** The target as mapped by the host map; absent for `monitor`, `list` and `metadata`. */
   readonly target?: string;
-  /** Name of the agent's target argument; absent: as the agent's metadata says (port, plug). */
+  /** Name of the agent's target argument. Default: from the agent's metadata (`port` or `plug`). */
   readonly targetArgument?: string;
   /**
-   * Question before the action, which is not carried out unless the answer vouches for the target: `list` must name
-   * it, `status` must know its state. Absent: nothing, since the configuration vouches for it.
+   * A query that must succeed before the action runs: `list` must include the target, and `status` must report its
+   * state. Absent if the configuration already establishes that the device controls the target.
    */
   readonly targetCheck?: 'list' | 'status';
-  /** Name of that question for the agent. @default as above */
+  /** The agent's action name for the `targetCheck` query. @default the value of `targetCheck` */
   readonly checkAction?: string;
-  /** The target's name in the cluster, for agents with an argument `nodename`. @default `target` */
+  /** The target's node name, for agents that take a `nodename` argument. @default `target` */
   readonly nodeName?: string;
-  /** Runs in all within the time, while they fail before it is over. @default 1 */
+  /** Maximum number of attempts within the timeout. @default 1 */
   readonly attempts?: number;
   readonly parameters: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
 }
 
-/** Result of one run. */
+/** The result of a fence agent run. */
 export interface FenceResult {
   readonly runId: number;
   /** Exit code of the agent; undefined when it timed out or crashed. */
   readonly rcCode?: number;
   readonly timedOut: boolean;
   readonly execTimeMs: number;
-  /** Bounded. */
+  /** The agent's output, truncated to a limit. */
   readonly output: string;
   readonly reason?: string;
 }
 
-/** Runs fence agents by the standard input protocol. One result per run, always. */
+/** Runs fence agents, passing their arguments on standard input. Every run has exactly one result. */
 export interface FenceRunner {
   start(onResult: (result: FenceResult) => void): Promise<void>;
   run(run: FenceRun): void;

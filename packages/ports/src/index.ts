@@ -1,4 +1,4 @@
-/** @holdfast/ports: interfaces to the outside. See README.md. */
+/** @holdfast/ports: the interfaces through which the core performs I/O. See README.md. */
 export * from './agent-runner.ts';
 export * from './alert-runner.ts';
 export * from './assert.ts';

@@ -1,4 +1,4 @@
-/** `fatal` is written just before the daemon stops. */
+/** The severity of a log record. `fatal` is logged just before the daemon exits. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal';
 
 /** One structured log record. Fields carry ids: resource, node, transition, term, incarnation. */
@@ -10,7 +10,7 @@ export interface LogRecord {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-/** Takes log records; never throws. */
+/** A sink for log records. It never throws. */
 export interface Logger {
   log(record: LogRecord): void;
 }

@@ -1,14 +1,11 @@
 import type { StoredEntry } from './log-entry.ts';
 
-/** One durable change. A batch of them is applied in order and as a whole. */
+/** One durable change. A batch of operations is applied atomically and in order. */
 export type StoreOperation =
   /** Sets a record; the value is JSON. */
   | { readonly op: 'put'; readonly key: string; readonly value: unknown }
   | { readonly op: 'delete'; readonly key: string }
-  /**
-   * Appends entries; the first one's index is the last stored index + 1, or truncation came before in the
-   * batch.
-   */
+  /** Appends entries, which must directly follow the last stored entry after any earlier truncation. */
   | { readonly op: 'append'; readonly entries: readonly StoredEntry[] }
   /** Removes every entry with an index >= `index` (a conflicting, uncommitted tail). */
   | { readonly op: 'truncateFrom'; readonly index: number }
@@ -18,19 +15,18 @@ export type StoreOperation =
 /** Everything that was durable when the store was opened. */
 export interface StoredState {
   readonly records: ReadonlyMap<string, unknown>;
-  /** Consecutive, in order of index. */
+  /** Consecutive log entries, in index order. */
   readonly entries: readonly StoredEntry[];
 }
 
 /**
- * Durable storage of one member (rules 3 and 16). An implementation checks every record on opening, never
- * repairs, and
- * reports damage as STORE_CORRUPT. A failed write is final: the caller must end the process.
+ * The durable storage of one node (rules 3 and 16). An implementation verifies every record on opening, never repairs,
+ * and reports corruption as STORE_CORRUPT. A failed write is fatal: the caller must exit.
  */
 export interface Store {
-  /** Reads everything. Called once, before the first write. */
+  /** Reads the whole store. Called once, before the first write. */
   load(): Promise<StoredState>;
-  /** Resolves when the whole batch is on disk (fsync). Batches are written in the order of the calls. */
+  /** Resolves when the whole batch is on disk (fsync). Batches are written in call order. */
   write(batch: readonly StoreOperation[]): Promise<void>;
   close(): Promise<void>;
 }

@@ -1,32 +1,32 @@
-/** A member as the transport has to know it. */
+/** The identity and addresses of a peer. */
 export interface TransportPeer {
   readonly name: string;
-  /** libp2p PeerId, base58btc or base36 text. */
+  /** The libp2p PeerId as a base58btc or base36 string. */
   readonly peerId: string;
-  /** One `host:port` per link, index = link number. */
+  /** One `host:port` per link, indexed by link number. */
   readonly addresses: readonly string[];
-  /** A joiner may only use requests of the join protocol; an asker has no link either, and only asks what it is. */
+  /** A `joiner` may use only the join protocol. An `asker` has no links and may only query its membership. */
   readonly role: 'member' | 'joiner' | 'asker';
-  /** How an asker came to be no member any more, if a person decided it. `atMs`: epoch milliseconds. */
+  /** Who removed an `asker` from the cluster and when (epoch milliseconds), if an operator did. */
   readonly removal?: { readonly by: string; readonly atMs: number };
 }
 
-/** One link to one peer as it is now. */
+/** The current state of one link to a peer. */
 export interface LinkState {
   readonly peer: string;
   readonly link: number;
   readonly connected: boolean;
   /** Bytes waiting to be sent. */
   readonly queuedBytes: number;
-  /** Time since anything came in; infinite when not connected. Milliseconds. */
+  /** Time since data was last received; Infinity if not connected. Milliseconds. */
   readonly silentMs: number;
 }
 
-/** Events of a transport, for its owner; no handler may throw. */
+/** Callbacks for transport events. They must not throw. */
 export interface TransportHandlers {
-  /** A one-way message came in. Never throws: bad bytes are the caller's to refuse. */
+  /** Handles a one-way message. It must reject malformed bytes without throwing. */
   readonly onMessage: (from: string, link: number, bytes: Uint8Array) => void;
-  /** A request came in; the result is its response. A rejection closes the stream. */
+  /** Handles a request and resolves to the response. A rejection closes the stream. */
   readonly onRequest: (
     from: string,
     protocol: string,
@@ -37,17 +37,16 @@ export interface TransportHandlers {
   readonly onLinkChange: (state: LinkState) => void;
 }
 
-/** Authenticated links between members. Delivery is best effort and ordered per link. */
+/** Authenticated links between nodes. Delivery is best effort and ordered per link. */
 export interface Transport {
   start(handlers: TransportHandlers): Promise<void>;
-  /** Own PeerId. */
+  /** This node's PeerId. */
   readonly peerId: string;
-  /** Replaces the admission list; connections of others are closed, new ones are dialled and kept up. */
+  /** Replaces the allow-list: disconnects unlisted peers, and dials new ones and keeps them connected. */
   setPeers(peers: readonly TransportPeer[]): void;
   /**
-   * Sends one frame. Without `link` the best connected link is used. Returns false when nothing is
-   * connected or the
-   * bounded queue of the link is full; the frame is then dropped.
+   * Sends one frame, on the best connected link unless `link` is given. Drops the frame and returns false if no link is
+   * connected or the link's queue is full.
    */
   send(to: string, bytes: Uint8Array, link?: number): boolean;
   request(options: {

@@ -1,8 +1,8 @@
-/** A timer that resets the host unless it is petted. */
+/** A watchdog timer, which resets the host unless it is petted in time. */
 export interface Watchdog {
-  /** Arms with a timeout; resolves to the timeout in force, or undefined when there is no device. */
+  /** Arms the watchdog. Resolves to the effective timeout, or undefined if there is no device. */
   arm(timeoutMs: number): Promise<number | undefined>;
   pet(): void;
-  /** Disarms in an orderly stop. */
+  /** Disarms the watchdog during a clean shutdown. */
   disarm(): Promise<void>;
 }

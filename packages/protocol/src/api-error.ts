@@ -1,13 +1,13 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/model';
 import type { ApiResponse } from './control.ts';
 
-/** The answer that carries a catalogue error. */
+/** Converts a catalogue error to an API response. */
 export function errorResponse(error: HoldfastError): ApiResponse {
   const { code, message, why, action, details } = error.toJSON();
   return { ok: false, error: { code, message, why, action, details } };
 }
 
-/** HTTP status of a catalogue error; clients go by the code in the body, proxies and people by this. */
+/** Returns the HTTP status of a catalogue error, for proxies and humans. Clients use the code in the body. */
 export function httpStatus(code: ErrorCode): number {
   switch (code) {
     case 'REQUEST_TOO_LARGE':

@@ -1,9 +1,9 @@
-/** The asker of something. The member that was asked says so: the kernel names the user to it. */
+/** The author of a request, filled in by the receiving node, which gets the user from the kernel. */
 export interface Author {
-  /** User at the other end of the control socket, and who logged in as that where the kernel knows. */
+  /** The peer user of the control socket, plus the login user if the kernel records one. */
   readonly user: string;
-  /** The member that was asked. */
+  /** The node that received the request. */
   readonly host: string;
-  /** The client's own word for what it does: a command line without secrets. */
+  /** The client's description of the request: its command line without secrets. */
   readonly command: string;
 }

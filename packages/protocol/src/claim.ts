@@ -1,25 +1,25 @@
 import type { Author } from './author.ts';
 
-/** The copy of a resource that has a name, as only one in the cluster does at a time. */
+/** The holder of a claim: a named, cluster-wide lock that one resource instance holds at a time. */
 export interface ClaimReport {
   readonly name: string;
   readonly node: string;
-  /** OCF_RESOURCE_INSTANCE of the copy; empty when no agent's action took it. */
+  /** OCF_RESOURCE_INSTANCE of the holder; empty if the claim was not taken by a resource agent. */
   readonly copy: string;
-  /** The copy's own word to the others. */
+  /** A value that the holder publishes to the other instances. */
   readonly value: string;
 }
 
 /**
- * Request to the leader: a copy takes a name, or says another value with the one that it has; null: it gives it back;
- * absent: it only asks. Answered with the ClaimReport in force then, or null. From level 4.
+ * A request to the leader about a claim. A string `value` acquires the claim or updates its value, null releases it,
+ * and no value only queries it. The response is the resulting ClaimReport, or null. Requires feature level 4.
  */
 export interface ClaimRequest {
   readonly kind: 'claim';
   readonly name: string;
   readonly copy: string;
   readonly value?: string | null;
-  /** Life of the member that is asked, which fills this in: what comes after its end counts for nothing. */
+  /** The receiving node's incarnation, filled in by that node. The request is void once it has exited. */
   readonly life?: { readonly node: string; readonly incarnation: number };
   readonly origin: string;
   readonly by?: Author;

@@ -1,6 +1,6 @@
 import type { DrillReport } from './drills.ts';
 
-/** Something that happened on the member that tells it, as its log has it. */
+/** An event as logged by the node on which it occurred. */
 export interface ClusterEvent {
   readonly level: 'debug' | 'info' | 'warn' | 'error' | 'fatal';
   /** Stable name, e.g. `member-lost`. */
@@ -11,7 +11,7 @@ export interface ClusterEvent {
   readonly atMs: number;
 }
 
-/** One action of a plan, as it is told before it begins. */
+/** One action of a transition, as announced before the transition starts. */
 export interface PlannedStep {
   readonly operation: string;
   readonly resource: string;
@@ -19,39 +19,40 @@ export interface PlannedStep {
 }
 
 /**
- * Fields of the events that tell what happens to the cluster, by name: what its history and its alerts are made of. Who
- * logs one of these names has to give its fields. Said by: `all` members, the `leader`, or the member `itself`.
+ * The fields of each cluster event, by event name. The history and alerts are built from these events, so code that
+ * logs one must supply its fields. Each comment starts with the event's source: all nodes, the leader, or the local
+ * node.
  */
 export interface EventFields {
-  /** all: a change of the configuration, a fencing, an admission ..., as the log has it. See AuditRecord. */
+  /** All nodes: an audit record from the replicated log, such as a change or a fencing. See AuditRecord. */
   audit: {
     readonly index: number;
-    /** Of the configuration that the change led to. Only in the history. */
+    /** The configuration version that the change produced. Present only in the history. */
     readonly version?: number;
     readonly who: string;
     readonly action: string;
     readonly reason: string;
-    /** Time of the request: a member that catches up tells it later. Epoch milliseconds. */
+    /** Time of the request in epoch milliseconds. A node that is catching up logs the event later. */
     readonly atMs: number;
     readonly host?: string;
     readonly difference?: readonly string[];
   };
-  /** leader: what a member says of itself until its next boot, other than failures. Null: gone. */
+  /** Leader: a node's transient attributes changed, excluding fail counts. Null means deleted. */
   attributes: {
     readonly node: string;
     readonly changes: Readonly<Record<string, string | null>>;
   };
-  /** leader: a plan with something to do begins. */
+  /** Leader: a non-empty transition has started. */
   transition: {
     /** `TERM.NUMBER` */
     readonly transition: string;
     readonly actions: number;
-    /** News that made the plan necessary, oldest first. */
+    /** The events that triggered the transition, oldest first. */
     readonly causes: readonly string[];
-    /** The first of what is to be done; notifications and bookkeeping are left out. */
+    /** The first actions of the transition, excluding notifications and bookkeeping. */
     readonly steps: readonly PlannedStep[];
   };
-  /** leader. `phase`: `complete`, `stopped` (after a failure) or `superseded` (by news). */
+  /** Leader: a transition finished. `phase` is `complete`, `stopped` (failed) or `superseded` (aborted). */
   'transition-ended': {
     readonly transition: string;
     readonly phase: string;
@@ -59,12 +60,12 @@ export interface EventFields {
     readonly failed: number;
     readonly tookMs: number;
   };
-  /** itself: an operation on a resource ended. Of recurring ones only what differs from before. */
+  /** Local node: a resource operation finished. Recurring ones are logged only when their result changes. */
   'operation-ended': {
     readonly resource: string;
     readonly operation: string;
     readonly node: string;
-    /** Null: the member did it on its own account. */
+    /** Null if the node ran the operation on its own initiative. */
     readonly transition: string | null;
     readonly intervalMs: number;
     readonly rcCode: number;
@@ -73,12 +74,12 @@ export interface EventFields {
     readonly opStatus: number;
     readonly failed: boolean;
     readonly tookMs: number;
-    /** Exit reason in the agent's words. */
+    /** The exit reason reported by the agent. */
     readonly reason: string | null;
-    /** The end of what the agent printed as errors; absent when that was nothing. */
+    /** The tail of the agent's standard error; absent if it was empty. */
     readonly output?: string;
   };
-  /** itself: a failure that counts. */
+  /** Local node: an operation failed in a way that counts as a resource failure. */
   'operation-failed': {
     readonly resource: string;
     readonly operation: string;
@@ -87,9 +88,9 @@ export interface EventFields {
     readonly opStatus: number;
     readonly reason: string | null;
   };
-  /** itself: a process of a resource that nothing monitors has ended, as in maintenance. */
+  /** Local node: a process of an unmonitored resource exited, for example during maintenance. */
   'process-ended': { readonly resource: string; readonly node: string };
-  /** itself: a run of a fence agent ended. */
+  /** Local node: a fence agent run finished. */
   'fence-run-ended': {
     readonly target: string;
     readonly device: string;
@@ -97,10 +98,10 @@ export interface EventFields {
     readonly node: string;
     readonly ok: boolean;
     readonly tookMs: number;
-    /** The agent's own words, bounded. */
+    /** The agent's output, truncated to a limit. */
     readonly output: string;
   };
-  /** leader: an order to fence begins. */
+  /** Leader: a fence request has started. */
   fencing: {
     readonly target: string;
     readonly targetIncarnation: number;
@@ -108,57 +109,57 @@ export interface EventFields {
     readonly requestedBy: string;
     readonly reason: string;
   };
-  /** leader. */
+  /** Leader: fencing was confirmed. */
   fenced: {
     readonly target: string;
     readonly targetIncarnation: number;
     readonly device: string | null;
     readonly action: string;
   };
-  /** leader. */
+  /** Leader: a fence request failed. */
   'fencing-failed': {
     readonly target: string;
     readonly targetIncarnation: number;
     readonly action: string;
     readonly reason: string;
   };
-  /** leader. `unsafe`: what ran there is recovered without proof. */
+  /** Leader: a node was declared lost. With `unsafe`, its resources are recovered without fencing. */
   'member-lost': {
     readonly node: string;
     readonly incarnation: number;
     readonly unsafe: boolean;
-    /** How long it had not been heard. Absent: this leader never heard it. */
+    /** How long the node had been silent; absent if this leader never had contact with it. */
     readonly silentMs?: number;
   };
-  /** leader. */
+  /** Leader: an incarnation of a node was admitted to the cluster. */
   'member-admitted': { readonly node: string; readonly incarnation: number };
-  /** leader. */
+  /** Leader: a node left cleanly. */
   'member-left': { readonly node: string; readonly incarnation: number };
-  /** leader. */
+  /** Leader: a node's store was found to have been rolled back. */
   'member-outdated': { readonly node: string; readonly problem: string };
-  /** itself, each member. Null: none is known. */
+  /** Local node: the leader changed. Every node logs this; `leader` is null if none is known. */
   'leader-changed': { readonly leader: string | null; readonly term: number };
-  /** itself: a life of this member begins. */
+  /** Local node: a new incarnation has started. */
   booted: { readonly node: string; readonly incarnation: number };
-  /** itself: of two voters this one goes on alone. */
+  /** Local node: this node continues as the sole voter of a two-voter cluster. */
   'sole-voter': { readonly target: string; readonly device?: string | null };
-  /** itself: of two voters neither may decide. */
+  /** Local node: a tie between two voters could not be broken, so neither may continue alone. */
   'tie-unbroken': { readonly target: string; readonly method?: string | null };
-  /** itself: stopped or demoted because this member has lost quorum. */
+  /** Local node: a resource is stopped or demoted because this node has lost quorum. */
   'quorum-loss-stop': { readonly resource: string };
   'quorum-loss-demote': { readonly resource: string };
-  /** leader: copies of what may run once. */
+  /** Leader: a resource that must run only once is active more than once. */
   'running-twice': { readonly resource: string; readonly node: string };
-  /** itself: a drill that it has carried out, or refused, has ended. */
+  /** Local node: a drill that this node ran or refused has finished. */
   'drill-ended': { readonly [Name in keyof DrillReport]: DrillReport[Name] };
-  /** itself: the others have fenced this member, and it still runs. */
+  /** Local node: this node has been fenced but is still running. */
   'fenced-alive': Readonly<Record<string, never>>;
 }
 
-/** Names of the events that tell what happens to the cluster. */
+/** The name of a cluster event. */
 export type EventName = keyof EventFields;
 
-/** One of them. `switch (event.event)` tells which fields it has. */
+/** A cluster event with typed fields, discriminated by `event`. */
 export type TypedEvent = {
   readonly [Name in EventName]: Omit<ClusterEvent, 'event' | 'fields'> & {
     readonly event: Name;
@@ -171,7 +172,7 @@ export type FieldsOf<Name extends string> = Name extends EventName
   ? EventFields[Name]
   : Readonly<Record<string, unknown>>;
 
-/** Names at run time; the compiler asks for each. */
+/** The event names at run time. The type makes the compiler check that none is missing. */
 const NAMES: Readonly<Record<EventName, true>> = {
   audit: true,
   attributes: true,
@@ -199,7 +200,7 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'fenced-alive': true,
 };
 
-/** Tells whether an event is one of those whose fields are known. */
+/** Returns whether an event is one of those listed in `EventFields`. */
 export function isTypedEvent(event: ClusterEvent): event is TypedEvent {
   return Object.hasOwn(NAMES, event.event);
 }

@@ -1,82 +1,82 @@
 /**
- * The control API: JSON over HTTP on a Unix socket. Every answer is `ApiResponse`; live status and events come as
- * server-sent events from GET /v1/watch. Paths are listed in CONTROL_PATHS.
+ * The routes of the control API, which is JSON over HTTP on a Unix socket. Every response is an `ApiResponse`, except
+ * that GET /v1/watch streams status and events as server-sent events.
  */
 export const CONTROL_PATHS = {
   status: 'GET /v1/status',
   watch: 'GET /v1/watch',
   configuration: 'GET /v1/configuration',
   change: 'POST /v1/configuration',
-  /** One part of a change too large for one request: `stage`. The change itself then names its parts. */
+  /** Uploads one part of a change that is too large for one request. A final `change` applies the parts. */
   stage: 'POST /v1/configuration/parts',
   cleanup: 'POST /v1/cleanup',
-  /** A copy on a node has failed, whatever its monitors say. */
+  /** Marks an instance on a node as failed, regardless of its monitor results. */
   fail: 'POST /v1/fail',
-  /** A name that one copy in the cluster has at a time: ClaimRequest, ClaimReport or null. */
+  /** Acquires, releases or queries a cluster-wide claim: ClaimRequest, ClaimReport or null. */
   claim: 'POST /v1/claim',
   fence: 'POST /v1/fence',
   confirmFenced: 'POST /v1/confirm-fenced',
   token: 'POST /v1/token',
-  /** Takes a member off the list, and has it leave first if it is there: RemoveMemberAnswer. */
+  /** Removes a node from the cluster, first making it leave if it is online: RemoveMemberAnswer. */
   removeMember: 'POST /v1/remove-member',
-  /** Tells everybody where a member listens from now on. */
+  /** Changes the addresses at which a node is reached. */
   memberAddresses: 'POST /v1/member-addresses',
   leave: 'POST /v1/leave',
   stopAll: 'POST /v1/stop-all',
   attribute: 'POST /v1/attribute',
   /** Grants, revokes or otherwise changes a ticket of this site: SiteTicketChange. */
   siteTicket: 'POST /v1/site-ticket',
-  /** Questions to the policy engine about now, and about after a change that is not made: PreviewAnswer. */
+  /** Returns policy engine inputs for the current state and for a hypothetical change: PreviewAnswer. */
   preview: 'POST /v1/preview',
   explain: 'GET /v1/explain',
   transition: 'GET /v1/transition',
-  /** Changes, with who made them: AuditRecord[], oldest first, as far as this member knows. */
+  /** Returns the audit trail known to this node, oldest first: AuditRecord[]. */
   audit: 'GET /v1/audit',
-  /** The cluster and this member in numbers: the text that Prometheus reads. */
+  /** Returns cluster and node metrics in the Prometheus text format. */
   metrics: 'GET /v1/metrics',
-  /** Tells the recipients of alerts that this is a test: AlertTestRequest, AlertTest[]. */
+  /** Sends a test alert to the alert recipients: AlertTestRequest, AlertTest[]. */
   alertTest: 'POST /v1/alert-test',
-  /** Has a service tried on purpose, now or by calendar: DrillRequest, DrillAnswer. */
+  /** Starts or schedules a failover drill: DrillRequest, DrillAnswer. */
   drill: 'POST /v1/drill',
-  /** Ends a drill early, or takes one from the calendar, by its id or name. */
+  /** Stops a running drill by its id, or deletes a scheduled one by its name. */
   drillStop: 'POST /v1/drill-stop',
-  /** Drills under way and by calendar: DrillsReport. Those that have ended are events of the history. */
+  /** Lists running and scheduled drills: DrillsReport. Finished drills are events in the history. */
   drills: 'GET /v1/drills',
-  /** Events of the past, merged over the members: HistoryQuery, HistoryReport. */
+  /** Returns past events, merged from all nodes: HistoryQuery, HistoryReport. */
   history: 'POST /v1/history',
-  /** Input of a kept transition, without secrets: a ClusterInformation. */
+  /** Returns the saved input of a transition, without secrets: ClusterInformation. */
   historyInput: 'GET /v1/history/transition',
-  /** A version of the configuration: VersionRequest, VersionReport. */
+  /** Returns a past version of the configuration: VersionRequest, VersionReport. */
   historyVersion: 'POST /v1/history/version',
-  /** Facts and logs of all members for a supporter: SupportRequest, SupportReport. */
+  /** Collects diagnostics and logs from all nodes for a support bundle: SupportRequest, SupportReport. */
   support: 'POST /v1/support',
-  /** Tokens for the page: PageTokenReport[]. */
+  /** Lists the dashboard tokens: PageTokenReport[]. */
   pageTokens: 'GET /v1/dashboard/tokens',
-  /** Makes one: PageTokenRequest, PageTokenAnswer. */
+  /** Creates a dashboard token: PageTokenRequest, PageTokenAnswer. */
   addPageToken: 'POST /v1/dashboard/tokens',
-  /** The asker as the cluster knows a token: PageVisitor. */
+  /** Returns the dashboard user who owns the request's token: PageVisitor. */
   pageVisitor: 'GET /v1/dashboard/visitor',
-  /** Ends one before its time: its `id`. */
+  /** Revokes the dashboard token with the given `id`. */
   revokePageToken: 'POST /v1/dashboard/tokens/revoke',
-  /** Proposes an authority for the certificates of pages: PageAuthority; answered with the one there is. */
+  /** Proposes a dashboard certificate authority (CA) and returns the one in effect: PageAuthority. */
   pageAuthority: 'POST /v1/dashboard/authority',
-  /** That authority without its key, or null: PageAuthorityReport. */
+  /** Returns the dashboard CA without its key, or null: PageAuthorityReport. */
   pageAuthorityReport: 'GET /v1/dashboard/authority',
-  /** Forgets it before its time: the next page makes another one. */
+  /** Deletes the dashboard CA. The next dashboard that needs one creates a new CA. */
   endPageAuthority: 'POST /v1/dashboard/authority/end',
-  /** Answered by the daemon itself, also before it is a member: see DaemonReport. */
+  /** Returns the daemon's own state, even before it has joined a cluster: DaemonReport. */
   daemon: 'GET /v1/daemon',
-  /** Answered by the daemon itself: which agents its machine does not have. AgentsRequest, AgentsReport. */
+  /** Reports which agents are not installed on the daemon's host: AgentsRequest, AgentsReport. */
   agents: 'POST /v1/agents',
-  /** Facts of every machine, such as its clock: MachinesRequest, MachinesReport. */
+  /** Returns information about every host, such as its clock: MachinesRequest, MachinesReport. */
   machines: 'POST /v1/machines',
-  /** Has each voter try a store for witness objects: StoreTrialRequest, StoreTrialsReport. */
+  /** Tests an object store for witness objects from every voter: StoreTrialRequest, StoreTrialsReport. */
   witnessStore: 'POST /v1/witness-store',
-  /** Makes a daemon that belongs to no cluster the first member of a new one: InitRequest. */
+  /** Creates a new cluster with this daemon as its first node: InitRequest. */
   init: 'POST /v1/init',
-  /** Makes a daemon that belongs to no cluster join one: JoinByTokenRequest. */
+  /** Makes a daemon that is not in a cluster join one: JoinByTokenRequest. */
   join: 'POST /v1/join',
-  /** Forced recovery when a majority is gone for good, on the machine that survives: RecoverRequest. */
+  /** Forces recovery on the surviving node after the permanent loss of a majority: RecoverRequest. */
   recover: 'POST /v1/recover',
   /** Development daemons only: DevelopmentRequest. */
   development: 'POST /v1/development',

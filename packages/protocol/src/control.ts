@@ -5,55 +5,55 @@ import type { PageTokenChange } from './page-token.ts';
 import type { SiteTicketChange } from './site-ticket.ts';
 
 /**
- * Body of POST /v1/configuration beside the change itself. The answer to a dry run is an error (AGENT_REFUSES) where
- * the agents say that the change cannot work, else it has their `warnings`.
+ * Options in the body of POST /v1/configuration. A dry run fails with AGENT_REFUSES if the agents reject the change;
+ * otherwise the response contains their `warnings`.
  */
 export interface ChangeOptions {
-  /** Check only. @default false */
+  /** Whether to validate the change without applying it. @default false */
   readonly dryRun?: boolean;
-  /** A dry run does not ask the agents. @default false */
+  /** Whether a dry run skips validation by the agents. @default false */
   readonly force?: boolean;
 }
 
-/** Something that was changed or done to a machine, as every member remembers it. */
+/** The record of a configuration change or an action on a node, replicated to all nodes. */
 export interface AuditRecord {
   readonly action: string;
   readonly who: string;
-  /** Command of a person, or the reason that was given. */
+  /** The operator's command, or the reason that was given. */
   readonly reason: string;
   /** Epoch milliseconds. */
   readonly atMs: number;
-  /** Member through which it was asked for. Absent: the cluster did it, or it was written by version 0.1.0. */
+  /** The node that received the request; absent if the cluster acted itself or version 0.1.0 wrote it. */
   readonly host?: string;
-  /** One line for each value that differs. */
+  /** One line for each changed value. */
   readonly difference?: readonly string[];
 }
 
-/** A request that reaches the node core, and who asked for it. */
+/** A request to the node core, with its author. */
 export type ApiRequest = ApiQuestion & { readonly by?: Author };
 
-/** `change` is a ConfigurationChange of @holdfast/model as JSON. */
+/** The kinds of API request. A `change` is a ConfigurationChange of @holdfast/model as JSON. */
 type ApiQuestion =
   | PageTokenChange
   | SiteTicketChange
   | ClaimRequest
   /**
-   * The newest status that the member knows; `ofLeader`: as the leader has it now, for who acts on what has just been done.
-   * A leader of version 0.2.0 refuses that. `ofSelf`: for who asks about the services of this machine alone; they are known
-   * also while a leader is elected. Never sent to another member.
+   * Returns the latest status known to the node. `ofLeader` fetches the leader's current status, for clients that must
+   * see their own changes; a leader of version 0.2.0 rejects it. `ofSelf` is for clients that need only the local
+   * resources, which are known even during an election; it is never sent to another node.
    */
   | { readonly kind: 'status'; readonly ofLeader?: true; readonly ofSelf?: true }
   | { readonly kind: 'configuration' }
   | { readonly kind: 'change'; readonly change: unknown; readonly dryRun?: boolean; readonly origin: string }
   /**
-   * One part of a change that is too large for one request or log entry: some of its operations. Parts are sent in
-   * order, each once the one before was answered; sent again, a part counts once. `changeStaged` applies them together.
+   * Uploads some operations of a change that is too large for one request or log entry. Parts are sent in order, each
+   * after the previous response, and are idempotent. `changeStaged` applies them atomically.
    */
   | {
       readonly kind: 'stage';
-      /** Chosen by the client, never used before. */
+      /** A unique id chosen by the client. */
       readonly id: string;
-      /** From 0. */
+      /** The zero-based part number. */
       readonly part: number;
       readonly operations: readonly unknown[];
     }
@@ -69,11 +69,11 @@ type ApiQuestion =
       readonly resource?: string;
       readonly node?: string;
       readonly operation?: string;
-      /** Also looks anew whether it runs where it is stopped as far as anybody knows. Leaders before 0.4.0 do not. */
+      /** Whether to also reprobe where the resource is believed stopped. Leaders before 0.4.0 ignore this. */
       readonly refresh?: boolean;
       readonly origin: string;
     }
-  /** A copy on that node has failed, whatever its monitors say: it is recovered. To another node from level 4 on. */
+  /** Marks an instance as failed so that it is recovered. Naming another node requires feature level 4. */
   | { readonly kind: 'fail'; readonly resource: string; readonly node: string; readonly origin: string }
   | {
       readonly kind: 'fence';
@@ -81,16 +81,16 @@ type ApiQuestion =
       readonly action: 'off' | 'reboot';
       readonly origin: string;
     }
-  /** A named operator states that the node is powered off (rule 8); recorded with the name and the reason. */
+  /** An operator's confirmation that the node is powered off (rule 8), recorded with name and reason. */
   | {
       readonly kind: 'confirmFenced';
       readonly node: string;
-      /** The life that is meant: filled in by the member that is asked, from what it knows then. */
+      /** The target's incarnation, filled in by the receiving node from its state at that time. */
       readonly incarnation?: number;
       readonly operator: string;
       readonly reason: string;
     }
-  /** Admits new members for a limited time; the answer holds what the join token needs. */
+  /** Creates a time-limited invitation for new nodes. The response has the data for the join token. */
   | {
       readonly kind: 'token';
       readonly ticketPeerId: string;
@@ -98,7 +98,7 @@ type ApiQuestion =
       readonly voter: boolean;
       readonly witness: boolean;
       readonly validMs: number;
-      /** So many machines may join with it. Absent: one. */
+      /** Number of nodes that may join with this invitation. Default: one. */
       readonly machines?: number;
       readonly origin: string;
     }
@@ -110,17 +110,17 @@ type ApiQuestion =
       readonly addresses: readonly string[];
       readonly origin: string;
     }
-  /** Sent by a joiner over the join protocol: exchanges its invitation for membership. */
+  /** Redeems an invitation for membership. Sent by a joiner over the join protocol. */
   | {
       readonly kind: 'join';
       readonly ticketPeerId: string;
       readonly peerId: string;
       readonly name: string;
       readonly addresses: readonly string[];
-      /** Newest feature level that the machine speaks. @default not compared */
+      /** The highest feature level that the joiner supports. @default not checked */
       readonly featureLevel?: number;
     }
-  /** This member leaves: resources move away first, then the daemon ends. */
+  /** Makes this node leave: its resources move away, then the daemon exits. */
   | { readonly kind: 'leave'; readonly timeoutMs: number }
   | { readonly kind: 'stopAll'; readonly origin: string }
   | {
@@ -128,54 +128,54 @@ type ApiQuestion =
       readonly node: string;
       readonly name: string;
       readonly value: string | null;
-      /** With `reboot`, `value++` and `value+=N` count on from the present value. */
+      /** The attribute's lifetime. With `reboot`, `value++` and `value+=N` increment the current value. */
       readonly lifetime: 'forever' | 'reboot';
       /**
-       * Of `reboot` only: from now on a change of it counts for placement once the name has kept still for so long on all
-       * members. Milliseconds; absent: as it is.
+       * For `reboot` only: a change affects placement only after the attribute has been stable on all nodes for this
+       * long. Milliseconds; if absent, the current dampening is kept.
        */
       readonly dampenMs?: number;
       readonly origin: string;
     }
-  /** `change` as in a change; without it only the present is told. */
+  /** Previews the effect of `change`. Without one, only the current state is returned. */
   | { readonly kind: 'preview'; readonly change?: unknown }
   | { readonly kind: 'explain'; readonly resource?: string }
   | { readonly kind: 'transition'; readonly id?: string };
 
 /**
- * One member asks the leader from which log index on its own state answers a read that is asked now (S4). So a read
- * costs the leader a number, however large the configuration is.
+ * Requests from the leader the log index that a node must apply before serving a linearizable read (ReadIndex, S4). The
+ * leader thus sends only a number, however large the configuration is.
  */
 export interface ReadIndexRequest {
   readonly kind: 'readIndex';
 }
 
-/** Answer of the leader to a ReadIndexRequest. */
+/** The leader's response to a ReadIndexRequest. */
 export interface ReadIndexAnswer {
   readonly index: number;
 }
 
-/** Value of POST /v1/preview: inputs of the policy engine, from which `planOf` of @holdfast/simulate tells a plan. */
+/** Response of POST /v1/preview: the policy engine inputs for `planOf` in @holdfast/simulate. */
 export interface PreviewAnswer {
   readonly now: ClusterInformation;
-  /** Differences after the change; null without one. */
+  /** The parts of the input that the change alters; null if no change was given. */
   readonly after: {
     readonly configuration: Partial<ClusterInformation['configuration']>;
     readonly status?: ClusterInformation['status'];
   } | null;
 }
 
-/** Value of POST /v1/remove-member. `leaving`: its resources move away; ask again until it is `removed`. */
+/** Response of POST /v1/remove-member. While `leaving`, resources are moving; repeat until `removed`. */
 export interface RemoveMemberAnswer {
   readonly state: 'leaving' | 'removed';
 }
 
-/** Answer to an ApiRequest. */
+/** The response to an ApiRequest. */
 export type ApiResponse =
   | { readonly ok: true; readonly value: unknown }
   | { readonly ok: false; readonly error: ApiError };
 
-/** A catalogue error with its texts filled in. */
+/** A catalogue error with its message templates filled in. */
 export interface ApiError {
   readonly code: ErrorCode;
   readonly message: string;

@@ -11,24 +11,24 @@ export interface JoinByTokenRequest {
   readonly token: string;
 }
 
-/** Body of POST /v1/token. Defaults: a voter that hosts resources, 3,600,000 ms. */
+/** Body of POST /v1/token. Defaults: a voter that runs resources, valid for 3,600,000 ms. */
 export interface TokenRequest {
-  /** Only a machine of this name may use the token. */
+  /** If set, only a node with this name may use the token. */
   readonly name?: string;
   readonly voter?: boolean;
   readonly witness?: boolean;
   readonly validMs?: number;
-  /** So many machines may join with it. @default 1; members of version 0.2.0 let in one whatever it says. */
+  /** Number of nodes that may join with the token. Version 0.2.0 always admits one. @default 1 */
   readonly machines?: number;
   readonly origin: string;
 }
 
-/** Most that a token may be asked for: machines that join with it, and minutes that it is valid (a week). */
+/** Limits of a join token: the number of nodes that may use it, and its validity in minutes (one week). */
 export const TOKEN_LIMITS = { machines: 1000, minutes: 7 * 24 * 60 } as const;
 
-/** Value of POST /v1/token. */
+/** Response of POST /v1/token. */
 export interface TokenAnswer {
-  /** One word to paste after `holdfast cluster join`. */
+  /** The argument for `holdfast cluster join`. */
   readonly token: string;
   /** Epoch milliseconds. */
   readonly expiresAtMs: number;
@@ -36,73 +36,71 @@ export interface TokenAnswer {
 
 /** Body of POST /v1/recover. */
 export interface RecoverRequest {
-  /** The member that goes on; the one that is asked. */
+  /** The node that continues alone; must be the one that receives the request. */
   readonly survivor: string;
-  /** Person who decides this, and the reason: kept in the audit record (S11). */
+  /** The operator who decided this, stored with `reason` in the audit record (S11). */
   readonly operator: string;
   readonly reason: string;
 }
 
-/** Value of GET /v1/daemon: facts of one daemon that need no cluster. */
+/** Response of GET /v1/daemon: the state of one daemon, available even without a cluster. */
 export interface DaemonReport {
   readonly name: string;
   readonly version: string;
   readonly pid: number;
   readonly peerId: string;
-  /** `waiting` belongs to no cluster yet; `starting` does, and waits for an address; `stopping` leaves or ends. */
+  /** `waiting`: not in a cluster. `starting`: in one, awaiting an address. `stopping`: leaving or exiting. */
   readonly state: 'waiting' | 'starting' | 'member' | 'stopping';
   readonly clusterName: string | null;
   readonly clusterUuid: string | null;
   readonly startedAtMs: number;
   readonly addresses: readonly string[];
-  /** Folder of the commands that agents call, open to root. Absent: the daemon has an older version. */
+  /** Directory of the helper commands that agents call, accessible to root. Absent in older versions. */
   readonly commands?: string;
-  /** True when POST /v1/development is open. */
+  /** Whether POST /v1/development is enabled. */
   readonly development: boolean;
-  /** All members, itself included. Absent: it belongs to no cluster, or has an older version. */
+  /** Connectivity to all nodes, including this one. Absent outside a cluster and in older versions. */
   readonly reach?: readonly MemberReach[];
 }
 
-/** A member as another one reaches it. */
+/** The addresses of a node and the state of the reporting daemon's links to it. */
 export interface MemberReach {
   readonly name: string;
   /** `host:port` by link number. */
   readonly addresses: readonly string[];
-  /** Links that are up, by their number; none for the member itself. */
+  /** Whether each link is up, by link number; empty for the reporting node itself. */
   readonly connected: readonly boolean[];
 }
 
 /** Body of POST /v1/agents: names like `ocf:heartbeat:IPaddr2` or `systemd:nginx`. */
 export interface AgentsRequest {
   readonly agents: readonly string[];
-  /** Also say what they are, asking other members for those that this machine does not have. @default false */
+  /** Whether to return metadata too, querying other nodes for agents missing here. @default false */
   readonly describe?: boolean;
 }
 
-/** Value of POST /v1/agents: those that are not installed on the machine that answers. */
+/** Response of POST /v1/agents: the requested agents that are not installed on the responding host. */
 export interface AgentsReport {
   readonly node: string;
   readonly missing: readonly string[];
-  /** Only if asked for: agents of classes with metadata (`ocf`, `stonith`) that a member has. */
+  /** With `describe`: the `ocf` and `stonith` agents that are installed on any node. */
   readonly descriptions?: readonly AgentDescription[];
-  /** Only if asked for and some are missing: names of the agents of this machine, for who mistyped one. */
+  /** With `describe`, if agents are missing: all agents on this host, for suggesting corrections. */
   readonly installed?: readonly string[];
-  /** Only if asked for: members that have not answered, so that nobody knows what they have installed. */
+  /** With `describe`: the nodes that did not respond, whose installed agents are therefore unknown. */
   readonly unheard?: readonly string[];
 }
 
 /** Metadata of an installed agent. */
 export interface AgentDescription {
   readonly agent: string;
-  /** Its metadata as XML (OCF resource agent API); null when it prints none. */
+  /** The metadata as XML (OCF resource agent API); null if the agent prints none. */
   readonly metadata: string | null;
-  /** Parameters and actions that its program reads, whether the metadata names them or not. */
+  /** The parameters and actions that the agent's code uses, whether or not its metadata lists them. */
   readonly reads: readonly string[];
 }
 
-/**
- * Name of the transport's request protocol over which members ask each other for agents: AgentsRequest, AgentsReport.
- */
+/** The request protocol for querying another node's agents: AgentsRequest, AgentsReport. */
 export const AGENTS_PROTOCOL = '/holdfast/agents/1';
 
 /** Body of POST /v1/alert-test. */
@@ -111,60 +109,60 @@ export interface AlertTestRequest {
   readonly alert?: string;
 }
 
-/** One recipient that was told that this is a test. */
+/** The result of sending a test alert to one recipient. */
 export interface AlertTest {
   readonly alert: string;
-  /** Of an address in the web only its server: the rest may be a secret. Null: the alert has no recipients. */
+  /** The recipient; for a URL only its server, as the rest may be secret. Null if the alert has none. */
   readonly recipient: string | null;
-  /** Why it did not get through; null: it did. */
+  /** The reason that delivery failed; null on success. */
   readonly problem: string | null;
   readonly tookMs: number;
 }
 
-/** Body of POST /v1/machines: the agents that every machine should have. */
+/** Body of POST /v1/machines: the agents that every host should have. */
 export interface MachinesRequest {
   readonly agents: readonly string[];
 }
 
-/** Value of POST /v1/machines: facts of the machines themselves, which no log and no status has. */
+/** Response of POST /v1/machines: host information that is in neither the log nor the status. */
 export interface MachinesReport {
-  /** In order of their names; the one that was asked is among them. */
+  /** Sorted by name, including the responding node. */
   readonly machines: readonly MachineReport[];
-  /** Members that have not answered: out of reach, or of version 0.2.0 and before. */
+  /** Nodes that did not respond, because they are unreachable or run version 0.2.0 or earlier. */
   readonly unheard: readonly string[];
 }
 
-/** Facts that one machine tells about itself. */
+/** Information that a node reports about its host. */
 export interface MachineFacts {
   readonly node: string;
-  /** Of its daemon. */
+  /** The version of the node's daemon. */
   readonly version: string;
-  /** Epoch milliseconds by its clock. */
+  /** The host's wall clock in epoch milliseconds. */
   readonly wallMs: number;
-  /** Those of the asked agents that it does not have. */
+  /** The requested agents that are not installed on the host. */
   readonly missing: readonly string[];
-  /** Its watchdog device by the local configuration, and whether there is one; null: none is named. */
+  /** The locally configured watchdog device and whether it exists; null if none is configured. */
   readonly watchdog: { readonly device: string; readonly present: boolean } | null;
-  /** Program that manages its firewall; null: none that is known. */
+  /** The host's firewall manager; null if no known one is in use. */
   readonly firewall: 'firewalld' | 'ufw' | null;
-  /** `host:port` of its page on the network; absent: it has none, or is of an older version. */
+  /** `host:port` of the node's dashboard; absent if it has none or runs an older version. */
   readonly dashboard?: string;
-  /** Absent: it is of a version before 0.4.0. */
+  /** The node's failure detector timing; absent before version 0.4.0. */
   readonly timing?: MemberTiming;
 }
 
-/** The same as the machine that was asked sees it. */
+/** A node's `MachineFacts`, with its clock offset as measured by the responding node. */
 export interface MachineReport extends MachineFacts {
-  /** So much its clock is ahead of that of the machine that was asked. Milliseconds. */
+  /** How far this host's clock is ahead of the responding node's. Milliseconds. */
   readonly clockAheadMs: number;
-  /** Largest error of that: half the time its answer took. Milliseconds. */
+  /** Maximum error of `clockAheadMs`: half the round-trip time. Milliseconds. */
   readonly clockErrorMs: number;
 }
 
-/** Name of the transport's request protocol over which members ask each other: MachinesRequest, MachineFacts. */
+/** The request protocol for querying another node's host information: MachinesRequest, MachineFacts. */
 export const MACHINE_PROTOCOL = '/holdfast/machine/1';
 
-/** Body of POST /v1/development: names of members whose frames this daemon drops, in both directions. */
+/** Body of POST /v1/development: the nodes whose frames this daemon drops, in both directions. */
 export interface DevelopmentRequest {
   readonly dropPeers: readonly string[];
 }

@@ -1,67 +1,67 @@
-/** Name of the transport's request protocol over which members carry out drills together: DrillMessage. */
+/** The request protocol over which nodes coordinate failover drills: DrillMessage. */
 export const DRILL_PROTOCOL = '/holdfast/drill/1';
 
-/** Trouble that is made: the service is moved, its process is killed, or its machine is reset. */
+/** The fault that a drill injects: moving the resource, killing its process, or resetting its node. */
 export type DrillKind = 'move' | 'kill' | 'node';
 
-/** All of them. */
+/** All drill kinds. */
 export const DRILL_KINDS: readonly DrillKind[] = ['move', 'kill', 'node'];
 
-/** A drill that somebody wants. */
+/** The specification of a failover drill. */
 export interface DrillWish {
   readonly resource: string;
   readonly kind: DrillKind;
   /**
-   * Way to tell that the service answers: `HOST:PORT`, an http or https URL, `command: WORDS` for a shell that is to end
-   * with 0, or `monitor` for the resource's own one.
+   * How to check that the service responds: `HOST:PORT`, an http or https URL, `command: WORDS` for a shell command
+   * that must exit with 0, or `monitor` for the resource's own monitor.
    */
   readonly probe: string;
 }
 
 /** Body of POST /v1/drill. */
 export interface DrillRequest extends DrillWish {
-  /** Time by calendar, such as `first Sun 03:00`, or five fields of cron. Absent: now. */
+  /** A schedule such as `first Sun 03:00`, or five cron fields. If absent, the drill starts now. */
   readonly when?: string;
-  /** Time zone of `when`, such as `Europe/Berlin`. @default that of the member that is asked */
+  /** Time zone of `when`, such as `Europe/Berlin`. @default the receiving node's time zone */
   readonly zone?: string;
   readonly origin: string;
 }
 
-/** Value of POST /v1/drill: a drill that has begun, or one by calendar and its next time (epoch milliseconds). */
+/** Response of POST /v1/drill: the drill that was started or scheduled. */
 export type DrillAnswer =
   | { readonly id: string; readonly runner: string; readonly forecast: readonly string[] }
   | { readonly planned: PlannedDrill };
 
-/** A drill by calendar. */
+/** A scheduled drill. */
 export interface PlannedDrill extends DrillWish {
-  /** By which it is deleted: `RESOURCE-KIND`. */
+  /** The name by which the schedule is deleted: `RESOURCE-KIND`. */
   readonly name: string;
   readonly when: string;
   readonly zone: string;
-  /** Person who asked for it. */
+  /** The user who scheduled the drill. */
   readonly by: string;
-  /** Epoch milliseconds. */
+  /** Time of the next run in epoch milliseconds. */
   readonly nextMs: number;
 }
 
-/** A drill under way. */
+/** A drill in progress. */
 export interface RunningDrill extends DrillWish {
   readonly id: string;
   readonly by: string;
-  /** The member that carries it out. */
+  /** The node that runs the drill. */
   readonly runner: string;
   readonly beganAtMs: number;
-  /** Its present step, in words. */
+  /** A description of the current step. */
   readonly phase: string;
 }
 
-/** Value of GET /v1/drills. */
+/** Response of GET /v1/drills. */
 export interface DrillsReport {
   readonly running: RunningDrill | null;
   readonly planned: readonly PlannedDrill[];
 }
 
-/** Record of a drill that has ended. */
+/** The report of a finished drill. */
 export interface DrillReport extends DrillWish {
   /** `RESOURCE-KIND-TIME` */
   readonly id: string;
@@ -71,56 +71,56 @@ export interface DrillReport extends DrillWish {
   readonly beganAtMs: number;
   readonly tookMs: number;
   /**
-   * `refused`: nothing was touched; `stopped`: somebody ended it early; `interrupted`: its member was lost, and another
-   * one put everything back; `failed`: what was awaited did not happen.
+   * `refused`: nothing was changed. `stopped`: an operator cancelled it. `interrupted`: its runner was lost and another
+   * node restored the placement. `failed`: the expected result did not occur.
    */
   readonly outcome: 'done' | 'refused' | 'stopped' | 'interrupted' | 'failed';
-  /** Why, unless it is done. */
+  /** The reason for any outcome other than `done`. */
   readonly reason?: string;
-  /** Sentences that the policy engine said before. */
+  /** The policy engine's forecast from before the drill, as sentences. */
   readonly forecast: readonly string[];
-  /** Times without an answer, and what was going on. Milliseconds; exact to 100. */
+  /** Outages seen by the probe, and the phase of each. Milliseconds, accurate to 100. */
   readonly silences: readonly { readonly during: 'drill' | 'return'; readonly lastedMs: number }[];
-  /** Sentences about what was not as forecast, or is not as it was before. */
+  /** Sentences that describe deviations from the forecast or from the state before the drill. */
   readonly differences: readonly string[];
 }
 
-/** Place that something had before a drill, and is to have again. */
+/** The original placement of a resource, to be restored after a drill. */
 export interface DrillHome {
-  /** A resource as constraints name it: a group, not its members. */
+  /** The resource as constraints name it: a group rather than its members. */
   readonly resource: string;
   readonly node: string;
-  /** The promoted copy is meant. */
+  /** Set if this is the placement of the promoted instance. */
   readonly promoted?: true;
 }
 
-/** A drill under way, as the configuration has it: all that another member needs to put everything back. */
+/** A running drill as stored in the configuration, with all that another node needs to undo it. */
 export interface DrillRecord extends DrillWish {
   readonly id: string;
   readonly by: DrillAuthor;
   readonly runner: string;
   readonly beganAtMs: number;
   readonly forecast: readonly string[];
-  /** Node on which the service is disturbed. */
+  /** The node on which the fault is injected. */
   readonly source: string;
-  /** The first is that of the service itself. */
+  /** The placements to restore; the first is that of the drilled resource. */
   readonly homes: readonly DrillHome[];
-  /** Nodes to which the service is forecast to go; none: it stays. */
+  /** The nodes to which the resource is forecast to move; empty if it stays. */
   readonly targets: readonly string[];
 }
 
-/** Message of one member to another. Answers are an ApiResponse as JSON. */
+/** A drill request between nodes. The response is an ApiResponse as JSON. */
 export type DrillMessage =
   | { readonly kind: 'begin'; readonly record: DrillRecord }
-  /** Asks whether it carries out this drill, and how far that is: a text, or null. */
+  /** Queries a drill's current step. The response is null if the receiver is not running that drill. */
   | { readonly kind: 'phase'; readonly id: string }
   | { readonly kind: 'stop'; readonly id: string }
-  /** Runs the resource's monitor once, if it is active here. True if it is healthy and, with `promoted`, promoted. */
+  /** Runs the resource's monitor once if it is active. Returns whether it is healthy (and `promoted`). */
   | { readonly kind: 'monitor'; readonly resource: string; readonly promoted?: true }
-  /** Kills the processes of a resource, as a crash would; answers how many. `only`: they are counted. */
+  /** Kills a resource's processes to simulate a crash, and returns their number. `only` just counts them. */
   | { readonly kind: 'kill'; readonly resource: string; readonly only?: 'count' };
 
-/** For the audit record: as Author. */
+/** The author of a drill, for the audit record; the same fields as `Author`. */
 export interface DrillAuthor {
   readonly user: string;
   readonly host: string;

@@ -1,17 +1,17 @@
 import { HoldfastError } from '@holdfast/model';
 import { MAX_FRAME_BYTES } from './peer/envelope-codec.ts';
 
-/** Bytes of the length in front of each frame. */
+/** Size of the length prefix of each frame, in bytes. */
 export const FRAME_HEADER_BYTES = 4;
 
-/** The header of a frame: its payload's length as 32 bits, big endian. */
+/** Returns a frame header: the payload length as a 32-bit big-endian integer. */
 export function frameHeader(payloadBytes: number): Uint8Array {
   const header = new Uint8Array(FRAME_HEADER_BYTES);
   new DataView(header.buffer).setUint32(0, payloadBytes);
   return header;
 }
 
-/** One frame in one piece. @throws HoldfastError FRAME_TOO_LARGE */
+/** Encodes a frame into a single buffer. @throws HoldfastError FRAME_TOO_LARGE */
 export function encodeFrame(payload: Uint8Array, maxFrameBytes: number = MAX_FRAME_BYTES): Uint8Array {
   checkFrameSize(payload.length, maxFrameBytes);
   const frame = new Uint8Array(FRAME_HEADER_BYTES + payload.length);
@@ -27,38 +27,35 @@ export function checkFrameSize(payloadBytes: number, maxFrameBytes: number): voi
   }
 }
 
-/** The refusal of bytes that are no frames or frames that say nothing known. */
+/** Creates the error for bytes that are not a valid frame or do not contain a known message. */
 export function frameMalformed(problem: string): HoldfastError {
   return new HoldfastError('FRAME_MALFORMED', { problem });
 }
 
 /**
- * Cuts a stream of bytes into frames, whatever the pieces it comes in. It holds at most one incomplete
- * frame, and only
- * bytes that really came: a length alone reserves nothing.
+ * Splits a byte stream into frames, however it is chunked. It buffers at most one incomplete frame, and only the bytes
+ * actually received: a length prefix alone allocates nothing.
  */
 export class FrameDecoder {
   readonly #maxFrameBytes: number;
   #pieces: Uint8Array[] = [];
   #held = 0;
-  /** Payload length of the frame under way; undefined while its header is not complete. */
+  /** Payload length of the current frame; undefined while its header is incomplete. */
   #length: number | undefined;
 
   constructor(maxFrameBytes: number = MAX_FRAME_BYTES) {
     this.#maxFrameBytes = maxFrameBytes;
   }
 
-  /** Bytes kept of an incomplete frame. */
+  /** The number of buffered bytes of an incomplete frame. */
   get heldBytes(): number {
     return this.#held;
   }
 
   /**
-   * Takes the next bytes and gives the payloads that are complete now, in order. A payload may share
-   * memory with
-   * `bytes`.
+   * Consumes a chunk and returns the payloads that it completes, in order. A payload may share memory with `bytes`.
    *
-   * @throws HoldfastError FRAME_TOO_LARGE; the decoder must not be used after it
+   * @throws HoldfastError FRAME_TOO_LARGE; the decoder must not be used afterwards
    */
   push(bytes: Uint8Array): Uint8Array[] {
     const frames: Uint8Array[] = [];
@@ -84,12 +81,12 @@ export class FrameDecoder {
   #startFrame(header: Uint8Array, frames: Uint8Array[]): void {
     const length = new DataView(header.buffer, header.byteOffset).getUint32(0);
     checkFrameSize(length, this.#maxFrameBytes);
-    // An empty frame has no byte that could complete it later.
+    // An empty frame is emitted now, because no further byte will arrive to complete it.
     if (length === 0) frames.push(new Uint8Array(0));
     else this.#length = length;
   }
 
-  /** Everything held and the last piece, as one array. */
+  /** Concatenates the buffered chunks and `last`, and clears the buffer. */
   #complete(last: Uint8Array): Uint8Array {
     if (this.#held === 0) return last;
     const whole = new Uint8Array(this.#held + last.length);

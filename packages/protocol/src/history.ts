@@ -1,94 +1,94 @@
 import type { ClusterEvent } from './cluster-event.ts';
 
 /**
- * Name of the transport's request protocol over which members keep and ask for each other's history: HistoryMessage.
- * An answer is text: to `events` journal lines as they are stored, to `input` that as base64, to `version` the JSON of a
- * base and its changes, to `support` that of MemberFacts; nothing where the member does not have it.
+ * The request protocol over which nodes replicate and query history: HistoryMessage. Responses are strings: raw journal
+ * lines for `events`, base64 for `input`, the JSON of a base and its changes for `version`, and the JSON of MemberFacts
+ * for `support`. The response is empty if the node does not have the data.
  */
 export const HISTORY_PROTOCOL = '/holdfast/history/1';
 
-/** One event as members keep it. */
+/** An event as stored in the history. */
 export interface HistoryEvent extends ClusterEvent {
-  /** The same on every member. */
+  /** The event's id, which is the same on every node. */
   readonly id: string;
-  /** The member that told it. */
+  /** The node that logged the event. */
   readonly from: string;
 }
 
-/** Part of the history that is wanted. */
+/** A filter for history events. */
 export interface HistoryQuery {
-  /** Epoch milliseconds, both included. */
+  /** Start of the time range in epoch milliseconds; both ends are inclusive. */
   readonly sinceMs: number;
   readonly untilMs: number;
-  /** Only events in which one of these texts is. @default all */
+  /** Selects only the events that contain one of these strings. @default all events */
   readonly words?: readonly string[];
 }
 
-/** Value of POST /v1/history. */
+/** Response of POST /v1/history. */
 export interface HistoryReport {
   /** Oldest first. */
   readonly events: readonly HistoryEvent[];
-  /** Members that have answered. */
+  /** The nodes that responded. */
   readonly heard: readonly string[];
-  /** Members that did not, or were not asked because they are off or gone. */
+  /** The nodes that did not respond, or were not queried because they are offline or gone. */
   readonly unheard: readonly string[];
-  /** Those of them whose events others have copies of. Absent: told by a member of an older version. */
+  /** The `unheard` nodes whose events are replicated on other nodes. Absent in older versions. */
   readonly copied?: readonly string[];
-  /** Older events are left out: there are more than one answer takes. */
+  /** Whether older events were omitted because the response reached its size limit. */
   readonly isCut: boolean;
 }
 
-/** Body of POST /v1/history/version, and its answer: what it takes to put a version together. */
+/** Body of POST /v1/history/version: the configuration version to reconstruct. */
 export interface VersionRequest {
   readonly version: number;
 }
 
-/** Value of POST /v1/history/version. */
+/** Response of POST /v1/history/version. */
 export interface VersionReport {
   /** JSON of a RevisionedConfiguration. */
   readonly base: unknown;
-  /** ConfigurationChanges as JSON, to be applied to it in order. */
+  /** ConfigurationChanges as JSON, to be applied to `base` in order. */
   readonly changes: readonly unknown[];
 }
 
-/** Message of one member to another. */
+/** A history request between nodes. */
 export type HistoryMessage =
-  /** Journal lines to be kept, whose receiver may outlive the sender. */
+  /** Replicates journal lines to the receiver, so that they survive the loss of the sender. */
   | { readonly kind: 'keep'; readonly lines: string }
-  /** The input of a transition, packed, as base64. */
+  /** Replicates the input of a transition, compressed and base64-encoded. */
   | { readonly kind: 'keepInput'; readonly transition: string; readonly packed: string }
   | ({ readonly kind: 'events' } & HistoryQuery)
   | { readonly kind: 'input'; readonly transition: string }
   | { readonly kind: 'version'; readonly version: number }
-  /** Facts and log of a machine, for a supporter: MemberFacts. */
+  /** Requests a node's diagnostics and log for a support bundle: MemberFacts. */
   | {
       readonly kind: 'support';
       readonly sinceMs: number;
       readonly untilMs: number;
-      /** Most characters of the log that are wanted. @default 4 Mi, which is also the most that there are */
+      /** Maximum number of log characters to return. @default 4 Mi, which is also the upper limit */
       readonly logChars?: number;
     };
 
-/** One machine as `holdfast report` shows it. */
+/** One node's diagnostics, as shown by `holdfast report`. */
 export interface MemberFacts {
   readonly name: string;
-  /** Of Holdfast. */
+  /** The Holdfast version. */
   readonly version: string;
-  /** Of Node.js and of the operating system, memory, load, and the like. */
+  /** Host details: Node.js and operating system versions, memory, load and similar. */
   readonly machine: Readonly<Record<string, string | number>>;
-  /** The daemon's log of the time asked for, without the values of secrets; the newest part of a long one. */
+  /** The daemon's log for the requested period, with secrets redacted; only the tail if it is too long. */
   readonly log: string;
-  /** Why there is no log, or not all of it; null: it is whole. */
+  /** The reason that the log is missing or incomplete; null if it is complete. */
   readonly logProblem: string | null;
 }
 
-/** Body of POST /v1/support: the time whose logs are wanted. */
+/** Body of POST /v1/support: the period for which logs are collected. */
 export interface SupportRequest {
   readonly sinceMs: number;
   readonly untilMs: number;
 }
 
-/** Value of POST /v1/support, by member; null: it gave no answer. */
+/** Response of POST /v1/support, by node; null for a node that did not respond. */
 export interface SupportReport {
   readonly members: Readonly<Record<string, MemberFacts | null>>;
 }

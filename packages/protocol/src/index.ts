@@ -1,4 +1,4 @@
-/** @holdfast/protocol: what crosses a process boundary. See README.md. */
+/** @holdfast/protocol: peer messages, control API types and their encodings. See README.md. */
 
 export { errorResponse, httpStatus } from './api-error.ts';
 export type * from './author.ts';

@@ -2,31 +2,31 @@ import { HoldfastError } from '@holdfast/model';
 import type { MemberTiming } from './member-timing.ts';
 import type { MemberContact } from './membership-answers.ts';
 
-/** Content of the one pasted line that machines join with. */
+/** The decoded content of a join token. */
 export interface JoinToken {
   readonly clusterUuid: string;
   readonly clusterName: string;
   readonly members: readonly MemberContact[];
-  /** The ticket's private key as the transport writes it. Whoever has it may join. */
+  /** The invitation's private key, in the transport's encoding. Anyone who has it can join. */
   readonly ticketKey: string;
   /** Epoch milliseconds. */
   readonly expiresAtMs: number;
-  /** Timing of the members. Absent: the default, or that of a version before 0.4.0. */
+  /** The cluster's failure detector timing. Absent if it is the default, and before version 0.4.0. */
   readonly timing?: MemberTiming;
 }
 
-/** First part of a token: its form. */
+/** The prefix of a join token, which identifies its format. */
 export const TOKEN_PREFIX = 'hf1';
-/** A token of 9 members with 2 links each has about 2,500 characters. */
+/** Maximum token length. A token for 9 nodes with 2 links each has about 2,500 characters. */
 const LENGTH_LIMIT = 20_000;
 
-/** Parts of a token that are text: base64url of JSON, and its checksum. */
+/** The encoded parts of a join token: the base64url JSON body and its checksum. */
 export interface TokenParts {
   readonly body: string;
   readonly checksum: string;
 }
 
-/** Takes a token apart, `hf1.BODY.CHECKSUM`. @throws HoldfastError TOKEN_INVALID */
+/** Splits a token of the form `hf1.BODY.CHECKSUM`. @throws HoldfastError TOKEN_INVALID */
 export function splitJoinToken(text: string): TokenParts {
   const trimmed = text.trim();
   if (trimmed.length > LENGTH_LIMIT) throw invalidToken('it is too long');
@@ -36,7 +36,7 @@ export function splitJoinToken(text: string): TokenParts {
   return { body, checksum: [checksum, ...rest].join('.') };
 }
 
-/** Reads the content of a token; its checksum and its time are the caller's. @throws HoldfastError TOKEN_INVALID */
+/** Decodes a token body without checking its checksum or expiry. @throws HoldfastError TOKEN_INVALID */
 export function readTokenBody(body: string): JoinToken {
   let value: unknown;
   try {
@@ -50,7 +50,7 @@ export function readTokenBody(body: string): JoinToken {
   return value;
 }
 
-/** The error for a token that cannot be used. */
+/** Creates the error for an unusable join token. */
 export function invalidToken(problem: string): HoldfastError {
   return new HoldfastError('TOKEN_INVALID', { problem });
 }
@@ -69,7 +69,7 @@ function isJoinToken(value: unknown): value is JoinToken {
   );
 }
 
-/** True for a well-formed member contact of a peer or token. */
+/** Returns whether a value from a peer or a token is a well-formed `MemberContact`. */
 export function isContact(value: unknown): value is MemberContact {
   if (typeof value !== 'object' || value === null) return false;
   const contact = value as Partial<MemberContact>;

@@ -1,6 +1,6 @@
 /**
- * Times by which members judge each other, so that all must have the same: one that waits for longer than the others
- * believes that it may act while they take it for lost. Milliseconds.
+ * Failure detector timing, which must be the same on all nodes. A node with a longer timeout would believe that it may
+ * still act after the others have declared it lost. Milliseconds.
  */
 export interface MemberTiming {
   readonly heartbeatIntervalMs: number;

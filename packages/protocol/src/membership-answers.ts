@@ -1,29 +1,29 @@
-/** A member as another machine reaches it. */
+/** The identity and addresses needed to connect to a node. */
 export interface MemberContact {
   readonly name: string;
   readonly peerId: string;
-  /** One `host:port` per link, index = link number. */
+  /** One `host:port` per link, indexed by link number. */
   readonly addresses: readonly string[];
 }
 
-/** Value of the leader's answer to a `token` request: what a join token has to hold beside the invitation's key. */
+/** The leader's response to a `token` request: the content of the join token, except for the key. */
 export interface TokenGrant {
   readonly clusterUuid: string;
   readonly clusterName: string;
   readonly members: readonly MemberContact[];
-  /** Epoch milliseconds after which the invitation is refused. */
+  /** Time at which the invitation expires, in epoch milliseconds. */
   readonly expiresAtMs: number;
 }
 
-/** Value of the leader's answer to a `join` request: what the new member writes to its store before it starts. */
+/** The leader's response to a `join` request, which the new node stores before it starts. */
 export interface JoinGrant {
   readonly clusterUuid: string;
   readonly clusterName: string;
-  /** Every member including the new one. */
+  /** All nodes, including the new one. */
   readonly members: readonly MemberContact[];
 }
 
-/** Name of the transport's request protocol over which a joiner sends its `join` request as JSON. */
+/** The request protocol over which a joiner sends its `join` request as JSON. */
 export const JOIN_PROTOCOL = '/holdfast/join/1';
 
 /** Body of a request of the join protocol. */
@@ -31,16 +31,17 @@ export interface JoinRequest {
   readonly peerId: string;
   readonly name: string;
   readonly addresses: readonly string[];
-  /** Newest feature level that the machine speaks. Version 0.3.0 and before do not say it, and speak 2 at most. */
+  /** The joiner's highest feature level. Versions up to 0.3.0 omit it and support at most level 2. */
   readonly featureLevel?: number;
 }
 
-/** Name of the request protocol over which a daemon asks what its own identity is to a member. The body is empty. */
+/** The request protocol over which a daemon queries the status of its own identity. The body is empty. */
 export const STANDING_PROTOCOL = '/holdfast/standing/1';
 
 /**
- * The answer: a member, with the time since anything was heard of it (null: it has no link), or one of the past, with
- * who took it off the list, if a person did. Version 0.6.0 and before neither say nor read that.
+ * A peer's view of the requester's identity: a current node, with the time since it was last seen (null if it has no
+ * link), or a former node, with the operator who removed it, if any. Versions up to 0.6.0 neither send nor read
+ * `removal`.
  */
 export type IdentityStanding =
   | { readonly kind: 'member'; readonly silentMs: number | null }

@@ -1,23 +1,23 @@
 import type { Author } from './author.ts';
 
-/** Leave for one person to use the page over the network, as the cluster keeps it: without the token itself. */
+/** A dashboard access token as the cluster stores it: only the hash of the secret is kept. */
 export interface PageToken {
-  /** Names it for `revoke`. */
+  /** The id by which the token is revoked. */
   readonly id: string;
-  /** Whom it is for; the access rules of the configuration know the person by that name. */
+  /** The token's user, by which the ACLs in the configuration refer to them. */
   readonly name: string;
-  /** `operator`, `viewer`, or roles of the configuration; empty: those that it gives this name (`acl_target`). */
+  /** `operator`, `viewer` or configured ACL roles. If empty, the roles of the user's `acl_target` apply. */
   readonly roles: readonly string[];
   /** SHA-256 of the token, as base64url. */
   readonly hash: string;
   /** Epoch milliseconds. */
   readonly expiresAtMs: number;
   readonly madeAtMs: number;
-  /** User that made it. */
+  /** The user who created the token. */
   readonly madeBy: string;
 }
 
-/** Roles that every cluster has: one may do everything, the other one see everything. */
+/** The built-in dashboard roles: `operator` has full access and `viewer` is read-only. */
 export const PAGE_ROLES = { operator: 'operator', viewer: 'viewer' } as const;
 
 /** Body of POST /v1/dashboard/tokens. */
@@ -25,11 +25,11 @@ export interface PageTokenRequest {
   readonly name: string;
   readonly roles: readonly string[];
   readonly validMs: number;
-  /** The deed, for the audit record. */
+  /** A description of the request, for the audit record. */
   readonly origin: string;
 }
 
-/** Value of POST /v1/dashboard/tokens: the token is told this once. */
+/** Response of POST /v1/dashboard/tokens. This is the only time that the secret is disclosed. */
 export interface PageTokenAnswer {
   readonly id: string;
   readonly token: string;
@@ -39,30 +39,30 @@ export interface PageTokenAnswer {
 /** A token as `holdfast dashboard token list` shows it. */
 export type PageTokenReport = Omit<PageToken, 'hash'>;
 
-/** Value of GET /v1/dashboard/visitor. */
+/** Response of GET /v1/dashboard/visitor: the authenticated dashboard user. */
 export interface PageVisitor {
   readonly name: string;
   readonly roles: readonly string[];
 }
 
 /**
- * Authority of the cluster that signs the certificates of its pages, so that a browser has to trust one only. Every
- * member keeps it.
+ * The cluster's certificate authority (CA) for dashboards, so that a browser needs to trust only one certificate. It is
+ * stored on every node.
  */
 export interface PageAuthority {
-  /** PEM, as the key. */
+  /** The CA certificate. It and `key` are in PEM format. */
   readonly certificate: string;
   readonly key: string;
-  /** Hosts for which it was made: it may sign for these, their networks and domains alone. */
+  /** The hosts for which the CA was created. It may sign only for these and their networks and domains. */
   readonly names: readonly string[];
-  /** From then on a new one is made: what it signs must not outlive it. Epoch milliseconds. */
+  /** When the CA is replaced, so that its certificates do not outlive it. Epoch milliseconds. */
   readonly signsUntilMs: number;
 }
 
-/** Value of GET /v1/dashboard/authority: what browsers need of it, without the key. */
+/** Response of GET /v1/dashboard/authority: the dashboard CA without its private key. */
 export type PageAuthorityReport = Omit<PageAuthority, 'key'>;
 
-/** Request to the leader: puts a token on the list, or takes it off. From level 3. */
+/** A request to the leader to add or revoke a dashboard token (from feature level 3), or to change the CA. */
 export type PageTokenChange =
   | {
       readonly kind: 'addPageToken';
@@ -71,12 +71,12 @@ export type PageTokenChange =
       readonly by?: Author;
     }
   | { readonly kind: 'revokePageToken'; readonly id: string; readonly origin: string; readonly by?: Author }
-  /** Proposes an authority, and is answered with the one that the cluster has from then on. From level 4. */
+  /** Proposes a dashboard CA. The response is the CA in effect afterwards. Requires feature level 4. */
   | {
       readonly kind: 'pageAuthority';
       readonly authority: PageAuthority;
       readonly origin: string;
       readonly by?: Author;
     }
-  /** Forgets the authority before its time, so that the next page proposes another one. From level 5. */
+  /** Deletes the dashboard CA, so that the next dashboard proposes a new one. Requires feature level 5. */
   | { readonly kind: 'endPageAuthority'; readonly origin: string; readonly by?: Author };

@@ -1,12 +1,12 @@
 import type { TicketChange, TicketLapse } from '@holdfast/model';
 import type { Author } from './author.ts';
 
-/** Request to the leader: changes a ticket of this site (`rsc_ticket`), or with null forgets it. From level 4. */
+/** Asks the leader to change a ticket (`rsc_ticket`), or to delete it with null. Requires feature level 4. */
 export interface SiteTicketChange {
   readonly kind: 'siteTicket';
   readonly id: string;
   readonly change: TicketChange | null;
-  /** The deed, for the audit record. */
+  /** A description of the request, for the audit record. */
   readonly origin: string;
   readonly by?: Author;
 }

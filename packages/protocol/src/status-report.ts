@@ -1,7 +1,7 @@
 import type { TicketReport } from './site-ticket.ts';
 import type { StatusWarning } from './status-warning.ts';
 
-/** Knowledge that a member has of the cluster; every part says how fresh it is. */
+/** The cluster status as known to one node, with an indication of its age. */
 export interface StatusReport {
   readonly cluster: {
     readonly name: string;
@@ -9,7 +9,7 @@ export interface StatusReport {
     /** The last forced recovery (rule 10); absent when there was none. */
     readonly recovery?: RecoveryReport;
   };
-  /** The member that answered. */
+  /** The node that produced this response. */
   readonly answeredBy: string;
   readonly leader: string | null;
   readonly term: number;
@@ -18,12 +18,12 @@ export interface StatusReport {
     readonly total: number;
     readonly present: number;
     readonly needed: number;
-    /** Store of the witness object that decides between two voters (rule 19). Absent: none does. */
+    /** The object store of the witness object that breaks a two-voter tie (rule 19); absent if there is none. */
     readonly object?: string;
   };
   /** Log index this report is based on. */
   readonly appliedIndex: number;
-  /** Milliseconds since the leader's last report; 0 on the leader itself. Null: never heard. */
+  /** Milliseconds since the leader's last report; 0 on the leader, and null if none has been received. */
   readonly ageMs: number | null;
   readonly nodes: readonly NodeReport[];
   readonly resources: readonly ResourceReport[];
@@ -32,7 +32,7 @@ export interface StatusReport {
     readonly unsafe: boolean;
     readonly pending: readonly FenceReport[];
     readonly history: readonly FenceReport[];
-    /** Members that may have to use a device and do not reach it. Absent: none is known. */
+    /** Fence devices that a node may need to use but cannot reach; absent if none are known. */
     readonly unreached?: readonly UnreachedDevice[];
   };
   readonly failures: readonly FailureReport[];
@@ -45,52 +45,50 @@ export interface StatusReport {
     readonly pending: number;
     readonly done: number;
   } | null;
-  /** Sentences an operator has to know: no fencing configured, tie, blocked resources, ... Empty means all is well. */
+  /** Warnings for the operator, such as missing fencing or blocked resources. Empty if all is well. */
   readonly warnings: readonly string[];
   /** The code, level and subjects of each warning. Absent from 0.9.0: read it through `warningsOf`. */
   readonly warningDetails?: readonly StatusWarning[];
-  /** Those of the warnings that are advice: nothing is wrong now. */
+  /** The subset of `warnings` that are only advice and do not indicate a current fault. */
   readonly advice?: readonly string[];
-  /** Forecast of the loss of each member in contact, one at a time. Absent: not computed yet for what is so now. */
+  /** The forecast effect of losing each reachable node; absent until computed for the current state. */
   readonly forecast?: readonly LossForecast[];
 }
 
-/** True if a report says less than another one that is known: gossip comes in any order. */
+/** Returns whether `report` is older than `known`, since gossip can arrive out of order. */
 export function isOutdated(report: StatusReport, known: StatusReport): boolean {
   return report.term < known.term || report.appliedIndex < known.appliedIndex;
 }
 
-/** Forecast of what would be so for good if one member ended now. */
+/** A forecast of the steady state that would result if one node failed now. */
 export interface LossForecast {
   readonly member: string;
-  /** False: the others cannot decide anything, so that nothing is started elsewhere. */
+  /** Whether the other nodes would keep quorum. Without it, no resource is recovered. */
   readonly quorum: boolean;
-  /** False: nobody could prove its end, so that what must not run twice stays blocked. */
+  /** Whether the node could be fenced. If not, its exclusive resources would stay blocked. */
   readonly proof: boolean;
-  /** Services that run now and would not run any more. */
+  /** The running resources that would stay down. */
   readonly stops: readonly LostService[];
-  /**
-   * Members that can be lost now, and not any more while this one is away: the rest would decide nothing. Absent: none.
-   */
+  /** Nodes whose loss is tolerated now, but would cost quorum while this node is down; absent if none. */
   readonly binds?: {
-    /** After it has left by itself. */
+    /** The nodes that become essential if this node leaves cleanly. */
     readonly left: readonly string[];
-    /** After it was fenced. */
+    /** The nodes that become essential if this node is fenced. */
     readonly fenced: readonly string[];
   };
 }
 
-/** True if the loss of that member would matter: it stops something, or everybody. */
+/** Returns whether losing the node would stop a resource or cost quorum. */
 export function isHarmful({ quorum, stops }: LossForecast): boolean {
   return !quorum || stops.length > 0;
 }
 
-/** A resource that would run nowhere, or would have no promoted copy. */
+/** A resource that would not run anywhere, or would have no promoted instance. */
 export interface LostService {
   readonly resource: string;
-  /** It goes on without a promoted copy. */
+  /** Set if the resource keeps running, but without a promoted instance. */
   readonly unpromoted?: true;
-  /** The reasons against each node. */
+  /** The reason, for each node, that the resource cannot run there. */
   readonly reason?: string;
   readonly reasonParts?: ReasonParts;
 }
@@ -113,22 +111,22 @@ export function reasonsByNode(
   return [...groups].map(([why, group]) => ({ nodes: group.map(({ node }) => node), why }));
 }
 
-/** A forced recovery: what a person decided, and what may have been lost by it. */
+/** A forced recovery: the operator's decision and the data that may have been lost. */
 export interface RecoveryReport {
-  /** 1 for the first one. */
+  /** The number of this recovery, starting at 1. */
   readonly epoch: number;
   readonly survivor: string;
   readonly operator: string;
   readonly reason: string;
   /** Epoch milliseconds. */
   readonly atMs: number;
-  /** Log index of the survivor's last entry: acknowledged writes after it are lost. */
+  /** Index of the survivor's last log entry. Acknowledged writes after it were lost. */
   readonly lastIndex: number;
-  /** Members that may come back only wiped, with a new token. */
+  /** The nodes that may rejoin only after being wiped, with a new join token. */
   readonly barred: readonly string[];
 }
 
-/** One member as the leader sees it. */
+/** The leader's view of one node. */
 export interface NodeReport {
   readonly name: string;
   readonly peerId: string;
@@ -136,15 +134,15 @@ export interface NodeReport {
   readonly witness: boolean;
   readonly incarnation: number;
   /**
-   * `pending` has no authority yet (rule 6); `unclean` is lost without proof; `unknown`: the member asked has no
-   * leader and does not hear this one.
+   * `pending`: no authority yet (rule 6). `unclean`: lost and not fenced. `unknown`: the responding node has no leader
+   * and cannot reach this node.
    */
   readonly state: 'online' | 'pending' | 'unclean' | 'fenced' | 'offline' | 'unknown';
   readonly standby: boolean;
-  /** It hosts nothing because an operation with `on-fail=standby` failed there. */
+  /** Whether the node is in standby because an operation with `on-fail=standby` failed on it. */
   readonly standbyOnFail?: boolean;
   readonly maintenance: boolean;
-  /** Since when it is not online; absent while it is. Epoch milliseconds. */
+  /** When the node stopped being online, in epoch milliseconds; absent while it is online. */
   readonly sinceMs?: number;
   readonly links: readonly {
     readonly link: number;
@@ -153,11 +151,11 @@ export interface NodeReport {
   }[];
 }
 
-/** One resource instance: where and how it runs. */
+/** The location and state of a resource. */
 export interface ResourceReport {
   /** Instance id, e.g. `web:0` for clone instances. */
   readonly id: string;
-  /** Ids of the containers from the outermost inward, e.g. [`web-clone`]. */
+  /** Ids of the enclosing resources, outermost first, e.g. [`web-clone`]. */
   readonly parents: readonly string[];
   readonly agent: string;
   readonly role: 'Stopped' | 'Started' | 'Promoted' | 'Unpromoted' | 'Starting' | 'Stopping' | 'Unknown';
@@ -166,20 +164,20 @@ export interface ResourceReport {
   readonly disabled: boolean;
   readonly failed: boolean;
   readonly blocked: boolean;
-  /** In maintenance: neither managed nor watched. */
+  /** Whether the resource is in maintenance, and so neither managed nor monitored. */
   readonly maintenance?: boolean;
-  /** Each copy by itself. Absent: told by a member of an older version. */
+  /** The individual instances; absent in reports from older versions. */
   readonly copies?: readonly CopyReport[];
-  /** Why it is not running or blocked, or what its move waits for while it runs, in words; else null. */
+  /** Why the resource is stopped or blocked, or what its move is waiting for; otherwise null. */
   readonly reason: string | null;
   readonly reasonParts?: ReasonParts;
-  /** Since when it does not run as it should; absent while it does. Epoch milliseconds. */
+  /** Since when the resource has not run as intended, in epoch milliseconds; absent if it does. */
   readonly sinceMs?: number;
-  /** It is not configured any more, and shown until the last copy has stopped. */
+  /** Set for an orphan: a resource that is no longer configured, shown until its last instance stops. */
   readonly removed?: true;
-  /** It runs and is to have a promoted copy, and none is one or becomes one. */
+  /** Set if the resource runs and should have a promoted instance, but none is promoted or promoting. */
   readonly lacksPromoted?: true;
-  /** It runs, but not these instances of a globally-unique clone: no other copy does their work. Absent: none. */
+  /** The instances of a partly running globally-unique clone that are stopped; absent if none. */
   readonly missing?: readonly LostService[];
   /** The resource is stopped as intended, because this ticket is in standby or deliberately not granted here. */
   readonly awaitsTicket?: string;
@@ -190,31 +188,31 @@ export function isStoppedOnPurpose(resource: Pick<ResourceReport, 'disabled' | '
   return resource.disabled || resource.awaitsTicket !== undefined;
 }
 
-/** One copy of a resource on one node. */
+/** One instance of a resource on one node. */
 export interface CopyReport {
-  /** `web`, or `web:1` of a clone. */
+  /** The instance id: `web`, or `web:1` in a clone. */
   readonly id: string;
   readonly node: string;
   readonly role: ResourceReport['role'] | 'Promoting' | 'Demoting' | 'Migrating';
   readonly failed: boolean;
-  /** It works, but its agent warns of a failure to come. */
+  /** Whether the instance works, but its agent reports it as degraded and likely to fail. */
   readonly degraded?: boolean;
-  /** Nobody wants it any more: its resource, or its place in the clone, is not configured now. */
+  /** Whether the instance is an orphan: its resource or clone instance number is no longer configured. */
   readonly removed?: boolean;
-  /** Left alone after a failure, until somebody has looked at it. */
+  /** Whether the instance is blocked after a failure until an operator intervenes. */
   readonly blocked?: boolean;
   readonly unmanaged?: boolean;
 }
 
-/** A fence device that did not answer a member when that tried it. */
+/** A fence device that did not respond to a node's check. */
 export interface UnreachedDevice {
   readonly member: string;
   readonly device: string;
-  /** Words of the fence agent. */
+  /** The fence agent's error message. */
   readonly problem: string;
 }
 
-/** One fencing of one member's life. */
+/** A fencing operation against one incarnation of a node. */
 export interface FenceReport {
   readonly target: string;
   readonly targetIncarnation: number;
@@ -222,9 +220,9 @@ export interface FenceReport {
   readonly device: string | null;
   readonly state: 'pending' | 'done' | 'failed';
   readonly requestedBy: string;
-  /** Why it was asked for. */
+  /** The reason that fencing was requested. */
   readonly reason: string;
-  /** Why it failed, in the words of the device. */
+  /** The device's error message, if fencing failed. */
   readonly error?: string;
   /** Epoch milliseconds. */
   readonly atMs: number;

@@ -1,27 +1,27 @@
-/** Body of POST /v1/witness-store: a store for witness objects, as the options of the cluster name one. */
+/** Body of POST /v1/witness-store: the object store to test, as given in the cluster options. */
 export interface StoreTrialRequest {
   /** Value of option `witness-object`. */
   readonly store: string;
-  /** Absent: requests are not signed. */
+  /** The access key id; if absent, requests are not signed. */
   readonly keyId?: string;
   readonly secret?: string;
 }
 
-/** Answer of the store to one voter. */
+/** The result of one voter's test of the object store. */
 export interface StoreTrial {
   readonly node: string;
-  /** Why it could decide nothing; null: it does all that a tie asks of it. */
+  /** Why the object store cannot serve as a tiebreaker; null if it passed the test. */
   readonly problem: string | null;
   readonly tookMs: number;
 }
 
-/** Value of POST /v1/witness-store. */
+/** Response of POST /v1/witness-store. */
 export interface StoreTrialsReport {
-  /** In order of their names. */
+  /** The results, sorted by node name. */
   readonly trials: readonly StoreTrial[];
-  /** Voters that have not answered: out of reach, or of version 0.8.0 and before. */
+  /** Voters that did not respond, because they are unreachable or run version 0.8.0 or earlier. */
   readonly unheard: readonly string[];
 }
 
-/** Name of the transport's request protocol over which voters are asked: StoreTrialRequest, StoreTrial. */
+/** The request protocol for running the object store test on a voter: StoreTrialRequest, StoreTrial. */
 export const STORE_TRIAL_PROTOCOL = '/holdfast/witness-store/1';

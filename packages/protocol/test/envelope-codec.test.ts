@@ -23,7 +23,7 @@ const bytes = (value: unknown) => new TextEncoder().encode(JSON.stringify(value)
 const frame = (parts: unknown) => bytes({ cluster: CLUSTER, incarnation: 1, life: 'a', parts });
 
 describe('peer envelopes', () => {
-  test('what is encoded is decoded again', () => {
+  test('an envelope survives an encode and decode round trip', () => {
     const envelope: Envelope = {
       cluster: CLUSTER,
       incarnation: 4,
@@ -51,7 +51,7 @@ describe('peer envelopes', () => {
     expect(decodeEnvelope(encodeEnvelope(envelope), CLUSTER)).toEqual(envelope);
   });
 
-  test('frames stay as they are while others are made', () => {
+  test('an encoded frame is not overwritten when later frames are encoded', () => {
     const make = (at: number) => ({ cluster: CLUSTER, incarnation: at + 1, life: 'a', parts: [] });
     const frames = Array.from({ length: 3000 }, (_, at) => encodeEnvelope(make(at)));
     frames.forEach((bytes, at) => {
@@ -59,12 +59,12 @@ describe('peer envelopes', () => {
     });
   });
 
-  test('a frame of another cluster is refused', () => {
+  test('a frame from another cluster is rejected', () => {
     expect(code(() => decodeEnvelope(frame([]), 'other'))).toBe('WRONG_CLUSTER');
     expect(code(() => checkEnvelope({ cluster: CLUSTER }, 'other'))).toBe('WRONG_CLUSTER');
   });
 
-  test('a frame above the limit is refused before it is read, and never made', () => {
+  test('an oversized frame is rejected before it is parsed, and cannot be encoded', () => {
     expect(code(() => decodeEnvelope(new Uint8Array(MAX_FRAME_BYTES + 1), CLUSTER))).toBe('FRAME_TOO_LARGE');
     const parts = [{ kind: 'membership' as const, body: { text: 'x'.repeat(MAX_FRAME_BYTES) } }];
     expect(code(() => encodeEnvelope({ cluster: CLUSTER, incarnation: 1, life: 'a', parts }))).toBe(
@@ -90,7 +90,7 @@ describe('peer envelopes', () => {
     ['not a number', frame([{ kind: 'lease', term: null, incarnation: 3, sentAtMs: 1, quorumOffsetMs: 1 }])],
     ['too many parts', frame(new Array(10_001).fill({ kind: 'leaseAsk', incarnation: 3, sentAtMs: 1 }))],
     ['a half action', frame([{ kind: 'command', token: {}, afterIndex: 0, action: { id: 1 } }])],
-  ])('malformed: %s', (_name, input) => {
+  ])('a malformed frame is rejected: %s', (_name, input) => {
     expect(code(() => decodeEnvelope(input, CLUSTER))).toBe('FRAME_MALFORMED');
   });
 });

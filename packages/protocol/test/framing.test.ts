@@ -5,7 +5,7 @@ import { encodeFrame, FRAME_HEADER_BYTES, FrameDecoder, frameHeader } from '../s
 fc.configureGlobal({ seed: 20_261_226 });
 
 describe('frames', () => {
-  test('come out as they went in, however the bytes are cut', () => {
+  test('are decoded unchanged, however the byte stream is split', () => {
     const payloads = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
     const cuts = fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1 });
     fc.assert(
@@ -25,14 +25,14 @@ describe('frames', () => {
     );
   });
 
-  test('above the limit are refused on both sides, before anything is reserved', () => {
+  test('above the size limit are rejected by encoder and decoder, before any memory is allocated', () => {
     expect(() => encodeFrame(new Uint8Array(11), 10)).toThrow(/11 bytes/);
     const decoder = new FrameDecoder(10);
     expect(() => decoder.push(frameHeader(0xffff_ffff))).toThrow(/4294967295 bytes/);
     expect(decoder.heldBytes).toBe(0);
   });
 
-  test('that are incomplete hold only the bytes that came', () => {
+  test('that are incomplete buffer only the bytes received so far', () => {
     const decoder = new FrameDecoder();
     decoder.push(frameHeader(8_000_000));
     decoder.push(new Uint8Array(5));

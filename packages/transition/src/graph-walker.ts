@@ -4,42 +4,42 @@ import { type InFlightCounts, placeOf, Throttle, type ThrottleLimits } from './t
 import { TransitionLifecycle, type TransitionPhase } from './transition-lifecycle.ts';
 import { isProbe, WaitingLine } from './waiting-line.ts';
 
-/** State of one action of the graph. */
+/** The execution state of an action in the transition graph. */
 export type ActionState = 'waiting' | 'inFlight' | 'done' | 'failed';
 
 interface Entry {
   readonly synapse: Synapse;
-  /** Inputs not complete yet. */
+  /** Number of inputs that have not completed yet. */
   missing: number;
   state: ActionState;
   deadlineMs: number;
-  /** Something that it waited for has failed. */
+  /** Whether this action or one of its predecessors has failed. */
   afterFailure: boolean;
-  /** Place among those that the limit of a member holds back: the lower, the sooner. */
+  /** Priority among the actions throttled by a node's action limit; lower ranks start first. */
   rank: number;
 }
 
-/** A graph and how fast it may be walked. */
+/** A transition graph and the limits on its execution. */
 export interface GraphWalkerOptions {
   readonly graph: ActionGraph;
   readonly limits: ThrottleLimits;
-  /** Shared by graphs that are walked side by side, so that the limits hold for all of them. @default its own */
+  /** Counters shared by concurrent transitions, so that the limits apply to their sum. @default not shared */
   readonly counts?: InFlightCounts;
-  /** Added to every action's own timeout for the way there and back (`cluster-delay`). Milliseconds. */
+  /** Allowance for the network round trip, added to each action's timeout (`cluster-delay`). Milliseconds. */
   readonly clusterDelayMs: number;
-  /** Timeout of an action that names none. Milliseconds. */
+  /** Timeout for actions that do not specify one. Milliseconds. */
   readonly defaultTimeoutMs: number;
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
 
 /**
- * Walks an action graph: hands out what may begin now, takes results, and knows when the transition has ended. Pure:
- * time comes in as arguments. Pseudo actions complete by themselves inside `next`.
+ * Executes a transition graph: returns the actions that can start, accepts their results, and detects when the
+ * transition has finished. It does no I/O and reads no clock. Pseudo actions complete inside `next`.
  *
- * Every failed or timed-out action leaves its successors undone, but for the notifications that it has ended: replicas
- * of some databases take in what they have received only when they hear that a primary was demoted, and the demotion of
- * a server that has crashed fails. The caller decides whether to `abort`.
+ * A failed or timed-out action blocks its successors, except for post-notifications. Those must still be sent because
+ * replicas of some databases apply the data they have received only when notified that the primary was demoted, and
+ * demoting a crashed server fails. The caller decides whether to `abort`.
  */
 export class GraphWalker {
   readonly #entries = new Map<number, Entry>();
@@ -47,23 +47,23 @@ export class GraphWalker {
   readonly #throttle: Throttle;
   readonly #options: GraphWalkerOptions;
   readonly #lifecycle = new TransitionLifecycle();
-  /** Actions whose inputs are complete, but for those in `#parked`. */
+  /** Actions whose inputs are complete, excluding those in `#parked`. */
   #ready: Entry[] = [];
   /**
-   * The same by member, where only the limit of that holds them back. A thousand resources are probed on each of many
-   * members: to look at every probe whenever one has ended would cost the leader all its time.
+   * Ready actions that only a node's action limit holds back, by node. With a thousand probes on each of many nodes,
+   * rescanning them all after every result would take all of the leader's CPU time.
    */
   readonly #parked = new Map<string, WaitingLine<Entry>>();
   readonly #inFlight = new Set<Entry>();
   #abortPriority = Number.NEGATIVE_INFINITY;
-  /** Tells which actions still begin although new information has come. */
+  /** Selects the actions that may still start after the transition was aborted. */
   #goesOn: ((action: GraphAction) => boolean) | undefined;
   #finished = 0;
   #failures = 0;
-  /** Resource id -> node -> stops and demotes of it that are in flight there. */
+  /** Resource id -> node -> number of stop actions in flight. */
   readonly #stopping = new Map<string, Map<string, number>>();
 
-  /** @throws AssertionFailure when the graph names unknown inputs or the same action twice */
+  /** @throws AssertionFailure if the graph has an unknown input or a duplicate action */
   constructor(options: GraphWalkerOptions) {
     this.#options = options;
     this.#throttle = new Throttle(options.limits, options.counts);
@@ -92,7 +92,7 @@ export class GraphWalker {
     return this.#lifecycle.ended;
   }
 
-  /** Actions handed out and not answered yet. */
+  /** The number of actions that have been dispatched and have no result yet. */
   get inFlightCount(): number {
     return this.#inFlight.size;
   }
@@ -117,7 +117,7 @@ export class GraphWalker {
     return this.#entries.get(id)?.synapse.action;
   }
 
-  /** True if an action that `matches` is still to be done or in flight. */
+  /** Returns whether any waiting or in-flight action satisfies `matches`. */
   hasOpen(matches: (action: GraphAction) => boolean): boolean {
     for (const { state, synapse } of this.#entries.values()) {
       if ((state === 'waiting' || state === 'inFlight') && matches(synapse.action)) return true;
@@ -125,12 +125,12 @@ export class GraphWalker {
     return false;
   }
 
-  /** Actions in flight that `matches`, in order of their ids' insertion. */
+  /** Returns the in-flight actions in dispatch order. */
   inFlightActions(): GraphAction[] {
     return [...this.#inFlight].map((entry) => entry.synapse.action);
   }
 
-  /** Actions that wait, each with one in flight that it waits for; directly or over others that wait. */
+  /** Maps each waiting action to an in-flight action that blocks it, directly or transitively. */
   waits(): Map<GraphAction, GraphAction> {
     const found = new Map<GraphAction, GraphAction>();
     for (const { synapse } of this.#inFlight) {
@@ -145,7 +145,7 @@ export class GraphWalker {
     return found;
   }
 
-  /** Everything that may begin now; each is in flight from here on and must be answered by `complete`. */
+  /** Returns the actions that can start now and marks them in flight. Each needs a call to `complete`. */
   next(nowMs: number): GraphAction[] {
     const begun: GraphAction[] = [];
     this.#beginParked(nowMs, begun);
@@ -170,7 +170,7 @@ export class GraphWalker {
     return begun;
   }
 
-  /** The answer to an action handed out. Late and repeated answers are ignored and give false. */
+  /** Records the result of an in-flight action. Returns false for a late or duplicate result. */
   complete(id: number, success: boolean): boolean {
     const entry = this.#entries.get(id);
     if (entry?.state !== 'inFlight') return false;
@@ -187,7 +187,7 @@ export class GraphWalker {
     return true;
   }
 
-  /** An action handed out did not begin after all; it may be handed out again. */
+  /** Requeues a dispatched action that did not start, so that `next` can return it again. */
   putBack(id: number): void {
     const entry = this.#entries.get(id);
     if (entry?.state !== 'inFlight') return;
@@ -198,8 +198,8 @@ export class GraphWalker {
   }
 
   /**
-   * New information: what is in flight may finish, and of the rest only synapses of at least `priority` still begin.
-   * By default these are the notifications of what was done: many agents learn of a promotion in no other way.
+   * Aborts the transition. In-flight actions may finish, but only synapses of at least `priority` still start. By
+   * default these are the post-notifications, which are the only way many agents learn of a promotion.
    */
   abort(priority = INFINITY_SCORE): void {
     this.#goesOn = undefined;
@@ -209,7 +209,7 @@ export class GraphWalker {
     this.#settle();
   }
 
-  /** New information that leaves actions of one kind useful: they still begin, unless `abort` comes as well. */
+  /** Aborts the transition but still starts the actions that `goesOn` selects, unless `abort` follows. */
   wind(goesOn: (action: GraphAction) => boolean): void {
     if (this.phase !== 'running') return;
     this.#goesOn = goesOn;
@@ -219,7 +219,7 @@ export class GraphWalker {
     this.#settle();
   }
 
-  /** Actions whose time is over; they count as failed from here on. */
+  /** Fails the in-flight actions that have timed out, and returns them. */
   expire(nowMs: number): GraphAction[] {
     const late = [...this.#inFlight].filter((entry) => entry.deadlineMs <= nowMs);
     for (const entry of late) this.complete(entry.synapse.action.id, false);
@@ -244,9 +244,9 @@ export class GraphWalker {
   }
 
   /**
-   * A thousand probes take a while, on a machine that comes back as well as after a large change. What is to run
-   * elsewhere does not wait for those that are about something else. On the machine itself it does: nothing starts
-   * there before all of them are recorded (rule 6), so that starts which went first would keep them out for ever.
+   * Ranks first the probes that other actions depend on. A thousand probes take a while after a node rejoins or a large
+   * change, and starts on other nodes should not wait for unrelated ones. Starts on the same node must wait until all
+   * of its probes are recorded (rule 6), so ranking them first would starve the probes.
    */
   #rankOf(action: GraphAction): number {
     return isProbe(action) && this.#successors.has(action.id) ? 0 : 1;
@@ -257,7 +257,7 @@ export class GraphWalker {
     this.#ready = [];
     for (const entry of ready) {
       const { action } = entry.synapse;
-      // The limit of a member holds back its agents only: a fencing waits for nobody, and marks are done by no member.
+      // A node's action limit applies only to resource actions; fencing never waits and pseudo actions run on no node.
       const line = action.kind === 'resource' ? this.#parked.get(placeOf(action)) : undefined;
       (line ?? this.#ready).push(entry);
     }
@@ -274,7 +274,7 @@ export class GraphWalker {
     }
   }
 
-  /** Keeps an action for later that may not begin now; one that news have overtaken never will. */
+  /** Queues an action that cannot start yet, or drops it if the abort means that it never will. */
   #keep(entry: Entry): void {
     const { synapse } = entry;
     if (this.phase === 'draining' && !this.#beginsAfterNews(synapse)) return;
@@ -288,7 +288,7 @@ export class GraphWalker {
     this.#parked.set(place, queue);
   }
 
-  /** News decide otherwise what may begin: everything is looked at again. */
+  /** Moves all parked actions back to the ready list, because an abort changes which of them may start. */
   #unpark(): void {
     this.#ready = [...[...this.#parked.values()].flatMap((line) => line.all()), ...this.#ready];
     this.#parked.clear();
@@ -298,7 +298,7 @@ export class GraphWalker {
     return this.#isDue(entry) && this.#throttle.admits(entry.synapse.action);
   }
 
-  /** Only the limits may still hold it back. */
+  /** Returns whether a ready action may start, disregarding the throttle limits. */
   #isDue({ synapse }: Entry): boolean {
     if (this.phase === 'draining' && !this.#beginsAfterNews(synapse)) return false;
     return !this.#startsBeforeStop(synapse.action);
@@ -308,7 +308,7 @@ export class GraphWalker {
     return priority >= this.#abortPriority || this.#goesOn?.(action) === true;
   }
 
-  /** S7: a start never overtakes a stop of the same instance on another node, whatever the graph says. */
+  /** Returns whether a start would overtake a stop of its instance on another node, which S7 forbids. */
   #startsBeforeStop(action: GraphAction): boolean {
     if (action.operation !== 'start' || !action.resource) return false;
     const nodes = this.#stopping.get(instanceOf(action));
@@ -351,7 +351,7 @@ export class GraphWalker {
     this.#release(entry);
   }
 
-  /** Successors of an action that has ended wait for one less. */
+  /** Decrements the count of missing inputs on each successor of a finished action. */
   #release({ synapse, afterFailure }: Entry): void {
     for (const successor of this.#successors.get(synapse.action.id) ?? []) {
       if (afterFailure && !tellsOfEnd(successor.synapse)) continue;
@@ -371,7 +371,7 @@ export class GraphWalker {
   }
 }
 
-/** True for a notification of what was done, and for the marks that lead to it. */
+/** Returns whether a synapse is a post-notification or a pseudo action that leads to one. */
 function tellsOfEnd({ priority = 0, action }: Synapse): boolean {
   return priority >= INFINITY_SCORE && (action.kind === 'pseudo' || action.operation === 'notify');
 }

@@ -1,6 +1,6 @@
 import type { GraphAction } from '@holdfast/model';
 
-/** Upper bounds on what runs at once. 0 or less means no bound. */
+/** Limits on concurrent actions. A value of 0 or less means unlimited. */
 export interface ThrottleLimits {
   /** Actions in flight in the whole cluster (`batch-limit`). */
   readonly batchLimit: number;
@@ -10,7 +10,7 @@ export interface ThrottleLimits {
   readonly nodeActionLimit: (node: string) => number;
 }
 
-/** Counts of the actions in flight; plans that are walked side by side share one. */
+/** Counters of in-flight actions. Concurrent transitions share one instance. */
 export class InFlightCounts {
   #all = 0;
   readonly #perNode = new Map<string, number>();
@@ -37,7 +37,7 @@ export class InFlightCounts {
   }
 }
 
-/** Holds actions in flight against the limits. Cluster actions such as fencing are never held back. */
+/** Enforces the limits on in-flight resource actions. Cluster actions such as fencing are not throttled. */
 export class Throttle {
   readonly #limits: ThrottleLimits;
   readonly #counts: InFlightCounts;
@@ -47,7 +47,7 @@ export class Throttle {
     this.#counts = counts;
   }
 
-  /** May this action begin now? */
+  /** Returns whether the limits allow the action to start now. */
   admits(action: GraphAction): boolean {
     if (action.kind !== 'resource') return true;
     const { batchLimit, migrationLimit } = this.#limits;
@@ -57,7 +57,7 @@ export class Throttle {
     return !(isMigration(action) && migrationLimit > 0 && this.#counts.migrationsOn(node) >= migrationLimit);
   }
 
-  /** True if a member has as much to do as it may have. */
+  /** Returns whether a node has reached its action limit. */
   isFull(node: string): boolean {
     const limit = this.#limits.nodeActionLimit(node);
     return limit > 0 && this.#counts.on(node) >= limit;
@@ -72,7 +72,7 @@ export class Throttle {
   }
 }
 
-/** The member that executes the action. */
+/** Returns the node that executes the action. */
 export function placeOf(action: GraphAction): string {
   return action.routerNode ?? action.onNode ?? '';
 }

@@ -1,21 +1,21 @@
 /**
- * Life of one transition.
+ * The phase of a transition.
  *
- * `running` starts actions; `draining` starts nothing below the abort priority and waits for what is in flight;
- * the rest are ends: `complete` did everything, `stopped` left something undone after a failure,
- * `superseded` ended early because new information came.
+ * `running` starts actions. `draining` starts nothing below the abort priority and waits for in-flight actions. The
+ * others are final: `complete` executed every action, `stopped` skipped some after a failure, and `superseded` was
+ * aborted because the cluster state changed.
  */
 export type TransitionPhase = 'running' | 'draining' | 'complete' | 'stopped' | 'superseded';
 
 type PhaseEvent = 'abort' | 'finished' | 'stuck';
 
-/** Phases that are no end, and where each event leads from there. */
+/** The next phase for each non-final phase and event. */
 const NEXT: Readonly<Partial<Record<TransitionPhase, Readonly<Record<PhaseEvent, TransitionPhase>>>>> = {
   running: { abort: 'draining', finished: 'complete', stuck: 'stopped' },
   draining: { abort: 'draining', finished: 'superseded', stuck: 'superseded' },
 };
 
-/** The phase that one transition is in. */
+/** Tracks the phase of one transition. */
 export class TransitionLifecycle {
   #current: TransitionPhase = 'running';
 

@@ -1,11 +1,11 @@
 import type { GraphAction } from '@holdfast/model';
 
-/** Looks what is active on a member, and changes nothing. */
+/** Returns whether the action is a probe: a one-time monitor that detects a resource's state on a node. */
 export function isProbe({ operation, attributes }: GraphAction): boolean {
   return operation === 'monitor' && !Number(attributes.CRM_meta_interval ?? 0);
 }
 
-/** Entries that wait until a member has less to do: the lowest rank first, and within a rank in the order they came. */
+/** A priority queue of throttled actions: lowest rank first, and FIFO within a rank. */
 export class WaitingLine<T extends { readonly rank: number }> {
   readonly #ranks: T[][] = [];
 

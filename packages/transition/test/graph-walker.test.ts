@@ -2,7 +2,7 @@ import type { ActionGraph, GraphAction } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { GraphWalker, type GraphWalkerOptions, InFlightCounts } from '../src/index.ts';
 
-/** `id operation[/resource]@node <- inputs`; a node of `-` is a pseudo action. */
+/** Parses a graph from lines of `id operation[/resource]@node <- inputs`. Node `-` marks a pseudo action. */
 function graph(text: string): ActionGraph {
   const synapses = text
     .trim()
@@ -43,8 +43,8 @@ function walker(text: string, limits: Partial<GraphWalkerOptions['limits']> = {}
 const ids = (actions: readonly GraphAction[]) => actions.map((action) => action.id);
 
 describe('graph walker', () => {
-  // Marks that stood in the line of a member were handed out to it, and nobody ever answered them.
-  test('neither a fencing nor a mark waits in the line of a busy member', () => {
+  // Regression test: pseudo actions in a node's queue were dispatched to that node and never completed.
+  test('neither fencing nor a pseudo action waits in the queue of a busy node', () => {
     const walk = walker(
       `
       1 monitor/a@n1
@@ -65,8 +65,8 @@ describe('graph walker', () => {
     expect(walk.stateOf(6)).toBe('done');
   });
 
-  // A machine that came back was asked about a thousand services before one that nobody had could start elsewhere.
-  test('probes that something waits for come first; starts never go before probes of the same machine', () => {
+  // Regression test: a returning node was probed for a thousand services before an unowned one could start elsewhere.
+  test('probes that block other actions run first, and starts never precede probes on the same node', () => {
     const walk = walker(
       `
       1 monitor/a@n1
@@ -83,7 +83,7 @@ describe('graph walker', () => {
       order.push(action.id);
       walk.complete(action.id, true);
     }
-    // Rule 6: a start that went first would wait for the probes that it keeps out.
+    // Rule 6: a start that went first would wait for the probes while occupying the slot that they need.
     expect(order).toEqual([3, 4, 1, 2, 5, 6]);
     expect(walk.phase).toBe('complete');
   });
@@ -99,7 +99,7 @@ describe('graph walker', () => {
     expect(walk.phase).toBe('complete');
   });
 
-  test('actions follow their inputs and pseudo actions complete by themselves', () => {
+  test('actions run after their inputs, and pseudo actions complete automatically', () => {
     const walk = walker(`
       1 stop/a@n1
       2 stopped@- <- 1
@@ -115,7 +115,7 @@ describe('graph walker', () => {
     expect(walk.phase).toBe('complete');
   });
 
-  test('a failed action leaves its successors undone, others go on', () => {
+  test('a failed action blocks its successors, while independent actions continue', () => {
     const walk = walker(`
       1 start/a@n1
       2 start/b@n1 <- 1
@@ -140,7 +140,7 @@ describe('graph walker', () => {
     expect(walk.phase).toBe('superseded');
   });
 
-  test('notifications of what was done begin also after an abort', () => {
+  test('notifications of completed actions start even after an abort', () => {
     const walk = walker(`
       1 start/a@n1
       2 notify/a@n1 <- 1 !1000000
@@ -154,7 +154,7 @@ describe('graph walker', () => {
     expect(walk.phase).toBe('superseded');
   });
 
-  test('others hear of an action that has failed, and nothing else that waits for it begins', () => {
+  test('notifications run after a failed action, but its other successors do not', () => {
     const walk = walker(`
       1 demote/a@n1
       2 demoted@- <- 1 !1000000
@@ -171,7 +171,7 @@ describe('graph walker', () => {
     expect(walk.phase).toBe('stopped');
   });
 
-  test('an action that gives no answer fails after its timeout and the cluster delay', () => {
+  test('an action without a result fails after its timeout plus the cluster delay', () => {
     const walk = walker('1 start/a@n1');
     walk.next(100);
     expect(walk.nextDeadlineMs()).toBe(1600);
@@ -181,7 +181,7 @@ describe('graph walker', () => {
     expect(walk.complete(1, true)).toBe(false);
   });
 
-  test('limits per node and for the batch hold actions back until others end', () => {
+  test('the per-node and batch limits defer actions until others finish', () => {
     const walk = walker('1 start/a@n1\n2 start/b@n1\n3 start/c@n2\n4 start/d@n3', {
       batchLimit: 2,
       nodeActionLimit: () => 1,
@@ -193,7 +193,7 @@ describe('graph walker', () => {
     expect(ids(walk.next(0))).toEqual([2]);
   });
 
-  test('whatever a member has room for begins at once, and no member has more than that', () => {
+  test('a ready action starts as soon as its node has a free slot, and no node exceeds its limit', () => {
     const nodes = ['n1', 'n2', 'n3'];
     for (let seed = 1; seed <= 40; seed++) {
       let state = seed;
@@ -231,7 +231,7 @@ describe('graph walker', () => {
     }
   });
 
-  test('of many actions that wait for room the end of one has only the next ones looked at', () => {
+  test('completing an action examines only the next queued actions, not the whole queue', () => {
     let looks = 0;
     const nodeActionLimit = () => {
       looks += 1;
@@ -249,7 +249,7 @@ describe('graph walker', () => {
     expect(looks).toBeLessThan(count * 20);
   });
 
-  test('live migrations have a limit of their own', () => {
+  test('live migrations have a separate limit', () => {
     const walk = walker('1 migrate_to/a@n1\n2 migrate_to/b@n1\n3 start/c@n1', { migrationLimit: 1 });
     expect(ids(walk.next(0))).toEqual([1, 3]);
   });
@@ -261,7 +261,7 @@ describe('graph walker', () => {
     expect(ids(walk.next(0))).toEqual([2]);
   });
 
-  test('an action put back is handed out again', () => {
+  test('a requeued action is dispatched again', () => {
     const walk = walker('1 start/a@n1');
     walk.next(0);
     walk.putBack(1);
@@ -269,7 +269,7 @@ describe('graph walker', () => {
     expect(ids(walk.next(0))).toEqual([1]);
   });
 
-  test('graphs that are walked side by side keep one limit together', () => {
+  test('graphs that are executed concurrently share one limit', () => {
     const counts = new InFlightCounts();
     const options = {
       limits: { batchLimit: 1, migrationLimit: 0, nodeActionLimit: () => 0 },

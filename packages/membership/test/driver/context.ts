@@ -1,7 +1,7 @@
 import type { MembershipEvent } from '../../src/index.ts';
 import { World } from '../support/world.ts';
 
-/** Cores that the commands of one script work on, and the lines they have to show. */
+/** The state of one test script: its simulated cluster and its output lines. */
 export class Context {
   lines: string[] = [];
   #current: World | undefined;
@@ -16,7 +16,7 @@ export class Context {
     this.#current = new World(names, links);
   }
 
-  /** Shows the events since the last time. */
+  /** Prints the events that have occurred since the last call. */
   showEvents(): void {
     const { seen } = this.world;
     for (const { atMs, by, event } of seen.slice(this.#shown)) {
@@ -26,15 +26,15 @@ export class Context {
   }
 }
 
-/** A command of the script language; one file each. */
+/** A command of the test script language. Each command is in its own file. */
 export interface Command {
   readonly name: string;
-  /** Usage of the command, and what it does. */
+  /** Usage line and description. */
   readonly help: string;
   run(context: Context, words: readonly string[]): void;
 }
 
-/** The word at a place, or an error that names what is missing. */
+/** Returns the argument at index `at`, or throws an error that names the missing argument. */
 export function word(words: readonly string[], at: number, what: string): string {
   const found = words[at];
   if (found === undefined) throw new Error(`${what} is missing`);

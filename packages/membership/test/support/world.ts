@@ -15,14 +15,14 @@ interface Flight {
   readonly message: Message;
 }
 
-/** An event and where and when it happened. */
+/** An event, with the node that emitted it and the time. */
 export interface Seen {
   readonly atMs: number;
   readonly by: string;
   readonly event: MembershipEvent;
 }
 
-/** One machine: a core while it runs. */
+/** A simulated host. It has a membership core while it is running. */
 export interface Machine {
   readonly name: string;
   incarnation: number;
@@ -40,7 +40,7 @@ export class World {
   readonly seen: Seen[] = [];
   /** Probability that a message is lost. */
   loss: (from: string, to: string, link: string) => number = () => 0;
-  /** Direction cut on a link: `a>b/link`. */
+  /** One-way cuts of a link, in the form `a>b/link`. */
   readonly cuts = new Set<string>();
   latencyMs = 1;
   readonly #options: Omit<MembershipOptions, 'self' | 'incarnation'>;
@@ -105,7 +105,7 @@ export class World {
     }
   }
 
-  /** Lets `durationMs` pass. */
+  /** Advances the clock by `durationMs`, delivering messages and firing timers. */
   advance(durationMs: number): void {
     const endMs = this.nowMs + durationMs;
     for (const machine of this.machines.values()) this.settle(machine);
@@ -150,7 +150,7 @@ export class World {
     }
   }
 
-  /** Events of one type, as `observer: peer` pairs. */
+  /** Returns the events of one type as `observer: peer` pairs. */
   events(type: MembershipEvent['type'], sinceMs = 0): string[] {
     return this.seen
       .filter(({ event, atMs }) => event.type === type && atMs >= sinceMs)

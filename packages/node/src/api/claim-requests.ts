@@ -4,12 +4,12 @@ import type { ReplicatedCommand } from '../replicated/command.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import { refusal } from './refusal.ts';
 
-/** From this feature level on every member knows claims. */
+/** Lowest feature level that supports claims. */
 const KNOWS_CLAIMS = 4;
-/** Longest name of a claim, and longest value. */
+/** Maximum length of a claim's name and of its value. */
 const MOST_CHARS = 1000;
 
-/** Why a request cannot even be passed on; undefined: it can. A leader of an older version would not know it. */
+/** Returns an error if the request cannot be forwarded, e.g. because an older leader would not understand it. */
 export function claimProblem(
   { featureLevel }: ReplicatedState,
   request: ClaimRequest,
@@ -24,8 +24,8 @@ export function claimProblem(
 }
 
 /**
- * True if the log need not hear of a request: copies ask with each monitor. The owner's own word always has to, since
- * an end of the claim that it had before may be on its way into the log.
+ * Returns true if the request needs no log entry; instances send one with every monitor. A write by the owner always
+ * needs an entry, because a release of its previous claim may still be in flight.
  */
 export function changesNothing(
   { claims }: ReplicatedState,
@@ -36,7 +36,7 @@ export function changesNothing(
   return life !== undefined && !isOwner(known, { node: life.node, copy });
 }
 
-/** The log's command for what a copy says, or why there is none. */
+/** Returns the log command for an instance's claim request, or an error response. */
 export function claimCommand(
   { claims }: ReplicatedState,
   { name, copy, value = null, life }: ClaimRequest,

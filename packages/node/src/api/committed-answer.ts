@@ -2,12 +2,12 @@ import type { ApiResponse } from '@holdfast/protocol';
 import type { CommandOutcome } from '../replicated/command.ts';
 import { refusal } from './refusal.ts';
 
-/** Takes the answer to a request, once. */
+/** Callback that receives the response to a request. Called once. */
 export type Respond = (response: ApiResponse) => void;
 
 /**
- * The answer to a request whose commands went through the log. Null: the log does not tell what became of them.
- * @param value told when all went well; by default what came of the first command
+ * Builds the response to a request from the outcomes of its log commands (null if they are unknown).
+ * @param value produces the result on success; defaults to the result of the first command
  */
 export function committedAnswer(
   outcomes: readonly CommandOutcome[] | null,

@@ -6,25 +6,25 @@ import type { NodeContext } from '../node-context.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import { refusal } from './refusal.ts';
 
-/** Says that a copy on a node has failed. */
+/** A request to mark an instance on a node as failed. */
 export type FailRequest = Extract<ApiRequest, { kind: 'fail' }>;
 
-/** From this feature level on every member can read the order for it. */
+/** Lowest feature level at which every node understands the `fail` order. */
 const KNOWS_ORDER = 4;
 
-/** Why another node cannot be told of its failure; undefined: it can. */
+/** Returns an error if the feature level is too low to send a `fail` order to another node. */
 export function orderProblem({ replica }: NodeContext, { node }: FailRequest): ApiResponse | undefined {
   if (replica.state.featureLevel >= KNOWS_ORDER) return undefined;
   const problem = `some members have an older version: say it on ${node} itself, or upgrade them first`;
   return refusal('REQUEST_INVALID', { problem });
 }
 
-/** The answer where there is nothing that could have failed. */
+/** Returns the error response for a `fail` request about a resource that is not running on the node. */
 export function notRunning({ resource, node }: FailRequest): ApiResponse {
   return refusal('NO_SUCH_OBJECT', { kind: 'running copy on', id: `${node} of ${resource}` });
 }
 
-/** Tells a member that what it runs has failed, if it runs there as far as the leader knows. */
+/** Orders a node to mark its instance as failed, if the leader's records show that it may run there. */
 export function orderFailure(
   { replica, outbox }: NodeContext,
   board: MemberBoard,
@@ -36,7 +36,7 @@ export function orderFailure(
   if (!history || provesStopped(history)) return notRunning(request);
   const { term } = replica.consensus;
   const order = { kind: 'records', term, order: 'fail', resource, operation: null } as const;
-  // Members of 0.5.0 do not look at the name.
+  // Nodes that run version 0.5.0 ignore `name`.
   outbox.send(node, { ...order, name: declarer(request) || null, value: null });
   return { ok: true, value: null };
 }

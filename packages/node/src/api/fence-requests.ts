@@ -6,7 +6,7 @@ import { committedAnswer, type Respond } from './committed-answer.ts';
 import { refusal } from './refusal.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 
-/** Fences a node because an operator asked for it; the answer comes with the proof. */
+/** Fences a node at an operator's request. Responds once the fencing is confirmed or has failed. */
 export function fenceOnRequest(
   context: NodeContext,
   leadership: Leadership,
@@ -27,7 +27,7 @@ export function fenceOnRequest(
   });
 }
 
-/** S11: a named person vouches. Refused while the member is in contact: then it is not off. */
+/** Records a named operator's confirmation that a node is off (S11). Refused while the node is reachable. */
 export function confirmFenced(
   context: NodeContext,
   leadership: Leadership,

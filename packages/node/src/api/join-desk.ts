@@ -10,17 +10,17 @@ import { authorshipOf } from './request-author.ts';
 
 type JoinRequest = Extract<ApiRequest, { kind: 'join' }>;
 
-/** Invitations, and the machines that come with them. */
+/** Handles invitations and the join requests that use them. */
 export class JoinDesk {
   readonly #context: NodeContext;
-  /** Invitations that a machine is joining with, and the joins that wait for what it leaves of them. */
+  /** Per invitation with a join in flight: the queued joins, which must see its remaining uses. */
   readonly #joins = new Map<string, (() => void)[]>();
 
   constructor(context: NodeContext) {
     this.#context = context;
   }
 
-  /** Invites machines: makes what their token needs. */
+  /** Commits an invitation and responds with the data for its join token. */
   invite(request: Extract<ApiRequest, { kind: 'token' }>, respond: Respond): void {
     const { voter, witness, ticketPeerId } = request;
     const expiresAtMs = this.#context.wallMs + request.validMs;
@@ -43,9 +43,9 @@ export class JoinDesk {
     this.#context.replica.propose([command], (outcomes) => respond(committedAnswer(outcomes, answer)));
   }
 
-  /** Lets a machine in, also in the place of one that had its name and has ended. */
+  /** Adds a node to the cluster, possibly replacing a node of the same name that is down. */
   join(leadership: Leadership, request: JoinRequest, respond: Respond): void {
-    // A leader that was just elected may not have applied yet whom the one before let in.
+    // Read barrier: a new leader may not yet have applied the joins that its predecessor committed.
     this.#context.replica.read((index) => {
       if (index === undefined) respond(refusal('NO_LEADER'));
       else this.#letIn(leadership, request, respond);
@@ -57,7 +57,7 @@ export class JoinDesk {
     const { name: node, featureLevel: level } = request;
     const { featureLevel: needed } = replica.state;
     if (level !== undefined && level < needed) {
-      // Let in, its daemon would end as soon as it had read the log.
+      // If the node joined, its daemon would exit as soon as it had read the log.
       respond(refusal('MEMBER_TOO_OLD', { node, level, needed }));
       return;
     }
@@ -70,7 +70,7 @@ export class JoinDesk {
       return;
     }
     if (known === undefined) {
-      // The name was removed a moment ago, and its vote or its position in the log is still on the voter list.
+      // The node was removed a moment ago, but is still in the Raft member list as a voter or learner.
       this.#replaceMember(leadership, request, respond);
       return;
     }
@@ -80,7 +80,7 @@ export class JoinDesk {
       respond(refusal('NAME_TAKEN', { name: request.name, status }));
       return;
     }
-    // It left in maintenance: only its next life, or a proof, ends that.
+    // The node left in maintenance. Its resources count as running until it restarts or is fenced.
     if (known.status === 'left' && replica.state.holdings.mayHold(request.name)) {
       respond(refusal('NAME_TAKEN', { name: request.name, status: 'away with services that go on' }));
       return;
@@ -120,7 +120,7 @@ export class JoinDesk {
       ticketPeerId,
       atMs: wallMs,
     };
-    // The command uses up an invitation on every member; one for several machines is given out again.
+    // Applying `addMember` consumes the invitation, so one that has uses left is issued again.
     const isUsed =
       known?.peerId !== peerId &&
       invitation !== undefined &&
@@ -135,7 +135,7 @@ export class JoinDesk {
     });
   }
 
-  /** Knowledge that a machine needs to become a member. */
+  /** Returns the cluster identity and member list that a joining node needs. */
   #grant(): JoinGrant {
     const { options, replica } = this.#context;
     const { clusterUuid, clusterName } = options;

@@ -21,7 +21,7 @@ import { stagedCommand } from './staged-requests.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
 
-/** Requests that only the leader can answer. Every request is answered, after commit where it writes. */
+/** Handles the requests that need the leader. Every request gets a response; a write gets it after commit. */
 export class LeaderApi {
   readonly #members: MemberChanges;
   readonly #joins: JoinDesk;
@@ -134,7 +134,7 @@ export class LeaderApi {
     }
   }
 
-  /** S4: a linearizable read; the index is confirmed by a majority first. The member that asks reads its own state. */
+  /** Raft ReadIndex (S4): returns an index confirmed by a majority. The requesting node then reads its own state. */
   #readIndex(respond: Respond): void {
     const { replica, nowMs } = this.#context;
     replica.read((index) => {
@@ -198,7 +198,7 @@ export class LeaderApi {
       respond(command);
       return;
     }
-    // Others only tell who holds it and until when: booth writes them again and again.
+    // Other ticket attributes only record the owner and expiry, and booth rewrites them periodically.
     const placesResources = ['granted', 'standby'].some(
       (name) => name in (request.change ?? { granted: null }),
     );
@@ -236,7 +236,7 @@ export class LeaderApi {
   }
 }
 
-/** A new leader neither shows nor changes a ticket before it has checked the grants of earlier terms. */
+/** Defers a request that reads or changes a ticket until a new leader has checked the grants of earlier terms. */
 function afterTicketCheck({ tickets }: Leadership, respond: Respond, handle: () => void): void {
   tickets.whenSettled((isSettled) => (isSettled ? handle() : respond(refusal('NO_LEADER'))));
 }

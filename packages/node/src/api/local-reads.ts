@@ -10,8 +10,8 @@ interface WaitingRead {
 }
 
 /**
- * S4: reads of the configuration, answered from the state of this member once it holds everything up to the index that
- * the leader has confirmed. So nothing of a configuration travels between members to be read.
+ * Serves linearizable configuration reads (S4) from local state, once this node has applied the log up to the leader's
+ * read index. The configuration itself is therefore never sent between nodes for a read.
  */
 export class LocalReads {
   readonly #context: NodeContext;
@@ -21,7 +21,7 @@ export class LocalReads {
     this.#context = context;
   }
 
-  /** @param response of the leader to a ReadIndexRequest */
+  /** @param response the leader's response to a `ReadIndexRequest` */
   confirmed(requestId: number, response: ApiResponse, deadlineMs: number): void {
     const index = response.ok ? (response.value as { readonly index?: unknown } | null)?.index : undefined;
     if (Number.isSafeInteger(index)) this.#waiting.push({ requestId, index: index as number, deadlineMs });

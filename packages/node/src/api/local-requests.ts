@@ -10,17 +10,17 @@ import { type FailRequest, notRunning, orderProblem } from './declared-failures.
 import { refusal } from './refusal.ts';
 import type { RequestDesk } from './request-desk.ts';
 
-/** Parts of a member that answer its clients. */
+/** The components of a node that serve requests from local clients. */
 export interface LocalRequestParts {
   readonly member: LocalMember;
   readonly tieBreak: TieBreak;
   readonly departure: Departure;
   readonly statusBoard: StatusBoard;
-  /** Passes on what is the leader's business. */
+  /** Forwards the requests that need the leader. */
   readonly desk: RequestDesk;
 }
 
-/** Requests of local clients: what is about this member alone is answered here, all else by the leader. */
+/** Handles requests from local clients: serves those that concern only this node and forwards the rest. */
 export class LocalRequests {
   readonly #context: NodeContext;
   readonly #parts: LocalRequestParts;
@@ -46,8 +46,7 @@ export class LocalRequests {
       case 'leave':
         return { ok: true, value: { leaving: true } };
       case 'attribute':
-        // An attribute that this machine has until its next boot needs no leader: the next one hears of it with the
-        // first report.
+        // A transient attribute of this node needs no leader: the next leader receives it with the first report.
         if (request.lifetime !== 'reboot' || request.node !== this.#context.options.name) return undefined;
         member.sayOfItself(request.name, request.value, request.dampenMs);
         return { ok: true, value: null };
@@ -62,13 +61,13 @@ export class LocalRequests {
     }
   }
 
-  /** Another member leads. */
+  /** Returns true if another node is the leader. */
   #isLed(): boolean {
     const { leader, self } = this.#context.replica.consensus;
     return leader !== undefined && leader !== self;
   }
 
-  /** A failure here needs no leader either. */
+  /** Handles a `fail` request. Marking a local instance as failed needs no leader. */
   #fail(request: FailRequest): ApiResponse | undefined {
     const { options, wallMs } = this.#context;
     if (request.node !== options.name) return orderProblem(this.#context, request);
@@ -76,7 +75,7 @@ export class LocalRequests {
     return isKnown ? { ok: true, value: null } : notRunning(request);
   }
 
-  /** Without a leader a person's word may make this member the leader that then puts it on record (rule 9). */
+  /** Without a leader, an operator's confirmation can make this node the leader, which then records it (rule 9). */
   #vouch({ node, operator }: Extract<ApiRequest, { kind: 'confirmFenced' }>): ApiResponse | undefined {
     const { replica, options } = this.#context;
     const { tieBreak } = this.#parts;

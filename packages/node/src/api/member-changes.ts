@@ -8,10 +8,10 @@ import type { Authorship } from './request-author.ts';
 
 type Request = Extract<ApiRequest, { kind: 'removeMember' | 'memberAddresses' }>;
 
-/** From this feature level on members can be taken off the list and moved. */
+/** Lowest feature level that supports removing a node and changing its addresses. */
 const CHANGES_MEMBERS = 2;
 
-/** Changes of the member list that operators ask for, except joining: a member removed, or at another address. */
+/** Handles operator requests to remove a node or to change its addresses. */
 export class MemberChanges {
   readonly #context: NodeContext;
 

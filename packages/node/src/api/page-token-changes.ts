@@ -10,7 +10,7 @@ type PageChange = Extract<
   { kind: 'addPageToken' | 'revokePageToken' | 'pageAuthority' | 'endPageAuthority' }
 >;
 
-/** Feature levels from which on every member can read the change. */
+/** Lowest feature level that supports each kind of request. */
 const LEVELS: Readonly<Record<PageChange['kind'], number>> = {
   addPageToken: 3,
   revokePageToken: 3,
@@ -18,7 +18,7 @@ const LEVELS: Readonly<Record<PageChange['kind'], number>> = {
   endPageAuthority: 5,
 };
 
-/** The log's command for a change of the list of tokens, or why there is none. */
+/** Returns the log command for a change to the dashboard tokens or CA, or a response if no entry is to be written. */
 export function pageTokenCommand(
   { replica }: Pick<NodeContext, 'replica'>,
   request: PageChange,
@@ -38,7 +38,7 @@ export function pageTokenCommand(
     return { kind: 'pageToken', token, ...author };
   }
   if (request.kind === 'pageAuthority') {
-    // Pages ask again and again: the log gets an entry only when there is something new.
+    // Dashboards request the CA repeatedly, so a log entry is written only if there is no current one.
     const value = pageTokens.authorityAt(author.atMs);
     return value ? { ok: true, value } : { kind: 'pageAuthority', authority: request.authority, ...author };
   }

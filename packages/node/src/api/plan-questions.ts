@@ -6,12 +6,12 @@ import { refusal } from './refusal.ts';
 
 type Planner = Leadership['planner'];
 
-/** Answer to a change that is only tried: the revision that it would make. */
+/** Handles a dry run: returns the revision that the change would create. */
 export function tryChange(present: RevisionedConfiguration, change: unknown): ApiResponse {
   return suppose(present, change, (next) => ({ revision: next.counter, dryRun: true }));
 }
 
-/** Inputs for the policy engine: of now, and of after a change if there is one. */
+/** Returns the current policy engine input and, if a change is given, the input after that change. */
 export function previewChange(
   planner: Planner,
   present: RevisionedConfiguration,
@@ -22,7 +22,7 @@ export function previewChange(
   return suppose(present, change, (next) => previewAnswer(now, planner.view(next)));
 }
 
-/** Answers with what a change would lead to, or with why it cannot be made. */
+/** Applies a change without committing it, and responds with the result or the validation error. */
 function suppose(
   present: RevisionedConfiguration,
   change: unknown,
@@ -39,7 +39,7 @@ function suppose(
   }
 }
 
-/** A plan that the leader has kept, whole, or why it is as it is. */
+/** Returns a transition that the leader has retained, or the explanation of the latest one. */
 export function explainPlan(
   planner: Planner,
   request: Extract<ApiRequest, { kind: 'explain' | 'transition' }>,
@@ -51,7 +51,7 @@ export function explainPlan(
   const { summary, reasons, explanation } = kept.answer;
   const { resource } = request;
   const all = (explanation as { resources?: readonly { resource: string }[] } | null)?.resources;
-  // The instances of a clone are explained one by one, as ID:0, ID:1 and so on.
+  // Clone instances are explained individually, as ID:0, ID:1 and so on.
   const one =
     resource === undefined || !all
       ? explanation

@@ -1,8 +1,8 @@
 import { type Entity, findErrorsOfProposals, HoldfastError } from '@holdfast/model';
 
 /**
- * Why a change (as JSON, or some operations of one) is not taken, for reasons that members of earlier versions do not
- * know. Asked before the change is proposed and not where it is applied: all must apply the same.
+ * Validates the operations of a change (as JSON) against rules that older versions do not have. This runs before the
+ * change is proposed, not when it is applied, because all nodes must apply an entry identically.
  */
 export function proposalError(operations: unknown): HoldfastError | undefined {
   if (!Array.isArray(operations)) return undefined;
@@ -11,7 +11,7 @@ export function proposalError(operations: unknown): HoldfastError | undefined {
     const [first] = findErrorsOfProposals(entities);
     return first && new HoldfastError('CONFIG_INVALID', { problem: first.problem, id: first.id });
   } catch {
-    // Operations that cannot be read are refused later, where the whole change is read.
+    // Malformed operations are refused later, when the whole change is decoded.
     return undefined;
   }
 }

@@ -4,25 +4,25 @@ import { AUDITED_LEVEL } from '../replicated/audit-trail.ts';
 
 const MAX_CHARS = 400;
 
-/** The author of a request and its time, as an entry of the log names them. */
+/** The author and time of a request, as recorded in a log entry. */
 export interface Authorship {
   readonly by?: Author;
   readonly atMs: number;
 }
 
-/** The author as an entry of the log names it, from the level on at which every member reads it. */
+/** Returns the authorship for a log entry. The author is omitted below the feature level that supports it. */
 export function authorshipOf({ replica, wallMs: atMs }: NodeContext, request: ApiRequest): Authorship {
   const by = replica.state.featureLevel >= AUDITED_LEVEL ? readAuthor(request.by) : undefined;
   return by ? { by, atMs } : { atMs };
 }
 
-/** Puts on record what is no entry of the log by itself. */
+/** Writes an audit entry for a request that does not otherwise produce a log entry. */
 export function recordRequest(context: NodeContext, action: string, request: ApiRequest): void {
   const { by, atMs } = authorshipOf(context, request);
   if (by) context.replica.propose([{ kind: 'audit', action, who: by.user, reason: by.command, atMs, by }]);
 }
 
-/** The author of a request as another member has named it, who may have sent anything; undefined: none is named. */
+/** Parses the author of a forwarded request, which is untrusted input. Returns undefined if there is none. */
 function readAuthor(value: unknown): Author | undefined {
   const { user, host, command } = (value ?? {}) as Partial<Record<keyof Author, unknown>>;
   if (typeof user !== 'string' || typeof host !== 'string' || typeof command !== 'string') return undefined;

@@ -7,23 +7,23 @@ interface Forwarded {
   readonly requestId: number;
   readonly request: ApiRequest;
   readonly sinceMs: number;
-  /** Life of the node that is to be fenced. */
+  /** For a fence request, the incarnation of the target. */
   readonly life: number;
   readonly deadlineMs: number;
   /** Time by which a leader must be known. */
   readonly leaderDeadlineMs: number;
-  /** Undefined while no leader is known. */
+  /** The leader that the request was sent to; undefined while no leader is known. */
   to: string | undefined;
-  /** The leader that had it is gone; the log will tell what became of it. */
+  /** Whether the leader changed after a fence request was sent. The outcome is then read from the log. */
   isOrphan: boolean;
 }
 
-/** Requests of local clients that wait for the leader. */
+/** Maximum number of local requests that may wait for the leader. */
 const MAX_REQUESTS = 1000;
 const LEADER_WAIT_MS = 5000;
 const READ_INDEX: ReadIndexRequest = { kind: 'readIndex' };
 
-/** Passes local requests to the leader and its answers back; every request is answered in bounded time. */
+/** Forwards local requests to the leader and relays its responses. Every request completes in bounded time. */
 export class RequestDesk {
   readonly #context: NodeContext;
   readonly #waiting = new Map<number, Forwarded>();
@@ -34,7 +34,7 @@ export class RequestDesk {
   constructor(context: NodeContext) {
     this.#context = context;
     this.#reads = new LocalReads(context);
-    // An answer to a question of an earlier life must not pass for one of this.
+    // Ids are unique across incarnations, so that a late response cannot match a request made after a restart.
     this.#nextId = context.incarnation * 1_000_000_000 + 1;
   }
 
@@ -62,7 +62,7 @@ export class RequestDesk {
     this.#unsent++;
   }
 
-  /** A word about a machine is about the life that was known when it was given, however late it comes (rule 8). */
+  /** Binds a claim or fencing confirmation to the incarnation known now, however late it is delivered (rule 8). */
   #withLife(request: ApiRequest): ApiRequest {
     if (request.kind === 'claim') {
       const { options, incarnation } = this.#context;
@@ -90,8 +90,8 @@ export class RequestDesk {
   }
 
   /**
-   * The leader changed: what became of requests sent to the old one cannot be told. But for a fencing, of which the
-   * proof will be in the log: where one of two voters is fenced the leader always loses its majority.
+   * Fails the requests sent to the previous leader, whose outcome is unknown. Fence requests keep waiting for the
+   * confirmation to appear in the log, because fencing one of two voters always costs the leader its majority.
    */
   leaderChanged(leader: string | undefined): void {
     for (const [id, entry] of this.#waiting) {

@@ -13,17 +13,17 @@ import type { ReplicatedCommand } from '../replicated/command.ts';
 import { refusal } from './refusal.ts';
 import type { Authorship } from './request-author.ts';
 
-/** From this feature level on every member keeps tickets. */
+/** Lowest feature level that supports tickets. */
 const KEEPS_TICKETS = 4;
-/** More are not kept; a site has a handful. */
+/** Maximum number of tickets. A site normally has only a few. */
 const MOST_TICKETS = 500;
 const MOST_ATTRIBUTES = 50;
-/** Longest name or value of an attribute in characters. */
+/** Maximum length of an attribute's name or value, in characters. */
 const MOST_CHARS = 1000;
-/** Names that an attribute can have in XML, but for that of the ticket's own name. */
+/** Valid XML attribute names, except `id`, which holds the ticket's name. */
 const ATTRIBUTE_NAME = /^(?!id$)[A-Za-z_][\w.-]*$/;
 
-/** The log's command for a change of a ticket, or why there is none. */
+/** Returns the log command for a ticket change, or an error response. */
 export function siteTicketCommand(
   { replica }: Pick<NodeContext, 'replica'>,
   { id, change }: SiteTicketChange,
@@ -61,7 +61,7 @@ function hasExpired(ticket: TicketState, nowMs: number): boolean {
   return (ticketExpiryMs(ticket) ?? Number.POSITIVE_INFINITY) <= nowMs;
 }
 
-/** The request may come from a member of another version, or from anybody with access to the socket. */
+/** Validates a ticket change. It may come from a node of another version or any client of the socket. */
 function problemOf(id: unknown, change: unknown): string | undefined {
   if (typeof id !== 'string' || id === '' || id.length > LIMITS.idLength) return 'a ticket has a name';
   if (change === null) return undefined;

@@ -5,7 +5,7 @@ import type { Authorship } from './request-author.ts';
 
 const MAX_ID_CHARS = 64;
 
-/** The entry that a request about a staged change asks for. Another member may have sent anything: undefined then. */
+/** Returns the log command for a staged-change request, or undefined if the (untrusted) request is malformed. */
 export function stagedCommand(
   request: Extract<ApiRequest, { kind: 'stage' | 'changeStaged' }>,
   author: Authorship,

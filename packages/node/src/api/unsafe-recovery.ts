@@ -3,8 +3,8 @@ import type { NodeContext } from '../node-context.ts';
 import { ConfigurationFacts } from '../replicated/configuration-facts.ts';
 
 /**
- * Why a change (some operations as JSON) may not switch on `unsafe-recovery`: of two voters neither decides anything
- * without the other one, so it would promise what does not happen. A witness object changes that.
+ * Returns an error if the operations (as JSON) enable `unsafe-recovery` in a cluster of two voters. Neither voter has
+ * quorum alone, so the option would never take effect, unless there is a witness object.
  */
 export function unsafeRecoveryError(
   { replica }: NodeContext,
@@ -21,7 +21,7 @@ export function unsafeRecoveryError(
     const wanted = new ConfigurationFacts({ ...EMPTY_CONFIGURATION, options }).value('unsafe-recovery');
     return wanted ? new HoldfastError('UNSAFE_RECOVERY_REFUSED') : undefined;
   } catch {
-    // Operations that cannot be read are refused later, where the whole change is read.
+    // Malformed operations are refused later, when the whole change is decoded.
     return undefined;
   }
 }

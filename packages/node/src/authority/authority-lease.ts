@@ -1,6 +1,6 @@
 /**
- * Rule 5: the right to execute new starts, kept only while a leader with a majority has lately heard from this member.
- * Counted from this member's own send times, so delays of the network only shorten it.
+ * The lease that allows this node to start resources (rule 5). It lasts only while a leader with a majority keeps
+ * receiving from this node. It is measured from this node's own send times, so network delay can only shorten it.
  */
 export class AuthorityLease {
   readonly #leaseMs: number;
@@ -10,14 +10,14 @@ export class AuthorityLease {
     this.#leaseMs = leaseMs;
   }
 
-  /** A grant came in; older ones never shorten the lease. Returns whether it was extended. */
+  /** Applies a lease grant and returns whether it extended the lease. An older grant never shortens it. */
   extend(baseMs: number): boolean {
     if (baseMs <= this.#baseMs) return false;
     this.#baseMs = baseMs;
     return true;
   }
 
-  /** The lease has ended early: this member gave it up. */
+  /** Gives up the lease before it expires. */
   drop(): void {
     this.#baseMs = Number.NEGATIVE_INFINITY;
   }

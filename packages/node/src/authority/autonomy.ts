@@ -3,8 +3,8 @@ import type { HandsOff } from '../replicated/hands-off.ts';
 import type { Replica } from '../replicated/replica.ts';
 
 /**
- * Rule 21: the one answer to "may this node act by itself now?". Everything that acts without a transition asks here.
- * The answer follows from what the node is doing (its lifecycle) and from what the configuration leaves alone.
+ * Decides whether this node may act on its own (rule 21). Every component that acts without a transition checks here.
+ * The decision depends on the node's lifecycle state and on what is in maintenance or unmanaged.
  */
 export class Autonomy {
   readonly #replica: Replica;
@@ -17,23 +17,23 @@ export class Autonomy {
     this.#handsOff = handsOff;
   }
 
-  /** True if this node may try to become the only voter. Claiming a witness object disturbs nothing by itself. */
+  /** Whether this node may try to become the sole voter. Claiming a witness object does not itself affect services. */
   get mayBreakTie(): boolean {
     return this.#lifecycle.state !== 'fenced' && !this.#replica.state.stopAll;
   }
 
-  /** True if this node may fence the other one of two voters. */
+  /** Whether this node may fence its peer in a tie of two voters. */
   get mayFenceInTie(): boolean {
     return this.mayBreakTie && !this.isFencingSuspended;
   }
 
-  /** True if no node could take over a resource, so that fencing would only stop services. */
+  /** Whether fencing is suspended because no node could take over a resource, so it would only stop services. */
   get isFencingSuspended(): boolean {
     const hosts = [...this.#replica.state.members.values()].filter(({ witness }) => !witness);
     return hosts.every(({ name }) => this.#handsOff.coversNode(name));
   }
 
-  /** Rule 14: a node that is shutting down lets the node that stays win a tie. */
+  /** Whether this node lets its peer win a tie, which it does while shutting down (rule 14). */
   get yieldsInTie(): boolean {
     return this.#lifecycle.isShuttingDown;
   }
@@ -43,7 +43,7 @@ export class Autonomy {
     return !this.#handsOff.coversNode(this.#replica.consensus.self);
   }
 
-  /** True if this node must stop every exclusive instance at once: it counts as fenced, whatever is in maintenance. */
+  /** Whether this node counts as fenced and must stop every exclusive instance at once, even in maintenance. */
   get mustStopAll(): boolean {
     return this.#lifecycle.state === 'fenced';
   }

@@ -1,12 +1,12 @@
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 
-/** Head start of each member in line for the leadership over the next. Milliseconds; a few round trips and syncs. */
+/** Delay between successive voters' campaigns, in milliseconds. Covers a few round trips and fsyncs. */
 const TURN_MS = 40;
 
 /**
- * Passes suspicion of the leader on to consensus, one voter after the other in order of names, so that those who
- * noticed at the same moment do not split the vote. Consensus itself still waits until the leader's lease has ended.
+ * Reports a suspected leader to Raft, staggered across the voters in name order so that simultaneous detection does not
+ * split the vote. Raft itself still waits for the leader lease to expire.
  */
 export class LeaderSuspicion {
   readonly #context: NodeContext;
@@ -22,12 +22,12 @@ export class LeaderSuspicion {
     const { leader, lastLeaderContactMs } = replica.consensus;
     if (leader !== peer || this.#suspected === peer) return;
     this.#suspected = peer;
-    // Consensus stays loyal for one detection time after the last contact; turns are counted from there.
+    // The leader lease lasts one detection timeout after the last contact, so the stagger starts there.
     const loyalUntilMs = (lastLeaderContactMs ?? nowMs) + timing.detectionMs;
     this.#dueMs = Math.max(nowMs, loyalUntilMs) + placeInLine(this.#context) * TURN_MS;
   }
 
-  /** Once its turn has come: says to consensus that the leader is not heard. */
+  /** Reports the leader as unreachable to Raft once this node's delay has elapsed. */
   advance(): void {
     const { replica, membership, nowMs } = this.#context;
     if (nowMs < this.#dueMs) return;
@@ -43,7 +43,7 @@ export class LeaderSuspicion {
   }
 }
 
-/** How many voters that this member hears are before it in line for the leadership. */
+/** Returns the number of reachable voters that campaign before this node when the leader fails. */
 export function placeInLine({ replica, membership, options }: NodeContext): number {
   const { leader } = replica.consensus;
   let place = 0;

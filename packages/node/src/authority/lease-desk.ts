@@ -6,7 +6,7 @@ interface Asked {
   readonly receivedAtMs: number;
 }
 
-/** The leader's side of the lease: remembers the newest ask of each member and answers along with heartbeats. */
+/** The leader's side of the authority lease. Keeps each node's latest request; grants go out with heartbeats. */
 export class LeaseDesk {
   readonly #asks = new Map<string, Asked>();
   readonly #granted = new Map<string, number>();
@@ -20,8 +20,8 @@ export class LeaseDesk {
   }
 
   /**
-   * @param quorumContactMs last moment at which a majority certainly followed, by this leader's clock
-   * @returns the grant for this member, or undefined when it did not ask or no majority is known
+   * @param quorumContactMs latest time at which a majority is known to have followed this leader, on its clock
+   * @returns the grant for the node, or undefined if it has not requested one or no majority is known
    */
   grant(to: string, term: number, quorumContactMs: number | undefined): LeaseGrant | undefined {
     const asked = this.#asks.get(to);
@@ -32,18 +32,18 @@ export class LeaseDesk {
     return { kind: 'lease', term, incarnation, sentAtMs, quorumOffsetMs };
   }
 
-  /** No lease that this member has from here began later than this, by this member's clock. */
+  /** Returns an upper bound, on the leader's clock, for the start of any lease that it granted to the node. */
   newestGrantMs(member: string): number {
     return this.#granted.get(member) ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** A new life of a member has a new clock. */
+  /** Discards a node's lease request, because its new incarnation has a different clock. */
   forget(member: string): void {
     this.#asks.delete(member);
   }
 }
 
-/** Time at which the lease that a grant gives began, by the clock of the member that asked. */
+/** Returns the start of the granted lease, on the clock of the node that requested it. */
 export function leaseBaseMs(grant: LeaseGrant): number {
   return grant.sentAtMs + Math.min(0, grant.quorumOffsetMs);
 }

@@ -2,8 +2,8 @@ import { majorityValue } from '@holdfast/consensus';
 import type { NodeContext } from '../node-context.ts';
 
 /**
- * Since when this member and a majority of the voters hear one another without a break as long as a loss takes.
- * Infinity: they do not now.
+ * Returns since when this node has been in two-way contact with a majority of the voters, with no gap long enough to
+ * count as a node loss. Returns Infinity if it is not in contact now.
  */
 export function majoritySinceMs({ replica, membership }: NodeContext): number {
   const { self, members } = replica.consensus;
@@ -13,16 +13,16 @@ export function majoritySinceMs({ replica, membership }: NodeContext): number {
 }
 
 /**
- * Until when this member and a majority of the voters could hear one another. Such a majority has a leader or is about
- * to elect one, so a member of it has lost no more than a moment's authority. It gives no right to start anything. It
- * counts only where nothing of this member is recovered before a proof that it has ended: there, how long services go
- * on here decides nothing about safety (S1, S2).
+ * Returns the last time that this node was in two-way contact with a majority of the voters. Such a majority has a
+ * leader or is about to elect one, so its nodes lose authority only briefly. Contact gives no right to start anything.
+ * It is used only where this node's resources are not recovered without a fencing confirmation, so that how long they
+ * keep running here does not affect safety (S1, S2).
  */
 export function majorityContactMs({ replica, membership, nowMs }: NodeContext): number {
   const { self, members, leader, lastLeaderContactMs = Number.NEGATIVE_INFINITY } = replica.consensus;
   const heardMs = majorityValue(members.members.voters, (name) =>
     name === self ? nowMs : membership.contactMs(name),
   );
-  // A leader has a majority, also one that this member has just heard of and holds no lease from yet.
+  // Contact with a leader implies a majority, even if the leader is new and has not granted this node a lease yet.
   return leader === undefined ? heardMs : Math.max(heardMs, lastLeaderContactMs);
 }

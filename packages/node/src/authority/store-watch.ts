@@ -7,14 +7,14 @@ import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { TimedPart } from '../timed-part.ts';
 import { LOOK_MS, TROUBLE_MS } from './witness-objects.ts';
 
-/** Attribute by which a voter says whether it reaches the store: this word, or why it does not. */
+/** Node attribute in which a voter reports whether it reaches the object store: `REACHED`, or the error. */
 const STORE_ATTRIBUTE = privateAttribute('witness-object');
 const REACHED = 'reached';
 const VANISHED = 'it was deleted from the store, and is being replaced';
 
 /**
- * Each of two voters looks now and then at the witness object, and tells the others whether the store answers. A tie
- * would be too late to find out.
+ * Polls the witness object on each of two voters and publishes whether the object store responds, so that a problem is
+ * found before a tie occurs.
  */
 export class StoreWatch implements TimedPart {
   readonly #context: NodeContext;
@@ -47,13 +47,13 @@ export class StoreWatch implements TimedPart {
   }
 }
 
-/** Why a voter does not reach the store, by its own word; undefined: it does, or has not said yet. */
+/** Returns the object store error that a voter has reported, or undefined if it has reported none. */
 export function storeTroubleOf({ attributes }: ReplicatedState, voter: string): string | undefined {
   const said = attributes.of(voter)[STORE_ATTRIBUTE];
   return said === REACHED ? undefined : said;
 }
 
-/** True if a voter has said that it reaches the store. */
+/** Returns true if a voter has reported that it reaches the object store. */
 export function reachesStore({ attributes }: ReplicatedState, voter: string): boolean {
   return attributes.of(voter)[STORE_ATTRIBUTE] === REACHED;
 }

@@ -1,14 +1,15 @@
 import { canFence } from '@holdfast/fencing';
 import type { NodeContext } from '../node-context.ts';
 
-/** Level since which a forced recovery takes back what the log says of watchdogs. */
+/** Lowest feature level at which a forced recovery clears the watchdog timeouts recorded in the log. */
 const WATCHDOGS_TAKEN_BACK_LEVEL = 2;
-/** Level since which no leader recovers without proof while the cluster is in maintenance. */
+/** Lowest feature level at which `unsafe-recovery` is suspended while the cluster is in maintenance. */
 const UNSAFE_SUSPENDED_LEVEL = 7;
 
 /**
- * Terms on which others start elsewhere what runs on this member (rule 15). Where they need a power device's proof, or
- * a person's word, stopping here wins nothing: it only takes the service away from those who can still reach it.
+ * The conditions under which other nodes may take over this node's resources (rule 15). If they need a confirmation
+ * from a power fence device or an operator, stopping resources here gains nothing: it only takes the service away from
+ * clients that can still reach it.
  */
 export class TakeoverTerms {
   readonly #context: NodeContext;
@@ -18,29 +19,29 @@ export class TakeoverTerms {
   }
 
   /**
-   * Rule 11: whether the end of this member's watchdog time may be taken as proof. Never where nobody can decide anything
-   * without this member's vote: one of two voters goes on alone only after a proof of another kind.
+   * Whether expiry of this node's watchdog timeout may count as fencing (rule 11). It never does if there is no quorum
+   * without this node: one of two voters continues alone only after another kind of confirmation.
    */
   get watchdogCounts(): boolean {
     const { consensus, state } = this.#context.replica;
     return !consensus.isIndispensable || state.featureLevel < WATCHDOGS_TAKEN_BACK_LEVEL;
   }
 
-  /** Rule 17's opt-out: others go on once this member's lease has ended. */
+  /** Whether other nodes recover resources as soon as this node's lease has expired (the opt-out of rule 17). */
   get withoutProof(): boolean {
     const { consensus, facts, state } = this.#context.replica;
     if (!facts.value('unsafe-recovery') || consensus.isIndispensable) return false;
     return facts.unsafeTerms !== null || state.featureLevel < UNSAFE_SUSPENDED_LEVEL;
   }
 
-  /** True if others may go on by time, or by fencing that leaves running what runs here. */
+  /** Returns true if other nodes may take over after a timeout, or after fencing that leaves this node running. */
   needsStop(watchdogArmed: boolean): boolean {
     if (watchdogArmed && this.watchdogCounts) return true;
     if (this.withoutProof) return true;
     return !this.#context.replica.consensus.isIndispensable && this.#isFencedByFabric();
   }
 
-  /** Rule 18: a device that cuts off storage or network does not end what it does not feed. */
+  /** Returns true if a fabric device can fence this node. It stops only what depends on that fabric (rule 18). */
   #isFencedByFabric(): boolean {
     const { fenceSetup, options } = this.#context;
     return fenceSetup.devices.some(

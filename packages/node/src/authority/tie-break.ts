@@ -11,7 +11,7 @@ import { TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
 import { tieTurnMs } from './tie-turn.ts';
 
-/** The last time that this member had authority together with the other one of two voters (rule 9 i). */
+/** The state when this node last had authority together with the other of two voters (rule 9 i). */
 interface Together {
   readonly membersIndex: number;
   readonly peer: string;
@@ -22,9 +22,9 @@ interface Together {
 type Proof = Omit<NonNullable<SoleVoterFacts['proof']>, 'confirmedAt'>;
 
 /**
- * Rule 9: of two voters, the one that proves the other powered off or reset goes on alone. The only place where a
- * member without a majority fences, and the only proofs that count are a power device's and a person's word. With a
- * witness object the one that creates it goes on, and then fences as every leader does (rule 19).
+ * The tiebreaker for two voters: the node that confirms its peer powered off or reset continues alone (rule 9). This is
+ * the only place where a node fences without a majority, and only a confirmation from a power fence device or an
+ * operator counts. With a witness object, the node that creates it continues and then fences like any leader (rule 19).
  */
 export class TieBreak {
   readonly #context: NodeContext;
@@ -34,9 +34,9 @@ export class TieBreak {
   readonly #bornMs: number;
   #together: Together | undefined;
   #proof: Extract<ReplicatedCommand, { kind: 'proof' }> | undefined;
-  /** Something may be under way against the other one. */
+  /** Whether fencing of the peer may be in progress. */
   #isFencing = false;
-  /** Read once per tie: without a leader the configuration does not change. */
+  /** Cached for the duration of a tie, because the configuration cannot change without a leader. */
   #bans: FenceBans | undefined;
   #yields = false;
 
@@ -51,7 +51,7 @@ export class TieBreak {
     this.#bornMs = context.nowMs;
   }
 
-  /** Looks whether there is a tie to break, and goes on breaking it. */
+  /** Checks whether there is a tie and takes the next step to break it. */
   advance(): void {
     const { tie, wallMs, nowMs, autonomy } = this.#context;
     if (this.#yields !== autonomy.yieldsInTie) {
@@ -82,7 +82,7 @@ export class TieBreak {
     tie.fencesAtMs = waitsUntilMs === undefined ? undefined : wallMs + waitsUntilMs - nowMs;
   }
 
-  /** Rule 19. Returns true if nothing else may be tried now. */
+  /** Advances the claim of the witness objects (rule 19). Returns true if fencing must not be attempted now. */
   #isObjectOpen(): boolean {
     const needs = this.#context.replica.consensus.soleVoterNeeds;
     if (needs === undefined || needs.objects.length === 0) return false;
@@ -98,7 +98,7 @@ export class TieBreak {
     return true;
   }
 
-  /** The other one is lost, or was never heard in this life: a machine that boots alone may go on, too. */
+  /** Returns true if the peer is lost or was never seen by this incarnation: a node that boots alone may claim too. */
   #mayClaim({ other, objects }: SoleVoterNeeds): boolean {
     const { replica, membership, timing, nowMs, autonomy } = this.#context;
     if (replica.consensus.leader !== undefined || !autonomy.mayBreakTie) return false;
@@ -109,7 +109,7 @@ export class TieBreak {
     return !this.#wasHeard(other) && nowMs >= this.#bornMs + timing.startGraceMs;
   }
 
-  /** True if the other node is silent, or has exited without the log's knowledge, so that its services may still run. */
+  /** Returns true if the peer is lost, or has exited without a log entry, so that its services may still run. */
   #isGone(other: string): boolean {
     const { replica, membership } = this.#context;
     const state = membership.stateOf(other);
@@ -148,8 +148,8 @@ export class TieBreak {
   }
 
   /**
-   * True if a fence agent that ran here, by order of any leader, has proven the end of the other one or is still at
-   * work on it: the machine is not fenced again only because the log could not be told.
+   * Returns true if a fence agent that ran here for any leader has fenced the peer or is still running. This avoids
+   * fencing the peer again only because the result could not be committed.
    */
   #isProvenAlready(together: Together): boolean {
     const { fenceNotes } = this.#context;
@@ -181,12 +181,12 @@ export class TieBreak {
     return Math.max(peerIncarnation, this.#context.membership.peer(peer)?.incarnation ?? 0);
   }
 
-  /** Returns whether the result belongs to a tie. */
+  /** Handles a fence agent's result. Returns false if the run was not started by the tiebreaker. */
   result(result: FenceResult): boolean {
     return this.#fencing.result(result);
   }
 
-  /** True if that member is the other one of two voters and is not heard: nothing can be decided here without it. */
+  /** Returns true if `node` is the other of two voters and is unreachable, so that this node has no quorum. */
   isWithout(node: string): boolean {
     const { replica, options, membership } = this.#context;
     const { voters } = replica.consensus.members.members;
@@ -196,8 +196,8 @@ export class TieBreak {
   }
 
   /**
-   * Rule 9 with a person's word as proof. Returns why the log does not allow it; undefined: this member goes on
-   * alone, and the word is put on record by the leader that it becomes.
+   * Applies rule 9 with an operator's confirmation that the peer is off. Returns the reason if that is not allowed.
+   * Otherwise this node becomes the sole voter, and records the confirmation once it is the leader.
    */
   vouched(node: string, operator: string): string | undefined {
     const together = this.#together;
@@ -221,13 +221,13 @@ export class TieBreak {
     return undefined;
   }
 
-  /** True if this node has created every witness object that decides the tie, or there is none. */
+  /** Returns true if this node created every witness object that decides the tie, or if there is none. */
   #ownsObjects(): boolean {
     const { objects = [] } = this.#context.replica.consensus.soleVoterNeeds ?? {};
     return objects.every((object) => this.#context.witnessObjects.isOwn(object));
   }
 
-  /** The proof to be committed first by the sole voter's leadership. */
+  /** Returns and clears the fencing confirmation that the sole voter must commit first as leader. */
   takeProof(): Extract<ReplicatedCommand, { kind: 'proof' }> | undefined {
     const proof = this.#proof;
     this.#proof = undefined;
@@ -242,7 +242,7 @@ export class TieBreak {
   #fencingDueMs(): number {
     if (!this.#isFencing) return NEVER;
     const dueMs = this.#fencing.nextDeadlineMs();
-    // An attempt that was due has been made, or waits for an answer.
+    // A deadline in the past belongs to an attempt that has already been made or is awaiting its result.
     return dueMs > this.#context.nowMs ? dueMs : NEVER;
   }
 
@@ -253,7 +253,7 @@ export class TieBreak {
     const other = voters.find(({ name }) => name !== options.name);
     const two = voters.length === 2 && findVoter(members.members, options.name) !== undefined;
     if (!two || !other || committedMembers.index !== members.index) {
-      // With a proof this member can still go on from a list that it has written but could not commit alone.
+      // After fencing, this node may still continue from a voter list that it has appended but could not commit alone.
       if (!this.#together || !this.#isListOf(this.#together)) this.#together = undefined;
       return;
     }
@@ -277,8 +277,8 @@ export class TieBreak {
   }
 
   /**
-   * True if the list of back then is still the committed one, and this member was not written off since. If it was, it
-   * yields: the other one may have committed that and gone on (rule 13).
+   * Returns true if the remembered voter list is still the committed one and no later entry removes this node. If one
+   * does, this node yields, because the peer may have committed that entry and continued (rule 13).
    */
   #isListOf({ membersIndex }: Together): boolean {
     const { consensus } = this.#context.replica;
@@ -290,7 +290,9 @@ export class TieBreak {
     );
   }
 
-  /** Exactly half, and the other one silent on every path. */
+  /**
+   * Returns true if this node has exactly half of the votes, the peer is silent on every link, and it can be fenced.
+   */
   #isTied(together: Together): boolean {
     const { replica, membership, fenceSetup, autonomy } = this.#context;
     if (replica.consensus.leader !== undefined || !this.#isListOf(together)) return false;
@@ -298,14 +300,14 @@ export class TieBreak {
     return this.#isGone(together.peer) && this.#fencing.isAble(together.peer);
   }
 
-  /** The tie is over. */
+  /** Winds down fencing because the tie is over. */
   #standDown(): void {
     if (this.#isFencing) this.#isFencing = this.#fencing.letEnd();
   }
 
   #settle(together: Together, { ok, method, device, order, reason, tookMs }: FenceOutcome): void {
     const { target, targetIncarnation } = order;
-    // The order was given in an earlier tie: its end is no proof about a life that began since.
+    // The order dates from an earlier tie, so its result proves nothing about the peer's newer incarnation.
     if (targetIncarnation < this.#newestLife(together)) return;
     if (ok && breaksTie(method)) {
       this.#proven(together, { target, targetIncarnation, method, device }, tookMs);
@@ -329,7 +331,7 @@ export class TieBreak {
     this.#proof = { kind: 'proof', ...proof, atMs: wallMs, ...(tookMs === undefined ? {} : { tookMs }) };
   }
 
-  /** Returns why the log does not allow it. */
+  /** Makes this node the sole voter. Returns the reason if the consensus layer refuses. */
   #goOnAlone({ membersIndex, peerIncarnation }: Together, proof: Proof): string | undefined {
     const { replica, incarnation, wallMs, nowMs, witnessObjects, wonObjects } = this.#context;
     const authority = { incarnation, membersIndex, peerIncarnation };

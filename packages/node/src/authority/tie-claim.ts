@@ -4,13 +4,13 @@ import type { NodeContext } from '../node-context.ts';
 import { type TiePeer, tieTurn } from './tie-turn.ts';
 import { RETRY_MS } from './witness-objects.ts';
 
-/** Time that the one whose turn it is has to create the object, before the other one tries. Milliseconds. */
+/** Time that the preferred node gets to create the witness object before its peer tries, in milliseconds. */
 const TURN_MS = 1000;
 
-/** Rule 19: creates the witness objects that decide between this member and the other one of two voters. */
+/** Creates the witness objects that decide a tie between this node and the other voter (rule 19). */
 export class TieClaim {
   readonly #context: NodeContext;
-  /** Time at which it is this member's turn; undefined: nothing is to be decided. */
+  /** Time at which this node may start its claim; undefined while there is no tie. */
   #turnAtMs: number | undefined;
   #againAtMs = NEVER;
 
@@ -18,7 +18,7 @@ export class TieClaim {
     this.#context = context;
   }
 
-  /** Goes on with it. Returns true once all objects are this member's. */
+  /** Advances the claim. Returns true once this node owns all the witness objects. */
   advance({ objects }: SoleVoterNeeds, peer: TiePeer, attributes: Readonly<Record<string, string>>): boolean {
     const { nowMs, tie, outbox, witnessObjects } = this.#context;
     if (this.#turnAtMs === undefined) {
@@ -39,7 +39,7 @@ export class TieClaim {
     return objects.every((object) => witnessObjects.isOwn(object));
   }
 
-  /** The tie is over, or cannot be decided now. */
+  /** Abandons the claim because the tie is over or cannot be decided now. */
   standDown(): void {
     this.#turnAtMs = undefined;
     this.#againAtMs = NEVER;

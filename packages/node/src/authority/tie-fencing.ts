@@ -14,15 +14,13 @@ import type { NodeContext } from '../node-context.ts';
 import type { TieProblem } from './tie-standing.ts';
 import { deviceMs } from './tie-turn.ts';
 
-/** Pause between two questions to a device that did not do as it was told. Milliseconds. */
+/** Interval between health checks of a fence device after a failed attempt, in milliseconds. */
 const LOOK_PAUSE_MS = 1000;
 const LOOK_TIMEOUT_MS = 20_000;
-/** An order that nobody waits for any more may still be carried out for so long. Milliseconds. */
+/** How long a fence device may still carry out an abandoned order, in milliseconds. */
 const LATE_MS = 20_000;
 
-/**
- * After a failure: the question to the device that is under way, or when to ask again, or to give the order again.
- */
+/** State after a failed attempt: the device check in flight, or when the next check or fencing attempt is due. */
 interface Look {
   readonly runId: number | undefined;
   readonly dueMs: number;
@@ -30,9 +28,9 @@ interface Look {
 }
 
 /**
- * The fence agents that one of two voters runs against the other one. After a failure the device is first asked
- * whether it answers, which hurts nobody: an order that is tried again and again would hit a healthy machine in the
- * moment in which a switch comes back that had cut off both.
+ * Runs the fence agents with which one of two voters fences the other. After a failure it first checks the device with
+ * a harmless `monitor`. Blind retries would fence a healthy node at the moment when a switch that had cut off both the
+ * node and the device comes back.
  */
 export class TieFencing {
   readonly #context: NodeContext;
@@ -42,16 +40,16 @@ export class TieFencing {
   readonly #bans: () => FenceBans;
   #look: Look | undefined;
   #questions = 0;
-  /** Whom the orders are about. */
+  /** The node being fenced. */
   #target = '';
-  /** Present while an order is out: time by which a device that got it has carried it out. */
+  /** While an order is in flight: the time by which a device that received it will have carried it out. */
   #orderedUntilMs: number | undefined;
-  /** Present while an order waits for its turn (rule 14). */
+  /** While an order waits for this node's turn (rule 14): the time at which the turn starts. */
   waitsUntilMs: number | undefined;
-  /** Present since the last try failed. */
+  /** The most recent failure, if an attempt in this tie has failed. */
   problem: TieProblem | undefined;
 
-  /** @param bans gives the nodes that location constraints keep each device from */
+  /** @param bans returns, per device, the nodes from which location constraints ban it */
   constructor(context: NodeContext, runIds: RunIds, bans: () => FenceBans) {
     this.#context = context;
     this.#runIds = runIds;
@@ -59,19 +57,19 @@ export class TieFencing {
     const { name } = context.options;
     this.#desk = new FenceDesk({
       random: context.random,
-      // Device delays keep two nodes from fencing each other. Here turns do (rule 14), and delays would reorder them.
+      // Device delays prevent a fence race. Here the turns of rule 14 do that, and delays would reorder them.
       deviceDelays: false,
       hostsOf: ({ device }) => (this.#mayRun(device, name) ? [name] : []),
     });
     this.#desk.backOff.maxAttempts = NEVER;
   }
 
-  /** True if any device could break a tie about this target. */
+  /** Returns true if a power fence device is configured for the target. */
   isAble(target: string): boolean {
     return this.#powerDevices(target).length > 0;
   }
 
-  /** The longest time that any device that could break a tie about this target may take. Milliseconds. */
+  /** Returns the longest reboot timeout among the target's power fence devices, in milliseconds. */
   longestMs(target: string): number {
     return Math.max(0, ...this.#powerDevices(target).map(({ actions }) => actions.reboot.timeoutMs));
   }
@@ -87,25 +85,25 @@ export class TieFencing {
     return !this.#bans()[device.id]?.includes(node);
   }
 
-  /** Withdraws an order that still waits for its turn, so that the next one is timed by the present facts. */
+  /** Withdraws an order that is still waiting for its turn, so that the delay is computed again. */
   withdrawWaiting(): void {
     if (this.waitsUntilMs === undefined) return;
     this.#desk.cancel(this.#target);
     this.waitsUntilMs = undefined;
   }
 
-  /** True while an order is out of which the end is not known. */
+  /** Whether an order has been sent to a device and its outcome is still unknown. */
   get isOrdered(): boolean {
     return this.#orderedUntilMs !== undefined;
   }
 
-  /** Goes on with the order, or takes it. Gives what has ended since. */
+  /** Starts or continues fencing the target. Returns the outcomes since the last call. */
   advance(target: string, makeOrder: () => FenceOrder): readonly FenceOutcome[] {
     const { nowMs, outbox, fenceSetup } = this.#context;
     this.#target = target;
     this.#desk.tick(nowMs);
     const ended = this.#takeOutcomes();
-    // Ordered again before the answer is taken in, one that was just shot would be shot twice.
+    // The caller must handle these outcomes first, or a node that was just fenced would be fenced twice.
     if (ended.length > 0) return ended;
     if (!this.#desk.isPending(target) && this.#isDue(target)) {
       const order = makeOrder();
@@ -149,12 +147,13 @@ export class TieFencing {
   }
 
   /**
-   * The tie is over. An order that waits for its turn is not given. One that is out is seen to its end, for nothing
-   * takes it back from the device: without its answer the machine would be reset once more. Returns true while that
-   * goes on.
+   * Winds down fencing after the tie is over, and returns true until that is complete. An order that is waiting for its
+   * turn is dropped. An order in flight is awaited, because it cannot be recalled from the device, and without its
+   * result the peer would be reset a second time.
    *
-   * An agent that is at work for longer than its device takes has not reached it, most likely, and would hit a healthy
-   * machine once it does: it is ended. In case it has, the next order leaves time for the machine to come back.
+   * An agent that runs for longer than its device normally takes has probably not reached the device, and would fence a
+   * healthy node once it does, so it is cancelled. In case it did reach the device, the next order is delayed to let
+   * the peer come back.
    */
   letEnd(): boolean {
     const { nowMs } = this.#context;
@@ -169,7 +168,7 @@ export class TieFencing {
     return false;
   }
 
-  /** Nobody is to be fenced any more, whatever was begun. */
+  /** Cancels all fencing, including agents that are already running. */
   giveUp(): void {
     const { outbox, fenceNotes } = this.#context;
     this.#desk.cancel(this.#target);
@@ -186,12 +185,12 @@ export class TieFencing {
     this.#desk.forgive(this.#target);
   }
 
-  /** Returns whether the result belongs to a tie. */
+  /** Handles a fence agent's result. Returns false if the run was not started by the tiebreaker. */
   result(result: FenceResult): boolean {
     const ok = result.rcCode === 0 && !result.timedOut;
     const { nowMs } = this.#context;
     if (this.#look?.runId === result.runId) {
-      // It often does so because the network is back, and the other one is heard soon.
+      // A device often responds again because the network is back, in which case the peer will soon be reachable.
       const waitMs = ok ? this.#context.timing.linksReturnMs : LOOK_PAUSE_MS;
       this.#look = { runId: undefined, dueMs: nowMs + waitMs, answered: ok };
       return true;
@@ -200,7 +199,7 @@ export class TieFencing {
     if (attempt === undefined) return false;
     this.#running.delete(result.runId);
     this.#context.fenceNotes.ended(result.runId, ok, result.execTimeMs);
-    // Tried again, it is another order.
+    // A retry counts as a new order, with its own deadline.
     if (!ok) this.#orderedUntilMs = undefined;
     const { attemptId, target, device, agentAction: action } = attempt;
     const { id, parameters } = device;
@@ -223,7 +222,9 @@ export class TieFencing {
     this.#look = { runId: undefined, dueMs: nowMs + LOOK_PAUSE_MS, answered: false };
   }
 
-  /** After a failure: once the device has answered, and the other one was given time to be heard. */
+  /**
+   * Returns true if an order may be issued. After a failure, the device must respond and the peer get time to return.
+   */
   #isDue(target: string): boolean {
     const look = this.#look;
     if (!look) return true;
@@ -233,7 +234,7 @@ export class TieFencing {
       this.#ask(target);
       return false;
     }
-    // It answers and yet did not obey: the waits between orders grow.
+    // The device responds but failed to fence, so retries back off.
     const retryAtMs = this.#desk.retryAtMs(target);
     this.#look = retryAtMs > nowMs ? { ...look, dueMs: retryAtMs } : undefined;
     return this.#look === undefined;
@@ -243,7 +244,7 @@ export class TieFencing {
     const devices = this.#powerDevices(target).filter((each) =>
       this.#mayRun(each, this.#context.options.name),
     );
-    // In turn, since a later level must be reached also while the device of the first one stays dead.
+    // Check the devices round-robin, so that a later fencing level is reached while the first level's device is down.
     const device = devices[this.#questions++ % devices.length];
     if (!device) return;
     const { agent, parameters } = device;

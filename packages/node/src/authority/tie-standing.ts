@@ -1,28 +1,28 @@
 import type { ObjectAnswer } from '../io.ts';
 
-/** The last try to have the other one of two voters fenced that failed. */
+/** The most recent failed attempt to fence the peer in a tie of two voters. */
 export interface TieProblem {
-  /** In the words of the device. */
+  /** The error as reported by the fence device. */
   readonly reason: string;
   /** Epoch milliseconds. */
   readonly atMs: number;
   readonly failures: number;
 }
 
-/** Standing of a member that has lost its majority; kept by `TieBreak`, told by the status. */
+/** State of a node that has lost quorum. Maintained by `TieBreak` and shown in the status. */
 export interface TieStanding {
-  /** Time since which it may start nothing; undefined while it may. Epoch milliseconds. */
+  /** Since when the node may not start resources, in epoch milliseconds; undefined while it may. */
   sinceMs: number | undefined;
-  /** A proof that the other one of two voters is off, or a person's word, would let it go on alone (rule 9). */
+  /** Whether confirmed fencing of the peer, by a device or an operator, would let this node continue alone (rule 9). */
   mayGoOn: boolean;
   problem: TieProblem | undefined;
-  /** Answer of the store of the witness object that decides (rule 19); undefined: none, or nothing is to be decided. */
+  /** The object store's response to this node's claim (rule 19); undefined if there is none or no tie. */
   claim: ObjectAnswer | undefined;
   /**
-   * It goes on alone without ever having heard the other one: time since when it has listened, by its own clock. The
-   * leader that it becomes need not wait for it once more.
+   * Set if the node won without ever having seen its peer: when it started listening, on its own clock. As leader it
+   * then does not have to wait for the peer a second time.
    */
   listensSinceMs: number | undefined;
-  /** Time at which it has the other one fenced, if nothing is heard of it before. Epoch milliseconds. */
+  /** When this node will fence its peer unless contact is restored first, in epoch milliseconds. */
   fencesAtMs: number | undefined;
 }

@@ -3,28 +3,29 @@ import { type Configuration, parseScore, type Resource } from '@holdfast/model';
 import type { NodeContext } from '../node-context.ts';
 import { holdingSubject, plainValue } from '../replicated/configuration-facts.ts';
 
-/** Time assumed for a device that was never used here, unless its own timeout is shorter. Milliseconds. */
+/** Assumed duration of fencing that has never been measured, capped by the device timeout. Milliseconds. */
 const UNTRIED_MS = 20_000;
-/** Two that are cut off see it up to one detection time apart. */
+/** Two partitioned nodes notice the partition up to this many detection timeouts apart. */
 const DETECTIONS_APART = 1;
 
-/** The member on the other side, and whether this one led when both were together. */
+/** The peer in a tie, and whether this node was the leader while both were in contact. */
 export interface TiePeer {
   readonly peer: string;
   readonly led: boolean;
 }
 
 /**
- * Rule 14: how long this member waits before it has the other one of two voters fenced, in turns that are longer
- * than a device takes: who goes first has won before the other one begins. First comes who holds the more important
- * services, by `priority`, then who has any at all, then whom the operator prefers, then who has more of them, then who
- * led. A node that is shutting down, or knows that its clients cannot reach it, comes after one that is neither.
+ * Returns how long this node waits before it fences the other of two voters (rule 14). The wait is a number of turns,
+ * each longer than fencing takes, so the first node has won before the second starts. Precedence goes to the node with
+ * the higher total resource `priority`, then to one that runs any resource, then to the operator's preference, then to
+ * the one with more resources, then to the last leader. A node that is shutting down, or knows that its clients cannot
+ * reach it, goes after a node for which neither is true.
  *
- * Both have to come to different answers, from logs of which one may end a little earlier. The leader knows every
- * commit first. So the other one, if its log ends with something that it does not know to be committed, waits
- * longer than any turn that the leader may take.
+ * The nodes must choose different turns even if one log is slightly shorter. The leader learns of every commit first,
+ * so a follower whose last entry is not known to be committed waits longer than any turn that the leader may choose.
  *
- * @param timeoutMs longest timeout of the devices that could end this member; 0: there is none, so nobody is ahead
+ * @param timeoutMs longest timeout of the devices that can fence this node; 0 if there is none, so the peer cannot go
+ * first
  */
 export function tieTurnMs(
   context: NodeContext,
@@ -36,7 +37,7 @@ export function tieTurnMs(
   return turn === 0 ? 0 : turn * turnLengthMs(context, timeoutMs);
 }
 
-/** Turns that this member leaves to the other one before it acts: 0 for the first, whole numbers up to 5. */
+/** Returns the number of turns that this node waits before it acts in a tie, from 0 (first) to 5. */
 export function tieTurn(
   context: NodeContext,
   { peer, led }: TiePeer,
@@ -45,26 +46,24 @@ export function tieTurn(
   const { consensus } = context.replica;
   const isFirst = comparePrecedence(context, peer, led) > 0;
   const isUnsure = !led && consensus.lastIndex > consensus.commitIndex;
-  // The other node may know neither of these facts, so they must outweigh every turn that it can take.
+  // The peer may be unaware of either condition, so the penalty must exceed every turn that the peer can choose.
   const yields = context.autonomy.yieldsInTie || isCutOffFromClients(context, ownAttributes);
   return (isUnsure ? 2 : isFirst ? 0 : 1) + (yields ? 3 : 0);
 }
 
-/** Longer than the other one's device takes to end this member, or as long as the operator asks for. */
+/** Returns the length of a turn: the time needed to fence this node, or `priority-fencing-delay` if longer. */
 function turnLengthMs(context: NodeContext, timeoutMs: number): number {
   const wantedMs = context.replica.facts.value('priority-fencing-delay');
   return Math.max(wantedMs, deviceMs(context, context.options.name, timeoutMs));
 }
 
-/**
- * Longer than power control takes to end this machine: by the last time, else by its timeout, with room. Milliseconds.
- */
+/** Estimates the time to fence the target, with a margin, from its last fencing or else the timeout. Milliseconds. */
 export function deviceMs({ replica, timing }: NodeContext, target: string, timeoutMs: number): number {
   const tookMs = replica.state.proofs.get(target)?.tookMs ?? Math.min(UNTRIED_MS, timeoutMs);
   return Math.ceil(tookMs * 1.25) + DETECTIONS_APART * timing.detectionMs;
 }
 
-/** Above 0: this member goes first. The other one comes to the opposite, by the same log. */
+/** Returns a positive number if this node goes first. Given the same log, the peer gets the opposite sign. */
 function comparePrecedence(
   { replica, options, fenceSetup }: NodeContext,
   peer: string,
@@ -76,7 +75,7 @@ function comparePrecedence(
   for (const [holding, lives] of holders) {
     const { resource, promotedRole } = holdingSubject(holding);
     const priority = priorities.get(resource) ?? 0;
-    // As documented for `priority-fencing-delay`: a promoted copy counts one more, unless it counts nothing.
+    // As in Pacemaker's `priority-fencing-delay`, a promoted instance adds 1 unless its priority is 0.
     const importance = priority + (promotedRole && priority !== 0 ? 1 : 0);
     for (const { node } of lives) {
       const weight = weights.get(node);
@@ -100,15 +99,16 @@ function comparePrecedence(
 }
 
 /**
- * Operators prefer a machine by a longer `pcmk_delay_base` of the device that ends it. Read of the configuration alone,
- * which both have: what each knows of its agents may differ. `pcmk_delay_max` is random, and prefers nobody.
+ * Returns the longest `pcmk_delay_base` for fencing the target, by which operators mark the preferred node. Uses only
+ * the configuration, which both nodes share; their agent metadata may differ. `pcmk_delay_max` is random and expresses
+ * no preference.
  */
 function headStartMs(devices: readonly FenceDevice[], target: string): number {
   const able = devices.filter((device) => canFence(device, target));
   return Math.max(0, ...able.map(({ delayBase }) => readDelayByTarget(delayBase, target)));
 }
 
-/** `priority` of each primitive, its own or that of what it is in. */
+/** Returns the `priority` of each primitive, either its own or inherited from its parent. */
 function prioritiesOf({ resources }: Configuration): ReadonlyMap<string, number> {
   const priorities = new Map<string, number>();
   const visit = (resource: Resource, around: number) => {
@@ -121,7 +121,7 @@ function prioritiesOf({ resources }: Configuration): ReadonlyMap<string, number>
   return priorities;
 }
 
-/** A `ping` resource here says that none of the addresses it asks answers. */
+/** Returns true if a `ping` resource on this node reports that none of its targets responds. */
 function isCutOffFromClients(
   { replica }: NodeContext,
   attributes: Readonly<Record<string, string>>,

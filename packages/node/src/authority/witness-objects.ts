@@ -3,17 +3,17 @@ import type { ObjectAnswer, ObjectQuestion } from '../io.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Replica } from '../replicated/replica.ts';
 
-/** Feature level since which members know witness objects. */
+/** Lowest feature level that supports witness objects. */
 export const WITNESS_OBJECT_LEVEL = 6;
-/** Feature level since which a witness object has a marker for each voter. */
+/** Lowest feature level at which a witness object has a marker for each voter. */
 export const WITNESS_MARKER_LEVEL = 7;
-/** Longest wait for an answer; the store's adapter gives up earlier. Milliseconds. */
+/** Timeout for a response, in milliseconds. The object store adapter times out earlier. */
 const ANSWER_MS = 15_000;
-/** Pause before an object is to be created once more, after a store that did not answer. Milliseconds. */
+/** Delay before a failed create of a witness object is retried, in milliseconds. */
 export const RETRY_MS = 1000;
-/** Pause before a store that did not answer is looked at once more, while nothing is to be decided. Milliseconds. */
+/** Poll interval of an object store that did not respond, while there is no tie. Milliseconds. */
 export const TROUBLE_MS = 10_000;
-/** Between two looks at a store that answers, and at its object: a request to create it may come late. Milliseconds. */
+/** Poll interval of a healthy object store, in milliseconds. Polls read the object, as a create may arrive late. */
 export const LOOK_MS = 60_000;
 
 interface Known {
@@ -22,7 +22,7 @@ interface Known {
   readonly atMs: number;
 }
 
-/** Questions of this member to the stores of witness objects, and what they have answered (rule 19). */
+/** Sends this node's requests about witness objects to the object store and caches the responses (rule 19). */
 export class WitnessObjects {
   readonly #outbox: Outbox;
   readonly #replica: Replica;
@@ -35,9 +35,9 @@ export class WitnessObjects {
   }
 
   /**
-   * The newest answer, if it still counts. Otherwise the store is asked, and there is none yet.
+   * Returns the cached response if it is still fresh. Otherwise sends a request and returns undefined.
    *
-   * @param youngMs so long an answer counts. Infinity: for ever. One that names a problem is soon asked for again.
+   * @param youngMs how long a response stays fresh; may be Infinity. An error response expires sooner.
    */
   ask(
     action: ObjectQuestion['action'],
@@ -73,7 +73,7 @@ export class WitnessObjects {
     this.#known.set(key, { store: object.store, answer, atMs: nowMs });
   }
 
-  /** Why the store could not be counted on when it was asked last. */
+  /** Returns the error in the most recent response from an object store, if any. */
   problemOf(store: string): string | undefined {
     let newest: Known | undefined;
     for (const known of this.#known.values()) {
@@ -82,7 +82,7 @@ export class WitnessObjects {
     return newest?.answer.problem;
   }
 
-  /** True if this member has created the object, as the store has said. */
+  /** Returns true if the object store has confirmed that this node created the witness object. */
   isOwn(object: WitnessObject): boolean {
     return this.#known.get(keyOf('create', object))?.answer.owner === this.#replica.consensus.self;
   }

@@ -24,16 +24,16 @@ export type StoreReply =
   | { readonly status: 'missing' | 'exists' }
   | { readonly status: 'failed'; readonly problem: string };
 
-/** The node that asks. */
+/** The node that sends the requests. */
 export interface WitnessClient {
   readonly self: string;
-  /** The time, for people who read the objects. */
+  /** Timestamp written into the objects, for human readers only. */
   readonly at: string;
-  /** Never used before; names the objects of a trial. */
+  /** A unique string, used to name the temporary objects of an object store test. */
   readonly nonce: string;
 }
 
-/** Rounds of the trial, and concurrent creates in each. A store that checks first and writes later fails the first. */
+/** Size of the object store test: rounds, and concurrent creates per round. A non-atomic store fails the first race. */
 const TRIAL = { rounds: 4, creates: 8 };
 const OPEN = JSON.stringify({ state: 'open' });
 
@@ -41,7 +41,7 @@ type Step<Result> = Generator<readonly StoreRequest[], Result, readonly StoreRep
 
 class StoreProblem extends Error {}
 
-/** The exchange that answers a question. It never throws: a problem is an answer. */
+/** Runs the request sequence for one witness object action. Store errors are returned, never thrown. */
 export function* witnessExchange(
   { action, object }: Pick<ObjectQuestion, 'action' | 'object'>,
   client: WitnessClient,
@@ -70,7 +70,7 @@ function* claim(object: WitnessObject, client: WitnessClient): WitnessExchange {
   if (owner !== client.self) return { owner };
   const other = voters?.find((voter) => voter !== client.self);
   if (other === undefined) {
-    // An object of feature level 6 has no markers, so everything rests on the condition.
+    // At feature level 6 there are no markers, so safety depends on the conditional create alone. Verify it.
     const [again] = yield* send([{ method: 'create', name, body }]);
     return again?.status === 'exists' ? { owner } : { problem: IGNORES_CONDITION };
   }
@@ -92,7 +92,7 @@ function* look(object: WitnessObject): WitnessExchange {
   return markers.includes(undefined) ? { vanished: true } : {};
 }
 
-/** The winner writes its claim and its marker again if the store has lost them, or has gone back to a backup. */
+/** Rewrites the winner's claim and marker if the object store has lost them or was restored from a backup. */
 function* keep(object: WitnessObject, client: WitnessClient): WitnessExchange {
   const names = [object.name, ...(object.voters ? [markerOf(object, client.self)] : [])];
   const stored = yield* read(names);
@@ -103,7 +103,7 @@ function* keep(object: WitnessObject, client: WitnessClient): WitnessExchange {
 
 const IGNORES_CONDITION = 'it creates what exists: it does not keep to If-None-Match';
 
-/** Tests what a tie needs of the store, with objects that do not stay. */
+/** Tests, with temporary objects, that the object store gives the guarantees needed to break a tie. */
 function* trial({ name }: WitnessObject, { nonce }: WitnessClient): WitnessExchange {
   const names = Array.from({ length: TRIAL.rounds }, (_, round) => `${name}-${nonce}-${round}`);
   const [first = name] = names;
@@ -125,7 +125,7 @@ function* trial({ name }: WitnessObject, { nonce }: WitnessClient): WitnessExcha
   }
 }
 
-/** Stores refuse the losers of such a race with 412, or as a conflict that is to be retried. */
+/** Returns true if at most one concurrent create succeeds. Losers get 412 or a retryable conflict. */
 function* hasOneWinner(name: string): Step<boolean> {
   const replies = yield Array.from({ length: TRIAL.creates }, (_, at) => ({
     method: 'create',
@@ -142,7 +142,7 @@ function* send(requests: readonly StoreRequest[]): Step<readonly StoreReply[]> {
   return replies;
 }
 
-/** The content of each object; undefined if it does not exist. */
+/** Returns the content of each object, or undefined for one that does not exist. */
 function* read(names: readonly string[]): Step<(string | undefined)[]> {
   const replies = yield* send(names.map((name) => ({ method: 'get', name })));
   return replies.map((reply) => (reply.status === 'done' ? (reply.body ?? '') : undefined));

@@ -15,8 +15,8 @@ interface WonTie {
 }
 
 /**
- * The winner of a tie keeps its witness objects in the store until the loser votes again (rule 19). They are all that
- * tells a loser which boots alone that it has lost. The record is on disk, so it survives a restart of the winner.
+ * Keeps the witness objects of a won tie in the object store until the loser is a voter again (rule 19). A loser that
+ * boots alone has no other way to learn that it lost. The record is on disk, so it survives a restart of the winner.
  */
 export class WonObjects {
   readonly #persist: (batch: readonly StoreOperation[]) => void;
@@ -29,7 +29,7 @@ export class WonObjects {
     this.#persist = persist;
   }
 
-  /** The node that is still away, if the store has lost an object that this node won against it. */
+  /** The loser's name, if it is still absent and the object store has lost a witness object that this node won. */
   get vanishedAgainst(): string | undefined {
     return this.#vanished ? this.#won?.loser : undefined;
   }

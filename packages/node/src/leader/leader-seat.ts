@@ -5,7 +5,7 @@ import type { NodeContext } from '../node-context.ts';
 import type { NewestReport } from '../status/newest-report.ts';
 import { Leadership } from './leadership.ts';
 
-/** Parts of the member that its leader works with. */
+/** The node components that the leader role uses. */
 export interface SeatParts {
   readonly member: LocalMember;
   readonly leases: LeaseDesk;
@@ -13,7 +13,7 @@ export interface SeatParts {
   readonly newest: NewestReport;
 }
 
-/** The leader's place on this member: taken with an election, and left when another term begins. */
+/** Creates a `Leadership` when this node is elected, and discards it when the node steps down or the term changes. */
 export class LeaderSeat {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
@@ -30,12 +30,12 @@ export class LeaderSeat {
     this.#tieBreak = parts.tieBreak;
   }
 
-  /** Present while this member leads. */
+  /** The leader state; undefined unless this node is the leader. */
   get leadership(): Leadership | undefined {
     return this.#present;
   }
 
-  /** Takes over what consensus says of who leads. */
+  /** Creates or discards the leader state to match this node's Raft role and term. */
   follow(): void {
     const { replica, attention } = this.#context;
     if (this.#present && (!replica.isLeader || this.#present.term !== replica.consensus.term)) {
@@ -52,7 +52,7 @@ export class LeaderSeat {
     attention.wanted = true;
   }
 
-  /** A leader's own authority rests on the send times that a majority acknowledged. */
+  /** Extends the leader's own lease, which is based on the send times that a majority has acknowledged. */
   extendLease(): void {
     if (!this.#present) return;
     const { replica, attention } = this.#context;

@@ -33,22 +33,22 @@ import { PlanSchedule } from './transitions/plan-schedule.ts';
 import { TransitionPlanner } from './transitions/transition-planner.ts';
 import { TransitionsUnderWay } from './transitions/transitions-under-way.ts';
 
-/** One term of leading: collect, compute, walk, fence, record. Made when elected, thrown away when deposed. */
+/** The leader's state for one term: collects reports, computes and runs transitions, fences, and writes the log. */
 export class Leadership {
   readonly term: number;
   readonly board = new MemberBoard();
   readonly fencing: FenceCoordinator;
   readonly admissions: Admissions;
-  /** State of the resources, read from the histories on the board. */
+  /** Resource states, derived from the reported operation histories. */
   readonly reading: ResourceReading;
   readonly current: TransitionsUnderWay;
   readonly schedule: PlanSchedule;
   readonly planner: TransitionPlanner;
-  /** Times since which members and resources are in trouble. */
+  /** Since when each node and resource has been degraded. */
   readonly troubles: TroubleClock;
-  /** Forecast of what the loss of each member would mean. */
+  /** Forecast of the effect of losing each node. */
   readonly losses: LossForecaster;
-  /** Members that can run fence agents, and the devices that they reach. */
+  /** The nodes that can run fence agents, and the devices that they reach. */
   readonly hosts: FenceHosts;
   readonly tickets: TicketRevoker;
   readonly #trials: DeviceTrials;
@@ -56,7 +56,7 @@ export class Leadership {
   readonly #found: FoundCopies;
   readonly #attributes: AttributeDesk;
   readonly #levels: FeatureLevels;
-  /** Parts that go on by themselves, in this order: plans come last. */
+  /** Components that are advanced in this order. Transitions come after the components that they depend on. */
   readonly #parts: readonly TimedPart[];
   readonly #context: NodeContext;
   #memberVersion = -1;
@@ -64,7 +64,7 @@ export class Leadership {
   #planned: Configuration | undefined;
   #ended = false;
 
-  /** @param earlier newest status known here from before this term */
+  /** @param earlier the newest status report that this node has from before this term */
   constructor(context: NodeContext, leases: LeaseDesk, earlier?: StatusReport) {
     this.#context = context;
     this.troubles = new TroubleClock(earlier);
@@ -98,7 +98,7 @@ export class Leadership {
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>
         readCluster(planner.view()).instances.some(
-          // What was left running on a node without its daemon may have lost power since.
+          // A resource that was left running on a node without its daemon may have lost power since.
           (each) =>
             usesTicket(each, ticket) &&
             context.replica.state.members.get(each.node ?? '')?.status === 'admitted',
@@ -115,7 +115,7 @@ export class Leadership {
       new StagedCare(context),
       new ConnectionHoldings(context),
       unsafeCare,
-      // Ahead of fencing, for which they give way.
+      // Device checks come before fencing, so that they are cancelled before it starts.
       this.#trials,
       fencing,
       ownership,
@@ -174,7 +174,7 @@ export class Leadership {
     } else if (isLate && report.histories.length + report.removed.length > 0)
       this.schedule.changed(`${from} has ended what no plan waits for`);
     else if (isNews) {
-      // Promotion scores often come along with the result of a start. A failure's own count is no reason to try again.
+      // Promotion scores often arrive with a start result. A failure's own fail count must not reset the retry backoff.
       const news = `attributes of ${from} changed`;
       if (report.results.length === 0) this.schedule.renewed(news);
       else this.schedule.changed(news);
@@ -188,7 +188,7 @@ export class Leadership {
     else this.fencing.answered(attempt, ok, problem);
   }
 
-  /** Goes on as far as possible; called in every step that may have changed something. */
+  /** Advances all components as far as possible. Called in every step that may have changed something. */
   advance(): void {
     if (!this.#mayDecide) return;
     this.tickets.advance();
@@ -208,20 +208,19 @@ export class Leadership {
   }
 
   nextDeadlineMs(): number {
-    // No deadline makes this leader able to decide; and a part that is due and cannot act would be due again without
-    // end.
+    // No timer makes this leader able to decide, and an overdue component that cannot act would cause a busy loop.
     if (!this.#mayDecide) return Number.POSITIVE_INFINITY;
     const ticketsMs = this.tickets.nextDeadlineMs();
     return this.tickets.blocksLeader ? ticketsMs : Math.min(ticketsMs, soonestMs(this.#parts));
   }
 
-  /** A state that lags behind the log is nothing to decide by. */
+  /** Whether the applied state is current enough to base decisions on. */
   get #mayDecide(): boolean {
     const { replica } = this.#context;
     return !this.#ended && replica.consensus.hasCommittedOwnTerm && !replica.isBehind;
   }
 
-  /** S5: equal index, equal state, also in production. */
+  /** Asserts, also in production, that a node has the same state as this one at the same log index (S5). */
   #compareHash(from: string, report: MemberReport): void {
     const own = this.#context.replica.hashAt(report.appliedIndex);
     assert(own === undefined || own === report.stateHash, 'members agree on the replicated state (S5)', {

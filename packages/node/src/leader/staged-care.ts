@@ -1,6 +1,6 @@
 import type { NodeContext } from '../node-context.ts';
 
-/** A part is answered within a round of the log; a client that sends none for so long has gone. Milliseconds. */
+/** Idle time after which a staged change is abandoned, in milliseconds. A part normally takes one commit round. */
 const STAGED_KEPT_MS = 60_000;
 
 interface Seen {
@@ -8,7 +8,7 @@ interface Seen {
   readonly sinceMs: number;
 }
 
-/** The leader's care for large changes under way: those whose client has gone are forgotten by all members. */
+/** Expires staged changes whose client has stopped sending parts, so that all nodes discard them. */
 export class StagedCare {
   readonly #context: NodeContext;
   readonly #seen = new Map<string, Seen>();

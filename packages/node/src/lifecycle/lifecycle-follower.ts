@@ -3,13 +3,13 @@ import type { LocalMember } from '../member/local-member.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { Lifecycle, LifecycleState } from './lifecycle-machine.ts';
 
-/** Tells the lifecycle what has become true of this member, and the log where that led. */
+/** Feeds this node's admission, authority and leadership into the lifecycle statechart, and logs state changes. */
 export class LifecycleFollower {
   readonly #context: NodeContext;
   readonly #lifecycle: Lifecycle;
   readonly #member: LocalMember;
   readonly #seat: LeaderSeat;
-  /** Facts that the lifecycle was told last, as bits, and the state that they led to. */
+  /** The facts last sent to the statechart, as a bit mask. `#toldState` is the state that resulted. */
   #told = -1;
   #toldState: LifecycleState = 'joining';
 
@@ -28,7 +28,7 @@ export class LifecycleFollower {
     attention.knowsAuthority = authority;
     const leads = this.#seat.leadership !== undefined;
     const told = (admitted ? 1 : 0) + (authority ? 2 : 0) + (leads ? 4 : 0);
-    // In most steps nothing of it is news.
+    // Fast path: in most steps nothing has changed.
     if (told === this.#told && before === this.#lifecycle.state) return;
     this.#lifecycle.send(admitted ? 'admitted' : 'expelled');
     this.#lifecycle.send(authority ? 'authorized' : 'lapsed');

@@ -10,7 +10,7 @@ import { createMachine, initialTransition, transition } from 'xstate';
  * - `lostQuorum`: its authority has lapsed.
  * - `leaving`: it is shutting down, and gives up its vote (rule 13).
  * - `stoppingAll`: it is shutting down with the whole cluster, and keeps its vote.
- * - `fenced`: the log has a proof against it, and it still runs (rule 18).
+ * - `fenced`: the log records it as fenced, but it is still running (rule 18).
  * - `stopped`: it has exited.
  */
 export type LifecycleState = keyof typeof LIFECYCLE_CHART.states;
@@ -50,7 +50,7 @@ export const LIFECYCLE_CHART = {
 
 const machine = createMachine(LIFECYCLE_CHART);
 
-/** The statechart that says what this node is doing. No other part keeps a flag for shutdown or for being fenced. */
+/** The statechart of this node's lifecycle. No other component keeps a flag for shutdown or for being fenced. */
 export class Lifecycle {
   #snapshot = initialTransition(machine)[0];
 
@@ -62,7 +62,9 @@ export class Lifecycle {
     return this.state === 'leaving' || this.state === 'stoppingAll';
   }
 
-  /** Returns whether the state changed. An event that means nothing in the present state is ignored. */
+  /**
+   * Sends an event and returns whether the state changed. Events that do not apply in the current state are ignored.
+   */
   send(type: LifecycleEvent): boolean {
     const before = this.state;
     this.#snapshot = transition(machine, this.#snapshot, { type })[0];

@@ -1,29 +1,29 @@
-/** Key of the record that says since when this boot of the machine lasts. */
+/** Key of the record that identifies the host's current boot and the first incarnation on it. */
 export const BOOT_KEY = 'boot';
 
-/** A store's record of the boot of its machine. */
+/** A store's record of its host's current boot. */
 export interface BootRecord {
   readonly bootId: string;
-  /** First life on this boot; 0: there may have been earlier ones. */
+  /** The first incarnation on this boot; 0 if there may have been earlier ones. */
   readonly since: number;
 }
 
 /**
- * The record for a life that begins now. Whatever earlier lives had running ended with their boot, so the first life
- * of a boot has to be right: in doubt it is 0.
+ * Returns the boot record for a starting incarnation. Instances from earlier boots count as stopped, so `since` must
+ * never be too high: in doubt it is 0.
  *
- * @param bootId empty when the host cannot tell
+ * @param bootId empty if the host does not provide one
  */
 export function bootRecord(stored: unknown, bootId: string, incarnation: number): BootRecord {
   const before = stored as BootRecord | undefined;
   if (bootId === '') return { bootId, since: 0 };
   if (before?.bootId === bootId) return before;
-  // A store from before there were such records may have had lives on this very boot.
+  // A store that predates boot records may already have had incarnations on this boot.
   const isCertain = before === undefined ? incarnation === 1 : before.bootId !== '';
   return { bootId, since: isCertain ? incarnation : 0 };
 }
 
-/** True if a store was last used on another boot than this one, or on another machine; false if nobody can tell. */
+/** Returns true if a store was last used on another boot or another host; false if that is unknown. */
 export function hasBootedSince(records: ReadonlyMap<string, unknown>, bootId: string): boolean {
   const before = records.get(BOOT_KEY) as BootRecord | undefined;
   return bootId !== '' && Boolean(before?.bootId) && before?.bootId !== bootId;

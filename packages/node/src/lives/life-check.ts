@@ -8,49 +8,49 @@ import type { NodeContext } from '../node-context.ts';
 import type { Lineage } from './lineage.ts';
 import { PeerMemory, type RememberedPeer } from './peer-memory.ts';
 
-/** Key of the record that says that this store is older than what its member has promised, and why. */
+/** Key of the record that marks this store as older than state that the node has acknowledged, with the reason. */
 export const OUTDATED_KEY = 'outdated';
-/** Messages of one life that wait until it is known; what comes after is lost, as on a bad link. */
+/** Maximum number of messages held from an unverified incarnation. Later ones are dropped, as on a lossy link. */
 const HELD_PARTS = 500;
-/** Time that a member with an outdated store has to tell the others before its process ends. Milliseconds. */
+/** Time that a node with an outdated store spends notifying its peers before it exits, in milliseconds. */
 const FAREWELL_MS = 1000;
-/** A pledge is told with so many heartbeats after it changed, and with every tenth. */
+/** Number of heartbeats that carry the durable state after it changes. Later, every tenth heartbeat does. */
 const FRESH_BEATS = 3;
 const REPEAT_BEATS = 10;
 
-/** The newest life heard of a peer. */
+/** The newest incarnation seen of a peer. */
 interface Heard {
   readonly incarnation: number;
   readonly life: string;
-  /** It continues from what is remembered, and that it does is on disk. */
+  /** Whether the incarnation is verified to continue the remembered one, and that fact is on disk. */
   known: boolean;
   meeting: boolean;
   askedMs: number;
   held: (() => void)[];
 }
 
-/** Parts that a check of lives works with. */
+/** The components that the rollback detector uses. */
 export interface LifeCheckParts {
   readonly lineage: Lineage;
-  /** Records of the store as they were at the start. */
+  /** The store's records as of startup. */
   readonly records: ReadonlyMap<string, unknown>;
   readonly persist: (batch: readonly StoreOperation[], done: () => void) => void;
   readonly members: MemberList;
   readonly leases: LeaseDesk;
   readonly seat: LeaderSeat;
-  /** This store is older than what this member has promised, that is on disk and the others were told: the end. */
+  /** Exits the daemon. Called once the store is durably marked as outdated and the peers have been notified. */
   readonly outdated: (problem: string) => void;
 }
 
 /**
- * Rule 16 against restored stores. Nothing that a new life of a peer says is used before that peer has compared its
- * store with what this member remembers of its earlier lives: their names, and what they had promised. A store that
- * lacks something of it is marked, and its member ends for good. Each pair of members does so by itself, so whoever
- * remembers is enough, and heartbeats of membership go on meanwhile.
+ * Detects stores that were restored from an older copy (rule 16). Messages from a peer's new incarnation are not used
+ * until the peer has checked its store against what this node remembers: its earlier incarnation ids and its
+ * acknowledged durable state. A store that lacks any of it is marked, and its node exits permanently. Each pair of
+ * nodes checks independently, so one node that remembers is enough. Membership heartbeats continue meanwhile.
  */
 export class LifeCheck {
   readonly memory: PeerMemory;
-  /** This store is outdated: nothing is listened to any more. */
+  /** Whether this node's store is outdated. All incoming messages are then ignored. */
   ended = false;
   readonly #context: NodeContext;
   readonly #parts: LifeCheckParts;
@@ -68,8 +68,8 @@ export class LifeCheck {
   }
 
   /**
-   * Takes note of whose life an envelope is. Returns which of its messages may be used: all, those of membership only
-   * (the others are to be held), or none but the news that the sender is outdated.
+   * Records an envelope's incarnation and returns which of its messages may be used: all, only membership messages (the
+   * others must be held), or none except a notice that the sender is outdated.
    */
   hears(from: string, { incarnation, life }: Envelope): 'all' | 'membership' | 'none' {
     if (this.ended) return 'none';
@@ -84,7 +84,7 @@ export class LifeCheck {
       return fresh.known ? 'all' : 'membership';
     }
     if (incarnation < heard.incarnation || life !== heard.life) {
-      // Late words of a life that has ended, or a store that was restored: it can tell by itself.
+      // This is a late message from an old incarnation, or a restored store. The sender can determine which.
       this.#ask(from, heard);
       return 'none';
     }
@@ -92,13 +92,13 @@ export class LifeCheck {
     return heard.known ? 'all' : 'membership';
   }
 
-  /** Keeps a message until the life that sent it is known. */
+  /** Holds a message until the incarnation that sent it is verified. */
   hold(from: string, deliver: () => void): void {
     const held = this.#heard.get(from)?.held;
     if (held && held.length < HELD_PARTS) held.push(deliver);
   }
 
-  /** Takes in a message if it is about lives, and tells whether it was. */
+  /** Handles a message of the rollback check. Returns false for any other kind. */
   receive(from: string, life: string, part: PeerMessage): boolean {
     switch (part.kind) {
       case 'remembered':
@@ -118,12 +118,12 @@ export class LifeCheck {
     }
   }
 
-  /** A name that was given to a new machine begins its lives anew. */
+  /** Discards what was seen of a name that now belongs to a new node, whose incarnations start over. */
   forget(name: string): void {
     this.#heard.delete(name);
   }
 
-  /** Notes the promise that a message of a known life makes. */
+  /** Records the durable state that a verified peer acknowledges in an append reply or a vote. */
   noteConsensus(from: string, message: Message): void {
     const { consensus } = this.#context.replica;
     if (message.type === 'append-reply') {
@@ -139,7 +139,7 @@ export class LifeCheck {
     this.memory.pledged(from, pledge, this.#context.nowMs);
   }
 
-  /** Called with each beat: what this member's disk vouches for, when the others may not know it. */
+  /** Called for each heartbeat. Returns this node's durable state if the peers may not have it yet. */
   pledgeNews(): PledgeNews | undefined {
     const pledge = this.#context.replica.consensus.pledge();
     if (pledge === undefined || this.ended) return undefined;
@@ -157,7 +157,7 @@ export class LifeCheck {
       : undefined;
   }
 
-  /** Ends this member if the log's record of it, whoever wrote it, shows that its store lacks something. */
+  /** Marks this store as outdated if the node's record in the log, whoever wrote it, shows that state is missing. */
   watchOwnRecord(): void {
     const { replica, options } = this.#context;
     const record = replica.state.members.get(options.name);
@@ -168,7 +168,7 @@ export class LifeCheck {
     if (problem) this.#end(problem);
   }
 
-  /** All that a member with an outdated store still does: it tells the others, and ends a little later. */
+  /** Notifies the peers that this store is outdated and exits shortly afterwards. The node does nothing else. */
   bidFarewell(): void {
     const { nowMs, timing, options, outbox } = this.#context;
     if (nowMs >= this.#endAtMs) this.#parts.outdated(this.#problem);
@@ -179,12 +179,12 @@ export class LifeCheck {
     for (const name of this.#parts.members.otherNames()) outbox.send(name, notice);
   }
 
-  /** Writes down what others have promised: a note for later lives, for which no role waits. */
+  /** Persists the peers' acknowledged state for use by later incarnations. No component waits for the write. */
   advance(): void {
     this.memory.advance(this.#context.nowMs);
   }
 
-  /** Time at which `advance` is due; of an outdated store, that of the next farewell or the end. */
+  /** Returns when `advance` is due or, if the store is outdated, the time of the next notice or the exit. */
   nextDeadlineMs(): number {
     return this.ended ? Math.min(this.#farewellAtMs, this.#endAtMs) : this.memory.nextDeadlineMs();
   }
@@ -193,14 +193,14 @@ export class LifeCheck {
     const heard = this.#heard.get(from);
     const expected = this.#expected(from);
     if (!expected || (heard && heard.incarnation >= expected.incarnation)) return heard;
-    // A remembered life counts as heard: the peer's present life may be an older one.
+    // Treat the remembered incarnation as seen, because the peer's running incarnation may be an older one.
     const { incarnation, life } = expected;
     const fresh = { incarnation, life, known: false, meeting: false, askedMs: -1e9, held: [] };
     this.#heard.set(from, fresh);
     return fresh;
   }
 
-  /** The newest life of a peer that is known here or from the log, with all that was promised. */
+  /** Returns a peer's newest incarnation known locally or from the log, with its acknowledged durable state. */
   #expected(from: string): RememberedPeer | undefined {
     const peerId = this.#parts.members.peerIdOf(from);
     if (peerId === undefined) return undefined;
@@ -219,7 +219,7 @@ export class LifeCheck {
     else this.#ask(from, heard);
   }
 
-  /** This life may be listened to, as soon as it is on disk that it was met. */
+  /** Accepts an incarnation as soon as it has been recorded on disk. */
   #meet(from: string, heard: Heard): void {
     const peerId = this.#parts.members.peerIdOf(from);
     if (peerId === undefined || heard.meeting || heard.known) return;
@@ -254,11 +254,11 @@ export class LifeCheck {
     outbox.send(from, { kind: 'remembered', peerId, incarnation, life, pledge });
   }
 
-  /** Somebody remembers an earlier life of this member: does the store, too? */
+  /** Checks this node's store against an earlier incarnation that a peer remembers. */
   #remembered(from: string, { peerId, incarnation, life, pledge }: RememberedLife): void {
     const { options, replica, outbox } = this.#context;
     if (peerId !== options.peerId || this.ended) return;
-    // A promise of this very life is not forgotten: only the words of an older life came late.
+    // The running incarnation cannot have lost its own state. The peer merely got a late message from an older one.
     const isPresent = incarnation === this.#context.incarnation && life === options.lifeId;
     const forgotten = pledge && !isPresent ? replica.consensus.forgotten(pledge) : undefined;
     const problem = this.#parts.lineage.lacks(incarnation, life) ?? forgotten;

@@ -1,12 +1,12 @@
-/** A life of a member: its number and its random name. */
+/** An incarnation of a node: its number and its random id. */
 export type Life = readonly [incarnation: number, life: string];
 
-/** Key of the record with the lives of this store, oldest first. */
+/** Key of the record that lists this store's incarnations, oldest first. */
 export const LIVES_KEY = 'lives';
-/** Lives that a store remembers of itself. Whoever remembers only an older one cannot tell whether it had that. */
+/** Number of its own incarnations that a store retains. A peer's memory of an older one cannot be verified. */
 const KEPT_LIVES = 1000;
 
-/** The lives that one store has had, the present one included. A store that was restored lacks those after its copy. */
+/** The incarnations of one store, including the current one. A restored store lacks those after its backup. */
 export class Lineage {
   readonly #lives: ReadonlyMap<number, string>;
   readonly #oldest: number;
@@ -18,7 +18,9 @@ export class Lineage {
     this.#newest = lives.at(-1)?.[0] ?? 0;
   }
 
-  /** Why a life that others have seen is not one of this store's; undefined when it is, or is too old to tell. */
+  /**
+   * Returns why an incarnation that peers have seen is not this store's; undefined if it is, or is too old to check.
+   */
   lacks(incarnation: number, life: string): string | undefined {
     if (incarnation > this.#newest)
       return `others have seen life ${incarnation} of this member, its store knows of ${this.#newest}`;
@@ -27,7 +29,7 @@ export class Lineage {
   }
 }
 
-/** The record for a store that begins one more life. */
+/** Returns the stored list with a new incarnation appended. */
 export function withLife(stored: unknown, life: Life): readonly Life[] {
   const before = Array.isArray(stored) ? (stored as readonly Life[]) : [];
   return [...before, life].slice(-KEPT_LIVES);

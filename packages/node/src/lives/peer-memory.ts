@@ -1,12 +1,12 @@
 import { joinPledges, type Pledge } from '@holdfast/consensus';
 import { NEVER, type StoreOperation } from '@holdfast/ports';
 
-/** Key of the record with what this member remembers of the others. */
+/** Key of the record that holds the peers' incarnations and durable state. */
 const PEER_LIVES_KEY = 'peer-lives';
-/** New pledges are written this long after they were heard, all in one record. Milliseconds. */
+/** Delay before received durable state is written, so that updates share one write. Milliseconds. */
 const FLUSH_MS = 1000;
 
-/** Memory of another member: its newest life, and what its lives have promised (rule 16). */
+/** A peer's newest incarnation and the durable state (term, vote, log index) that it has acknowledged (rule 16). */
 export interface RememberedPeer {
   readonly peerId: string;
   readonly incarnation: number;
@@ -15,8 +15,8 @@ export interface RememberedPeer {
 }
 
 /**
- * This member's memory of the others. A new life is on disk before anything of it is used; pledges follow within a
- * second, since each of them would cost a write of its own.
+ * This node's persistent record of its peers. A new incarnation is written before any of its messages is used.
+ * Acknowledged state follows within a second, because writing each update separately would be too costly.
  */
 export class PeerMemory {
   readonly #peers: Map<string, RememberedPeer>;
@@ -34,25 +34,25 @@ export class PeerMemory {
     this.#persist = options.persist;
   }
 
-  /** Memory of the others as it is on disk. */
+  /** The peer records as they are on disk. */
   get durable(): ReadonlyMap<string, RememberedPeer> {
     return this.#stored;
   }
 
-  /** Memories of another identity of the same name are none. */
+  /** Returns the record of a peer. A record of the same name with another identity is ignored. */
   of(name: string, peerId: string): RememberedPeer | undefined {
     const known = this.#peers.get(name);
     return known?.peerId === peerId ? known : undefined;
   }
 
-  /** A new life is met; `done` is called once that is on disk. */
+  /** Records a peer's new incarnation, and calls `done` once it is on disk. */
   meet(name: string, met: Omit<RememberedPeer, 'pledge'>, done: () => void): void {
     const before = this.of(name, met.peerId);
     this.#peers.set(name, { ...met, pledge: before?.pledge ?? null });
     this.#write(done);
   }
 
-  /** A life that was met has promised something. */
+  /** Merges in the durable state that a recorded incarnation has acknowledged. */
   pledged(name: string, pledge: Pledge, nowMs: number): void {
     const known = this.#peers.get(name);
     if (!known) return;

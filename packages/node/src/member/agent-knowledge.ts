@@ -4,22 +4,22 @@ import type { AgentResult } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
 import type { RunIds } from './run-ids.ts';
 
-/** The three names that together name an agent. */
+/** The class, provider and type that identify an agent. */
 export type AgentOf = Pick<NonNullable<GraphAction['resource']>, 'class' | 'provider' | 'type'>;
 
-/** Facts about an agent's parameters, as far as digests of operations need them. */
+/** The parameter metadata of an agent that operation digests need. */
 export interface AgentFacts {
   /** Parameters whose change needs a restart; undefined when the agent cannot reload anything. */
   readonly restartNames: readonly string[] | undefined;
-  /** Parameters that are kept out of what people see. */
+  /** Parameters that the agent marks as private, and that are hidden from users. */
   readonly privateNames: readonly string[];
 }
 
 const METADATA_TIMEOUT_MS = 30_000;
 
 /**
- * Meta-data of the OCF agents in use on this member. Read when an agent is first used in a life of the member, not
- * kept beyond it: agents are upgraded while daemons are down. A failed reading is tried again with the next use.
+ * Caches the metadata of the OCF agents in use on this node. It is read on first use and is not persisted, because
+ * agents are upgraded while the daemon is down. A failed read is retried on the next use.
  */
 export class AgentKnowledge {
   readonly #outbox: Outbox;
@@ -32,12 +32,12 @@ export class AgentKnowledge {
     this.#runIds = runIds;
   }
 
-  /** Undefined while nothing is known. */
+  /** Returns an agent's metadata, or undefined if it has not been read yet. */
   of(agent: AgentOf): AgentFacts | undefined {
     return this.#known.get(nameOf(agent));
   }
 
-  /** Asks the agent, unless that was done. */
+  /** Requests an agent's metadata, unless it is cached or a request is in flight. */
   want(agent: AgentOf): void {
     const name = nameOf(agent);
     if (agent.class !== 'ocf' || this.#known.has(name) || [...this.#asking.values()].includes(name)) return;
@@ -59,7 +59,7 @@ export class AgentKnowledge {
     });
   }
 
-  /** Takes an agent's answer. Returns false when it answers something else, else the name of the agent. */
+  /** Handles the result of a `meta-data` run and returns the agent's name. Returns false for any other run. */
   result(result: AgentResult): string | false {
     const name = this.#asking.get(result.runId);
     if (name === undefined) return false;
@@ -68,7 +68,7 @@ export class AgentKnowledge {
     const read = parseAgentMetadata(result.output ?? '');
     if (!read.ok) {
       this.#outbox.log('debug', 'metadata-unreadable', `meta-data of ${name}: ${read.problem}`, {});
-      // It will say the same again.
+      // Cache empty metadata, because a retry would give the same output.
       this.#known.set(name, { restartNames: undefined, privateNames: [] });
       return name;
     }
@@ -87,7 +87,7 @@ export function isSameAgent(one: AgentOf, other: AgentOf): boolean {
   return nameOf(one) === nameOf(other);
 }
 
-/** One name per agent, whatever resources use it. */
+/** Returns an agent's unique name, `class:provider:type`. */
 export function nameOf(agent: AgentOf): string {
   return `${agent.class}:${agent.provider ?? ''}:${agent.type}`;
 }

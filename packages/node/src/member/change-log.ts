@@ -1,16 +1,16 @@
 import type { CommandResult } from '@holdfast/protocol';
 
-/** Changes that the leader has to be told since the last report. */
+/** The changes since the last report, which the next report to the leader must contain. */
 export class ChangeLog {
   readonly histories = new Set<string>();
   readonly removed = new Set<string>();
   results: CommandResult[] = [];
-  /** Something happened that no command asked for. */
+  /** Whether something happened that no command requested. */
   unsolicited = false;
-  /** A report is wanted even if nothing changed. */
+  /** Whether to send a report even if nothing changed. */
   forced = false;
 
-  /** Told of every history that changed or was removed, whoever has heard of it already. */
+  /** Callback for every history that changes or is removed, whether or not it has been reported. */
   readonly #note: (resource: string) => void;
 
   constructor(note: (resource: string) => void) {

@@ -1,12 +1,12 @@
 import type { FencingToken } from '@holdfast/protocol';
 
-/** Rule 7 and S6: a member never obeys anything older than what it has obeyed. */
+/** Rejects commands that are older than the newest one that this node has obeyed (rule 7, S6). */
 export class CommandGuard {
   #term = 0;
   #transition = 0;
   #configIndex = 0;
 
-  /** Why the command must be refused, or null. */
+  /** Returns why a command with this token must be refused, or null. */
   refuse(token: FencingToken, incarnation: number): string | null {
     if (token.incarnation !== incarnation) return 'it was meant for another life of this member';
     if (this.#isOlder(token.term, token.transition)) return 'a newer leader or transition was obeyed already';
@@ -14,12 +14,12 @@ export class CommandGuard {
     return null;
   }
 
-  /** The leader who said this leads no more, and a later one was obeyed: it plans for what it finds here. */
+  /** Returns true if a later leader has been obeyed since this token. That leader plans from the state it finds. */
   isOfOldLeader({ term }: FencingToken): boolean {
     return term < this.#term;
   }
 
-  /** The member obeys this one: older ones are void from here on. Returns whether it is newer than all before. */
+  /** Raises the fencing token, which voids older commands. Returns whether it is newer than all previous ones. */
   raise(term: number, transition: number, configIndex = 0): boolean {
     this.#configIndex = Math.max(this.#configIndex, configIndex);
     if (term < this.#term || (term === this.#term && transition <= this.#transition)) return false;

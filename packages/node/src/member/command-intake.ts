@@ -12,18 +12,18 @@ interface Waiting {
 
 const MAX_WAITING = 10_000;
 const APPLY_WAIT_MS = 2000;
-/** Commands of earlier transitions that are remembered with their answers. */
+/** Maximum number of commands of earlier transitions that are retained with their results. */
 const MAX_KNOWN = 5000;
 
-/** Takes commands of the leader in: rule 7, repeats, and waiting for the log. Everything ends with one answer. */
+/** Accepts the leader's commands: applies rule 7, deduplicates, and waits for the log. Each gets one result. */
 export class CommandIntake {
   readonly guard = new CommandGuard();
   readonly #facts: MemberFacts;
   readonly #changes: ChangeLog;
   #waiting: Waiting[] = [];
   /**
-   * Commands taken in by the present leader, with their answers once there are any, so that repeats are not executed
-   * twice. Several plans may be under way at once.
+   * The commands accepted from the current leader, with their results once known, so that a duplicate is not executed
+   * twice. Several transitions may be in progress at once.
    */
   readonly #known = new Map<string, CommandResult | null>();
   #knownTerm = 0;
@@ -37,7 +37,7 @@ export class CommandIntake {
     const { token } = command;
     const known = this.answerKnown(command);
     if (known !== undefined) {
-      // The leader repeats itself, so it may have missed the result. What is under way answers when it has ended.
+      // The leader resent the command, so it may have missed the result. A running command reports when it finishes.
       if (known !== null) this.#changes.results.push(known);
       return;
     }
@@ -55,13 +55,13 @@ export class CommandIntake {
     this.#waiting.push({ command, expiresAtMs: nowMs + APPLY_WAIT_MS });
   }
 
-  /** The answer to a command that was taken in before, null while it is under way; undefined for a new one. */
+  /** Returns the result of a duplicate command, null if it is still in progress, or undefined if it is new. */
   answerKnown(command: Command): CommandResult | null | undefined {
     const isForThisLife = command.token.incarnation === this.#facts.incarnation;
     return isForThisLife ? this.#known.get(keyOf(command)) : undefined;
   }
 
-  /** Commands whose turn has come: the log here is as far as they need, and nothing newer was obeyed meanwhile. */
+  /** Returns the commands whose required log index has been applied and that have not been superseded. */
   takeReady(nowMs: number): Command[] {
     if (this.#waiting.length === 0) return [];
     const ready: Command[] = [];
@@ -77,8 +77,8 @@ export class CommandIntake {
   }
 
   /**
-   * Why a command must not be begun any more, or null. Starts need authority, and the grant in the log that went before
-   * them: one that was held up may have outlived it. The rest needs only to be the newest.
+   * Returns why a command may no longer be executed, or null. A start needs authority and its grant in the log, which a
+   * delayed command may have outlived. Other commands only need a current token.
    */
   refusal({ token, action }: Pick<Command, 'token' | 'action'>, nowMs: number): string | null {
     const older = this.guard.refuse(token, this.#facts.incarnation);
@@ -87,15 +87,15 @@ export class CommandIntake {
   }
 
   /**
-   * The same for a command that was taken in and waited for its resource since: plans may be under way side by side, so
-   * that a newer one of the same leader does not make a stop void.
+   * Like `refusal`, for an accepted command that had to wait for its resource. Transitions may run concurrently, so a
+   * newer transition of the same leader does not void a stop.
    */
   refusalAfterWait(command: Pick<Command, 'token' | 'action'>, nowMs: number): string | null {
     if (STARTING.has(command.action.operation)) return this.refusal(command, nowMs);
     return this.guard.isOfOldLeader(command.token) ? 'a newer leader was obeyed already' : null;
   }
 
-  /** Starts that wait end as refused: authority is gone (rule 15). */
+  /** Refuses all waiting starts, because this node has lost its authority (rule 15). */
   refuseStarts(reason: string): void {
     this.#waiting = this.#waiting.filter(({ command }) => {
       if (!STARTING.has(command.action.operation)) return true;
@@ -121,7 +121,7 @@ export class CommandIntake {
     this.#changes.results.push(result);
   }
 
-  /** Answers the command that a job was made for, if there is one. */
+  /** Reports the result of the command that a job belongs to, if any. */
   answerJob(
     { token, action }: Pick<Job, 'token' | 'action'>,
     outcome: CommandResult['outcome'],
@@ -137,7 +137,7 @@ export class CommandIntake {
     return soonestMs;
   }
 
-  /** A newer transition has begun. */
+  /** Prunes the retained commands when a newer transition starts. */
   #forget(term: number): void {
     if (term !== this.#knownTerm) this.#known.clear();
     this.#knownTerm = term;

@@ -5,14 +5,14 @@ import type { Job } from './resource-slot.ts';
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** A job that this member does on its own account. */
+/** Creates a job that this node runs on its own initiative, without a command. */
 export function localJob(action: GraphAction, timeoutMs: number, targetRc: number): Job {
   const { operation } = action;
   const key = transitionKey({ action: 0, transition: 0, targetRc, term: 0 });
   return { action, operation, intervalMs: 0, timeoutMs, targetRc, token: null, transitionKey: key };
 }
 
-/** The job that a command asks for, with the numbers of its attributes read and defaults filled in. */
+/** Creates the job for a command, parsing its numeric attributes and filling in defaults. */
 export function makeJob({ action, token }: Command): Job {
   const number = (name: string, otherwise: number) => {
     const value = Number(action.attributes[name] ?? Number.NaN);

@@ -4,13 +4,13 @@ import { localJob } from './command-job.ts';
 import type { ExecutedOperation } from './operation-history.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 
-/** Operation and reason by which the reference records it (`fail_lrm_resource`), which monitoring scripts look for. */
+/** The operation and reason that Pacemaker records (`fail_lrm_resource`), which monitoring scripts look for. */
 const OPERATION = 'asyncmon';
 const REASON = 'Simulated failure';
 
 /**
- * The record of a failure that no agent has found: as if a monitor that nobody asked for had ended with an error.
- * @param by who says so, as `declarer` names them
+ * Builds the record of a manually declared failure, as if an unscheduled monitor had returned an error.
+ * @param by who declared it, as returned by `declarer`
  */
 export function declaredFailure(
   slot: ResourceSlot,
@@ -34,12 +34,12 @@ export function declaredFailure(
   return { job, executed, result };
 }
 
-/** The one who says that a copy has failed; empty: a command on its machine, mostly called by the agent. */
+/** Returns who declared an instance failed. Empty for a command on its own host, usually run by the agent. */
 export function declarer({ origin }: { readonly origin: string }): string {
   return origin === 'agent' ? '' : origin;
 }
 
-/** The newest word of a resource's history in a sentence, if that is a declared failure. */
+/** Returns a sentence that describes the newest record of a history, if that is a declared failure. */
 export function declaredFailureIn({ id, operations }: ResourceHistory, node: string): string | undefined {
   const last = operations.at(-1);
   if (last?.operation !== OPERATION) return undefined;

@@ -3,12 +3,12 @@ import type { AgentResult, FenceResult } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 
-/** Runs of a monitor in all while it fails (`pcmk_monitor_retries`). */
+/** Default total number of attempts of a failing device monitor (`pcmk_monitor_retries`). */
 const MONITOR_ATTEMPTS = 2;
 
 /**
- * Runs an operation of a fence device, which is no process: starting and watching it is a check that its agent answers,
- * stopping and probing it happen in memory. Returns the result if it is known at once.
+ * Runs an operation of a fence device, which has no process. A start or recurring monitor checks that the agent
+ * responds; a stop or probe only touches memory. Returns the result if it is known immediately.
  */
 export function runDevice(
   slot: ResourceSlot,
@@ -25,7 +25,7 @@ export function runDevice(
       agent: slot.history.resource.type,
       action: attributes.pcmk_monitor_action ?? 'monitor',
       parameters: Object.fromEntries(parameters),
-      // The device's own time is about one answer of its agent; the operation's about all of it.
+      // `pcmk_monitor_timeout` limits one run of the agent, while the operation's timeout covers all attempts.
       timeoutMs: parseDurationMs(attributes.pcmk_monitor_timeout ?? '') || timeoutMs,
       attempts: Math.max(1, Number(attributes.pcmk_monitor_retries) || MONITOR_ATTEMPTS),
     };
@@ -38,7 +38,7 @@ export function runDevice(
   return { runId, rcCode, opStatus: OP_STATUS.done, execTimeMs: 0, queueTimeMs: 0 };
 }
 
-/** Translates a fence agent's answer into a result of the device resource. */
+/** Converts a fence agent's result into an operation result of the device resource. */
 export function agentResultOf(slot: ResourceSlot, result: FenceResult): AgentResult {
   const ok = result.rcCode === 0;
   if (ok) slot.deviceRegistered = true;

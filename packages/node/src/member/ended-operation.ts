@@ -10,10 +10,10 @@ import type { AgentResult } from '@holdfast/ports';
 import type { EventFields } from '@holdfast/protocol';
 import type { Job } from './resource-slot.ts';
 
-/** Of what an agent said when it failed, and when it did not. */
+/** Maximum length of the agent output that is kept, for failed and for successful operations. */
 const MAX_CHARS = { failed: 2000, done: 500 } as const;
 
-/** An operation that has ended, with all that is told of it. */
+/** A finished operation, with everything needed to log it. */
 export interface EndedOperation {
   readonly resource: string;
   readonly node: string;
@@ -21,13 +21,13 @@ export interface EndedOperation {
   readonly result: AgentResult;
   /** Parameters and options that the agent was given. */
   readonly attributes: GraphAction['attributes'];
-  /** Parameters that are nobody's business by the agent's own word. */
+  /** Parameters that the agent's metadata marks as private. */
   readonly privateNames: readonly string[];
 }
 
 /**
- * An operation as the history of the cluster keeps it. Undefined for one that only found what was expected: a look at
- * something that is as it should be is no event.
+ * Builds the cluster history event for an operation. Returns undefined for a monitor with the expected result, which is
+ * not an event.
  */
 export function endedOperation(ended: EndedOperation): EventFields['operation-ended'] | undefined {
   const { resource, node, job, result, attributes, privateNames } = ended;
@@ -52,7 +52,7 @@ export function endedOperation(ended: EndedOperation): EventFields['operation-en
   };
 }
 
-/** Words of an agent without the secrets among its parameters, which some repeat when they are refused. */
+/** Removes secret parameter values from agent output. Some agents echo them when they are rejected. */
 export function agentWords(
   text: string,
   attributes: GraphAction['attributes'],
@@ -61,7 +61,7 @@ export function agentWords(
   return withoutSecretValues(text, attributes, (name) => privateNames.includes(name) || isSecretName(name));
 }
 
-/** In words. */
+/** Returns the log message for a finished operation. */
 export function endingText({
   operation,
   resource,

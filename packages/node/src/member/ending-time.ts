@@ -3,7 +3,7 @@ import { utcOffsetOf } from '../local-time.ts';
 import type { NodeContext } from '../node-context.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 
-/** The time that a leader's plan would give this operation on an instance. Milliseconds. */
+/** Returns the timeout that a transition would give a stop or demote of the instance, in milliseconds. */
 export function endingTimeMs(context: NodeContext, instance: string, task: 'stop' | 'demote'): number {
   const { replica, wallMs } = context;
   const { resource } = holdingSubject(instance);

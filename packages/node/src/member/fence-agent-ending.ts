@@ -2,10 +2,10 @@ import { withoutSecretValues } from '@holdfast/model';
 import type { FenceResult } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 
-/** Of what an agent said. */
+/** Maximum length of the agent output that is logged. */
 const MAX_CHARS = 2000;
 
-/** A run of a fence agent on this member that was to do something to a machine. */
+/** A fence agent run on this node that fences or unfences a target. */
 export interface FenceAgentRun {
   readonly target: string;
   readonly device: string;
@@ -13,7 +13,7 @@ export interface FenceAgentRun {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Tells the history of the cluster how it ended, in the agent's own words without its passwords. */
+/** Logs the result of a fence agent run to the cluster history, with passwords removed from its output. */
 export function tellFenceAgent(context: NodeContext, run: FenceAgentRun, result: FenceResult): void {
   const { target, device, action, parameters } = run;
   const ok = result.rcCode === 0 && !result.timedOut;

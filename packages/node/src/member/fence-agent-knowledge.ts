@@ -8,12 +8,12 @@ import type { RunIds } from './run-ids.ts';
 const METADATA_TIMEOUT_MS = 20_000;
 
 /**
- * Abilities of the fence agents in use, by their own word: whether they know `reboot`, and who has to run `on`. They
- * are asked when a device is configured, not when it is needed. Until an agent has answered, or where it is not
- * installed, its name counts.
+ * Caches the capabilities that fence agents declare in their metadata: whether they support `reboot`, and which node
+ * must run `on`. Metadata is read when a device is configured, not when it is needed. Until then, or if the agent is
+ * not installed, the capabilities are inferred from its name.
  */
 export class FenceAgentKnowledge {
-  /** Raised with every answer. */
+  /** Incremented whenever an agent's metadata has been read. */
   version = 0;
   readonly #outbox: Outbox;
   readonly #runIds: RunIds;
@@ -28,7 +28,7 @@ export class FenceAgentKnowledge {
 
   readonly traitsOf = (agent: string): FenceAgentTraits => this.#known.get(agent) ?? traitsByName(agent);
 
-  /** Asks the agents that a changed configuration names. */
+  /** Requests the metadata of the fence agents in a changed configuration. */
   follow({ resources, templates }: Configuration): void {
     if (this.#resources === resources) return;
     this.#resources = resources;
@@ -37,7 +37,7 @@ export class FenceAgentKnowledge {
     for (const agent of new Set(agents.map(({ type }) => type))) if (agent) this.#ask(agent);
   }
 
-  /** Takes an agent's answer. Returns false when it answers something else. */
+  /** Handles the result of a `metadata` run. Returns false for any other run. */
   result({ runId, rcCode, output }: FenceResult): boolean {
     const agent = this.#asking.get(runId);
     if (agent === undefined) return false;

@@ -8,20 +8,20 @@ import type { RunIds } from './run-ids.ts';
 interface Running {
   readonly leader: string;
   readonly command: FenceCommand;
-  /** A question that is to end without an answer. */
+  /** Set on a device check that has been cancelled. */
   isOver?: true;
 }
 
 /**
- * Runs fence agents on this host for the leader, never without authority (S8). Against this member itself only where
- * the leader found nobody else: then it is the next life of this member that tells of the end, not the agent.
+ * Runs fence agents on this host for the leader, and only with authority (S8). The node fences itself only if the
+ * leader found no other node to do it. Its next incarnation, not the agent's result, then confirms the fencing.
  */
 export class FenceExecutor {
   readonly #context: NodeContext;
   readonly #runIds: RunIds;
   readonly #hasAuthority: () => boolean;
   readonly #running = new Map<number, Running>();
-  /** Answers given in the newest term, for a leader that has missed one and repeats itself. */
+  /** Results of the newest term, resent if the leader missed one and repeats its command. */
   readonly #answers = new Map<number, FenceAnswer>();
   #answersTerm = 0;
 
@@ -31,7 +31,7 @@ export class FenceExecutor {
     this.#hasAuthority = hasAuthority;
   }
 
-  /** Ends questions of a leader that leads no more: the next one may have to use the device at once. */
+  /** Cancels the device checks of a deposed leader, because its successor may need the device at once. */
   advance(): void {
     const { leader } = this.#context.replica.consensus;
     for (const [runId, { command, leader: asker }] of this.#running)
@@ -65,7 +65,9 @@ export class FenceExecutor {
     outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
   }
 
-  /** Returns whether the result belongs to a run of the leader. Only exit code 0 counts (rule 8). */
+  /**
+   * Handles a fence agent's result; false if the leader did not order the run. Only exit code 0 is success (rule 8).
+   */
   result(result: FenceResult): boolean {
     const running = this.#running.get(result.runId);
     if (!running) return false;
@@ -82,7 +84,7 @@ export class FenceExecutor {
     return true;
   }
 
-  /** An agent is run once per command, however often that comes. */
+  /** Returns true for a duplicate command and resends its result, so that the agent runs only once. */
   #isKnown(leader: string, command: FenceCommand): boolean {
     const { term, attempt } = command;
     const answer = term === this.#answersTerm ? this.#answers.get(attempt) : undefined;
@@ -90,7 +92,7 @@ export class FenceExecutor {
     return answer !== undefined || this.#runOf(command) !== undefined;
   }
 
-  /** The device may be needed, and speak with one at a time. */
+  /** Cancels a device check, because the device may be needed for fencing and allow only one session. */
   #endQuestion(runId: number | undefined): void {
     const running = runId === undefined ? undefined : this.#running.get(runId);
     if (runId === undefined || !running || running.isOver) return;
@@ -110,7 +112,7 @@ export class FenceExecutor {
       this.#answersTerm = term;
       this.#answers.clear();
     }
-    // A question is not repeated, and there is no end of them.
+    // Results of device checks are not retained, because checks are never resent and their number is unbounded.
     if (term === this.#answersTerm && !asksOnly) this.#answers.set(attempt, answer);
     this.#context.outbox.send(leader, answer);
   }

@@ -5,22 +5,22 @@ import type { ReplicatedState } from '../replicated/replicated-state.ts';
 interface Run {
   readonly target: string;
   readonly targetIncarnation: number;
-  /** Proof that the log will name when the run succeeds; null: more is needed for a proof. */
+  /** The fencing method that a successful run confirms; null if this run alone is not sufficient. */
   readonly method: ProofMethod | null;
   readonly device: string;
   readonly untilMs: number;
   done: boolean;
-  /** Time that the agent took; 0 until it has ended. Milliseconds. */
+  /** Duration of the run in milliseconds; 0 until it has finished. */
   tookMs: number;
 }
 
 /**
- * Runs of fence agents on this host, from their start until the log knows them. The leader that ordered one may end
- * before it could record the answer, for instance by that very run; its successor asks here before it fences the same
- * life once more.
+ * Tracks fence agent runs on this host until the log records them. The leader that ordered a run may fail before it
+ * commits the result, possibly because of that very run. Its successor checks these records before it fences the same
+ * incarnation again.
  */
 export class FenceNotes {
-  /** Times that this member has handed leadership over because it was to be fenced. */
+  /** How often this node has transferred leadership because it was to be fenced. */
   handOvers = 0;
   readonly #runs = new Map<number, Run>();
 
@@ -36,7 +36,7 @@ export class FenceNotes {
     else this.#runs.delete(runId);
   }
 
-  /** Forgets what the log says already, and what a newer life of the target has made void. */
+  /** Drops the finished runs that the log records, or that a newer incarnation of the target has voided. */
   compare(state: ReplicatedState): void {
     for (const [runId, { target, targetIncarnation, done }] of this.#runs) {
       const member = state.members.get(target);
@@ -45,14 +45,14 @@ export class FenceNotes {
     }
   }
 
-  /** A run that has put this life of the target, or a later one, out of action. */
+  /** Returns a successful run that fenced this incarnation of the target, or a later one. */
   proofOf(target: string, incarnation: number): Readonly<Run> | undefined {
     return [...this.#runs.values()].find(
       (run) => run.done && run.target === target && run.targetIncarnation >= incarnation,
     );
   }
 
-  /** True while an agent is at work about this target. */
+  /** Returns true while an agent is running against this target. */
   isBusy(target: string): boolean {
     for (const run of this.#runs.values()) if (!run.done && run.target === target) return true;
     return false;

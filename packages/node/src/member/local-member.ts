@@ -19,15 +19,15 @@ import { Reporter } from './reporter.ts';
 import type { RunIds } from './run-ids.ts';
 import { WatchdogKeeper } from './watchdog-keeper.ts';
 
-/** Parts that a member has beside the node around it. */
+/** The dependencies of `LocalMember` beyond the node context. */
 export interface LocalMemberParts {
   readonly runIds: RunIds;
   readonly memory: MemberMemory;
-  /** First life on this boot of the machine; 0: not known. */
+  /** The first incarnation on this boot of the host; 0 if unknown. */
   readonly bootSince: number;
 }
 
-/** The member role of a node: obeys the leader, reports to it, and looks after itself without one. */
+/** The member role of a node: executes the leader's commands, reports to it, and handles loss of quorum. */
 export class LocalMember implements MemberFacts {
   readonly desk: OperationDesk;
   readonly lease: AuthorityLease;
@@ -39,13 +39,13 @@ export class LocalMember implements MemberFacts {
   readonly #keeper: WatchdogKeeper;
   readonly #bootSince: number;
   readonly #outages = new OutageTracker();
-  /** Instances that may come here by a live migration, with the log index since which they may. */
+  /** Instances that may arrive here by live migration, with the log index of their grant. */
   #expected: ReadonlyMap<string, number> = new Map();
-  /** Log index since which `unsafe-recovery` asks of this member what it does now, as far as it was told. */
+  /** Log index of the newest `unsafe-recovery` change for which this node has triggered a report. */
   #unsafeSince = 0;
-  /** Newest claim that this member has heard of. */
+  /** Log index of the newest claim that this node has seen. */
   #claimIndex = 0;
-  /** The configuration by which it was last looked for what that does not name any more. */
+  /** The configuration index and probe state at the last scan for orphaned instances. */
   #lookedAt = '';
   #helloAtMs = 0;
   /** Time at which the request to leave is sent again. */
@@ -110,7 +110,7 @@ export class LocalMember implements MemberFacts {
     const role = operation === 'promote' ? facts.promotedRole(own) : undefined;
     const instance = role ?? own;
     if (role === undefined && !facts.isExclusive(own)) return null;
-    // A leader of an earlier version starts such an instance without a holding.
+    // A leader of an earlier version starts such an instance without an ownership record.
     const isSingle = role === undefined && facts.primitives.get(holdingSubject(own).resource)?.single;
     if (isSingle && state.featureLevel < HOLDS_SINGLE_INSTANCES) return null;
     const place = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? this.name) : this.name;
@@ -124,27 +124,27 @@ export class LocalMember implements MemberFacts {
     return this.#context.replica.state.holdings.wasGranted(resource, this.name, this.#bootSince);
   }
 
-  /** This member's record, once the log has it. */
+  /** This node's record in the replicated state, once it exists. */
   get record(): MemberRecord | undefined {
     return this.#context.replica.state.members.get(this.#context.options.name);
   }
 
-  /** Rule 6: a leader has acknowledged this very life. */
+  /** Whether a leader has admitted the current incarnation (rule 6). */
   get admitted(): boolean {
     const { record } = this;
     return record?.status === 'admitted' && record.incarnation === this.#context.incarnation;
   }
 
-  /** Why no new start may be executed now, or null (rules 5 and 6). */
+  /** Returns why this node may not start resources now, or null (rules 5 and 6). */
   startsRefused(nowMs: number): string | null {
     if (!this.admitted) return 'this life of the member is not acknowledged';
     if (!this.record?.probed) return 'probes of this life are not recorded';
     return this.lease.holds(nowMs) ? null : 'this member has lost its authority';
   }
 
-  /** Returns whether the lease is longer now. */
+  /** Applies a lease grant and returns whether it extended the lease. */
   grant(grant: LeaseGrant): boolean {
-    // Late on its way, or from a leader that has not heard of this life yet: its times are those of another clock.
+    // A grant for another incarnation is late or from an uninformed leader, and its times refer to another clock.
     return grant.incarnation === this.#context.incarnation && this.lease.extend(leaseBaseMs(grant));
   }
 
@@ -172,7 +172,7 @@ export class LocalMember implements MemberFacts {
     if (order.order !== 'attribute') this.desk.changes.unsolicited = true;
   }
 
-  /** An agent or a person sets an attribute that ends with the boot of this machine; null removes it. */
+  /** Sets a transient attribute of this node for an agent or operator. Null removes it. */
   sayOfItself(name: string, value: string | null, dampenMs?: number): void {
     const { attributes } = this.desk;
     if (dampenMs !== undefined) attributes.dampen(name, dampenMs);
@@ -193,7 +193,7 @@ export class LocalMember implements MemberFacts {
 
   fenceResult(result: FenceResult): void {
     if (this.#fences.result(result)) {
-      // The leader that asked may be gone: the present one hears it with a report.
+      // The leader that ordered the run may be gone, so send the result to the current one in a report.
       this.desk.changes.forced = true;
       return;
     }
@@ -205,8 +205,8 @@ export class LocalMember implements MemberFacts {
   }
 
   /**
-   * The log says that this life was put out of action, which storage or network fencing does not do to what runs here.
-   * Ends what must not run twice; true once that is done. With `reset` the watchdog is to do it, where one is armed.
+   * Handles a log entry that records this incarnation as fenced while it still runs, as after fabric fencing. Returns
+   * true once the exclusive instances have stopped, or at once if `reset` leaves that to an armed watchdog.
    */
   endFenced(reset: boolean): boolean {
     if (reset && this.#keeper.isArmed) return true;
@@ -224,7 +224,7 @@ export class LocalMember implements MemberFacts {
     this.#quorumLoss.advance();
     this.#lookForLeftovers();
     this.desk.advance(nowMs, wallMs);
-    // A stop on this member's own account may have become possible by what just ended.
+    // An operation that has just finished may have unblocked a stop for quorum loss.
     this.#quorumLoss.advance();
     this.desk.endMigrations((resource, target) => this.#mayGet(resource, target));
     for (const { to, ...each } of this.#received) outbox.send(to, { kind: 'received', ...each });
@@ -270,7 +270,7 @@ export class LocalMember implements MemberFacts {
     );
   }
 
-  /** Keeps what a later life on this boot of the machine may know, and forgets what a fencing has ended. */
+  /** Persists state for later incarnations on this boot, and discards the attributes that fencing has invalidated. */
   #remember(): void {
     const { nowMs, replica, options } = this.#context;
     const proof = replica.state.proofs.get(options.name);
@@ -284,8 +284,8 @@ export class LocalMember implements MemberFacts {
   }
 
   /**
-   * True if services may be active here that nobody decided to leave running. An incarnation that has not probed yet
-   * goes by what earlier ones on this boot of the machine started, or were allowed to start.
+   * Whether services may be active here that were not deliberately left running. Before its probes, an incarnation goes
+   * by what earlier ones on this boot of the host started or were granted.
    */
   get mayRunServices(): boolean {
     if (this.stopsMs > 0) return true;
@@ -298,27 +298,27 @@ export class LocalMember implements MemberFacts {
     );
   }
 
-  /** Disarms the watchdog, on which no other node may count any more. */
+  /** Disarms the watchdog. The caller must ensure that no other node still relies on it. */
   releaseWatchdog(): void {
     this.#keeper.letGo();
   }
 
-  /** Disarms the watchdog if nothing is here that its reset would have to end. */
+  /** Disarms the watchdog if nothing is active here that a reset would have to stop. */
   releaseIdleWatchdog(): void {
     if (!this.#keeper.mayHost) this.#keeper.letGo();
   }
 
-  /** The time that what is active here may take to stop, one after the other; 0: nothing is. Milliseconds. */
+  /** The sum of the stop timeouts of the active resources, in milliseconds; 0 if none is active. */
   get stopsMs(): number {
     return this.desk.slots
       .activeResources()
       .reduce((sumMs, id) => sumMs + Math.max(1, endingTimeMs(this.#context, id, 'stop')), 0);
   }
 
-  /** This member leaves: what happened here is of no use to whoever comes back. */
+  /** Discards the persisted history and attributes on a clean leave, as the next incarnation has no use for them. */
   left(): void {
-    // In maintenance services go on, and the next life has to know with what they were started.
-    // An instance that this incarnation has not probed yet may be running too.
+    // In maintenance, services keep running and the next incarnation needs their start parameters. An instance that
+    // this incarnation has not probed yet may be running too.
     if (this.stopsMs === 0 && !this.#memory.hasUnprobed) this.#forgetPast();
     this.#memory.write(this.desk);
   }
@@ -329,8 +329,9 @@ export class LocalMember implements MemberFacts {
   }
 
   /**
-   * Rule 15: what a source sends off may be here before this member is told to do anything, also what was on its way to
-   * an earlier life. The leader waits for this member's word before it has anything sent.
+   * Tracks the instances that may arrive by live migration (rule 15). One may appear before this node gets any command,
+   * even if it was sent to an earlier incarnation. The leader waits for this node's report before it starts the
+   * migration.
    */
   #expectArrivals(): void {
     const { state } = this.#context.replica;
@@ -349,7 +350,7 @@ export class LocalMember implements MemberFacts {
     this.desk.slots.expected = expected;
   }
 
-  /** A copy whose resource was deleted while this member was down, or while its records were forgotten. */
+  /** Probes for instances whose resource was deleted while this node was down or its history was cleared. */
   #lookForLeftovers(): void {
     const { replica, wallMs } = this.#context;
     const { configIndex } = replica.state;
@@ -359,13 +360,13 @@ export class LocalMember implements MemberFacts {
     this.#lookedAt = basis;
     this.desk.slots.hasForgotten = false;
     const { primitives } = replica.facts;
-    // The leader never asks for an instance that the configuration has lost, such as one above a lowered clone-max.
+    // The leader never probes an instance that is no longer configured, such as one above a lowered clone-max.
     const unasked = new Set(probed ? [...this.#memory.untaken()].map(({ id }) => id) : []);
     const isAsked = (id: string) => primitives.has(holdingSubject(id).resource) && !unasked.has(id);
     this.desk.lookForLeftovers(isAsked, wallMs);
   }
 
-  /** The leader waits for everybody's word that they know, and hears it by how far they have followed the log. */
+  /** Forces a report after `unsafe-recovery` changes. The leader waits until every node reports having applied it. */
   #followUnsafeTerms(): void {
     const { unsafeSince, unsafeKnown } = this.#context.replica.state;
     if (unsafeKnown || this.#unsafeSince === unsafeSince) return;
@@ -374,8 +375,8 @@ export class LocalMember implements MemberFacts {
   }
 
   /**
-   * Reports from before a copy had its claim say nothing about that. One that has ended meanwhile would keep its claim
-   * if the leader did not hear of it again.
+   * Forces a report after a local instance makes a claim, because earlier reports are no evidence about it. An instance
+   * that has stopped meanwhile would otherwise keep its claim.
    */
   #followClaims(): void {
     const { claims } = this.#context.replica.state;
@@ -386,8 +387,9 @@ export class LocalMember implements MemberFacts {
   }
 
   /**
-   * S2 of the source of a live migration: by the log, the target may hold what is sent to it. Of one that is lost the
-   * log still says so until a proof, which may come long after a reset: what arrives then is there on the next boot.
+   * The source's check of S2 in a live migration: returns true if the log lets the target own the instance. A lost
+   * target does not qualify. Its record stays until fencing is confirmed, which may be long after a reset, and an
+   * instance sent meanwhile would arrive on its next boot.
    */
   #mayGet(instance: string, target: string): boolean {
     const { state, facts } = this.#context.replica;
@@ -398,7 +400,7 @@ export class LocalMember implements MemberFacts {
 
   #hostsExclusive(): boolean {
     const { facts } = this.#context.replica;
-    // A copy that may still arrive here cannot be stopped for good.
+    // An instance that may still arrive by migration cannot be stopped permanently.
     if (this.#expected.size > 0) return true;
     return this.desk.slots.activeResources().some((id) => mustNotRunTwice(facts, this.desk, id));
   }

@@ -1,20 +1,20 @@
 import type { GraphAction } from '@holdfast/model';
 
-/** Questions that the operation desk asks of the member around it. */
+/** The facts about the local node that `OperationDesk` needs. */
 export interface MemberFacts {
   readonly name: string;
   readonly incarnation: number;
   readonly appliedIndex: number;
-  /** Rules 5 and 6: may this member execute new starts now? Null, or why not. */
+  /** Returns why this node may not start resources now, or null (rules 5 and 6). */
   startsRefused(nowMs: number): string | null;
-  /** S2: why this start has no grant in the log any more, or null. */
+  /** Returns why this start no longer has a grant in the log, or null (S2). */
   notGranted(action: GraphAction): string | null;
-  /** True if by the log any life on this boot of the machine may have this resource active. */
+  /** Returns true if the log shows a grant of this resource to any incarnation on this boot of the host. */
   mayHold(resource: string): boolean;
-  /** False for an instance of a resource that was deleted or renamed. */
+  /** Returns false for an instance of a resource that was deleted or renamed. */
   isConfigured(instance: string): boolean;
-  /** `monitor-retries`: how often a monitor that timed out is asked again before it counts as failed. */
+  /** Returns `monitor-retries`: how often a monitor that timed out is retried before it counts as failed. */
   monitorRetries(resource: string): number;
-  /** `start-failure-is-fatal`. */
+  /** The cluster option `start-failure-is-fatal`. */
   readonly startFailureIsFatal: boolean;
 }

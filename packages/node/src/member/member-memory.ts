@@ -5,13 +5,13 @@ import type { ResourceSlot } from './resource-slot.ts';
 import type { TransientAttributes } from './transient-attributes.ts';
 
 interface LifeRecord {
-  /** Boot of the machine in which this was written; empty when the host cannot tell. */
+  /** The boot of the host during which this was written; empty if the host provides no boot id. */
   readonly bootId: string;
   readonly incarnation: number;
   readonly lastCallId: number;
 }
 
-/** Parts of a member that its memory is made of. */
+/** The in-memory state from which `MemberMemory` is written. */
 export interface Rememberable {
   readonly attributes: TransientAttributes;
   readonly slots: { known(resource: string): ResourceSlot | undefined };
@@ -21,17 +21,17 @@ export interface Rememberable {
 const LIFE_KEY = 'member/life';
 const ATTRIBUTES_KEY = 'member/attributes';
 const RESOURCE_PREFIX = 'member/resource/';
-/** Changes are collected this long before they are written: a start of hundreds is few writes. Milliseconds. */
+/** Debounce interval for writes, so that starting hundreds of resources costs only a few. Milliseconds. */
 const COLLECT_MS = 200;
 
 /**
- * Node-owned state on this member's disk (DESIGN section 5): fail counts and other transient attributes, and of the
- * operation history what each resource was started with: agent, parameters, options and their digests.
+ * Persists node-owned state (DESIGN section 5): fail counts and other transient attributes, and the agent, parameters,
+ * options and digests that each resource was started with.
  *
- * A daemon that restarts on a machine that stayed up finds the same services with the same failures, so all of it
- * stands. It ends with a boot of the machine or a clean leave, and the attributes also with fencing: what failed then
- * has been started from scratch, or is for another member. That is what Pacemaker's `reboot` lifetime means.
- * Nothing waits for these writes: a crash may lose the last moments, which a probe and the next failure make good.
+ * A daemon that restarts while its host stays up finds the same services with the same failures, so all of this state
+ * stays valid. A reboot or a clean leave discards it. Fencing also discards the attributes, because a failed resource
+ * has then been started from scratch or moved to another node. This matches Pacemaker's `reboot` lifetime. Nothing
+ * waits for these writes: a crash may lose the latest changes, which a probe and the next failure restore.
  */
 export class MemberMemory {
   readonly #bootId: string;
@@ -58,7 +58,8 @@ export class MemberMemory {
     this.#life = records.get(LIFE_KEY) as LifeRecord | undefined;
     for (const key of records.keys()) if (key.startsWith(RESOURCE_PREFIX)) this.#onDisk.add(key);
     if (!this.#life) return;
-    // Unknown boots are taken for the same one: a fail count too many is an operator's cleanup, one too few a loop.
+    // Unknown boots count as the same boot. A stale fail count costs a cleanup, but a lost one may cause a restart
+    // loop.
     if (this.#life.bootId !== bootId) {
       this.forgetAll();
       return;
@@ -70,45 +71,45 @@ export class MemberMemory {
     }
   }
 
-  /** Transient attributes of the life before. */
+  /** Transient attributes of the previous incarnation. */
   get attributes(): Readonly<Record<string, string>> {
     return this.#restored;
   }
 
-  /** Calls of this life are numbered above those of the lives remembered. */
+  /** The last persisted call id. This incarnation numbers its calls above it. */
   get lastCallId(): number {
     return this.#life?.lastCallId ?? 0;
   }
 
-  /** The newest life whose doings are remembered here. */
+  /** The newest incarnation that wrote this state. */
   get writtenBy(): number {
     return this.#life?.incarnation ?? 0;
   }
 
-  /** Hands what is known of a resource to its history, which begins in this life. */
+  /** Removes and returns the persisted state of a resource, to seed its history in this incarnation. */
   take(resource: AgentOf & { readonly id: string }): RememberedResource | undefined {
     const known = this.#remembered.get(resource.id);
     this.#remembered.delete(resource.id);
-    // A record of another agent is of use only with the parameters: that copy is to be looked for first.
+    // A record of a different agent is useful only if it has start parameters, as that instance must be probed first.
     return known?.copy !== undefined || (known && isSameAgent(known, resource)) ? known : undefined;
   }
 
-  /** Resources of earlier lives whose histories have not begun in this one. */
+  /** Returns the resources of earlier incarnations that have no history in this one yet. */
   untaken(): IterableIterator<RememberedResource> {
     return this.#remembered.values();
   }
 
-  /** True if an earlier incarnation started an instance that this one has not probed. */
+  /** Whether an earlier incarnation started an instance that this one has not probed. */
   get hasUnprobed(): boolean {
     return this.#remembered.size > 0;
   }
 
-  /** The history of a resource changed, or was removed. */
+  /** Marks a resource's history as changed or removed. */
   note(resource: string): void {
     this.#changed.add(resource);
   }
 
-  /** The machine was switched off since, or the member left: nothing of the past is true any more. */
+  /** Discards all persisted state, because the host has rebooted or the node has left. */
   forgetAll(): void {
     this.#remembered.clear();
     for (const key of this.#onDisk) this.#changed.add(key.slice(RESOURCE_PREFIX.length));
@@ -116,8 +117,8 @@ export class MemberMemory {
   }
 
   /**
-   * The node was fenced without a reboot. Instances that may run on several nodes can have survived that, and one whose
-   * resource has been deleted since is found only through this memory.
+   * Discards only the attributes, after the node was fenced without a reboot. Non-exclusive instances may have survived
+   * that, and one whose resource has since been deleted can be found only through its persisted record.
    */
   forgetAttributes(): void {
     this.#restored = {};
@@ -125,14 +126,14 @@ export class MemberMemory {
     this.#attributesVersion = -1;
   }
 
-  /** Writes what has changed, once it has been collected for a while. */
+  /** Writes the pending changes once the debounce interval has passed. */
   advance(nowMs: number, of: Rememberable): void {
     if (this.#changed.size === 0 && this.#attributesVersion === of.attributes.version) return;
     if (this.#dueMs === NEVER) this.#dueMs = nowMs + COLLECT_MS;
     if (nowMs >= this.#dueMs) this.write(of);
   }
 
-  /** Writes what has changed now. */
+  /** Writes the pending changes immediately. */
   write(of: Rememberable): void {
     this.#dueMs = NEVER;
     this.#life = { bootId: this.#bootId, incarnation: this.#incarnation, lastCallId: of.lastCallId };

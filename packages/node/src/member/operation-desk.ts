@@ -20,19 +20,19 @@ import type { RunIds } from './run-ids.ts';
 import { timeoutFor } from './started-copy.ts';
 import { TransientAttributes } from './transient-attributes.ts';
 
-/** Operations that change a resource's state and so end its recurring operations. */
+/** Operations that change a resource's state and therefore cancel its recurring operations. */
 const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
 
-/** Timeout of a probe that no leader asked for. Milliseconds. */
+/** Timeout of a probe that the node runs on its own initiative, in milliseconds. */
 const PROBE_TIMEOUT_MS = 20_000;
 
-/** Reasons why this member ends a run: its authority is lost, the target of a migration is, a newer order came. */
+/** Why this node cancels a run: it lost authority, a migration target is gone, or a newer command superseded it. */
 type Ending = 'authority' | 'target' | 'newer';
 
-/** Result of a live migration whose target has ended: as if its agent had found that out. */
+/** The result of a live migration whose target is gone, as if the agent had detected that. */
 const TARGET_ENDED = { opStatus: OP_STATUS.error, rcCode: OCF.unknown, exitReason: 'its target has ended' };
 
-/** Executes commands on this member: rule 7, one job at a time per resource, recurring operations, records. */
+/** Executes commands on this node, one job at a time per resource, and records the results in its history (rule 7). */
 export class OperationDesk {
   readonly changes: ChangeLog;
   readonly intake: CommandIntake;
@@ -44,9 +44,9 @@ export class OperationDesk {
   readonly #outbox: Outbox;
   readonly #runs = new Map<number, ResourceSlot>();
   readonly #runIds: RunIds;
-  /** Results of operations that need no process: fence devices are stopped and probed in memory. */
+  /** Results of operations that need no process, such as stopping or probing a fence device. */
   #instant: AgentResult[] = [];
-  /** Runs that this member has ended itself and whose result is still to come. */
+  /** Runs that this node has cancelled and whose result is still outstanding. */
   readonly #ending = new Map<number, Ending>();
   lastCallId: number;
   #activations = 0;
@@ -69,7 +69,7 @@ export class OperationDesk {
     this.#runIds = runIds;
   }
 
-  /** Executes what has become possible or due. */
+  /** Starts the commands that are ready and the recurring operations that are due. */
   advance(nowMs: number, wallMs: number): void {
     for (const command of this.intake.takeReady(nowMs)) this.#admit(command, nowMs, wallMs);
     for (const { slot, job } of this.#recurring.takeDue(nowMs)) this.#begin(slot, job, wallMs);
@@ -103,7 +103,7 @@ export class OperationDesk {
     this.#recurring.goOn(slot, nowMs);
   }
 
-  /** An exit reason goes far: into every status, alerts, and the logs of all members. */
+  /** Redacts secrets from an exit reason, which ends up in the status, in alerts and in the logs of all nodes. */
   #withoutSecrets(
     { history }: ResourceSlot,
     { attributes }: NonNullable<ResourceSlot['running']>,
@@ -114,14 +114,14 @@ export class OperationDesk {
     return { ...result, exitReason: agentWords(result.exitReason, attributes, privateNames) };
   }
 
-  /** A process of a resource has ended: a monitor is to tell what that means. */
+  /** Handles the exit of a resource's process by running its monitor early. */
   processEnded(resource: string, nowMs: number): void {
     this.#recurring.processEnded(resource, nowMs);
   }
 
   /**
-   * A resource has failed by the word of somebody, whatever its monitors say, and is recovered for that. Returns false
-   * if it does not run here.
+   * Marks a resource as failed on request, regardless of its monitors, so that it is recovered. Returns false if it is
+   * not running here.
    */
   declareFailed(resource: string, by: string, wallMs: number): boolean {
     const slot = this.slots.get(resource) ?? this.slots.get(holdingSubject(resource).resource);
@@ -136,7 +136,7 @@ export class OperationDesk {
     return true;
   }
 
-  /** Refuses starts that have not begun, since authority is gone (rule 15). */
+  /** Refuses the starts that have not begun, because this node has lost its authority (rule 15). */
   refuseStarts(reason: string): void {
     this.intake.refuseStarts(reason);
     for (const slot of this.slots.all()) {
@@ -148,8 +148,8 @@ export class OperationDesk {
   }
 
   /**
-   * Ends starts under way, and monitors of the resources that are to stop, so that the stops need not wait for them
-   * (rule 15). Each is told once.
+   * Cancels the starts in progress, and the monitors of the resources to be stopped, so that the stops need not wait
+   * for them (rule 15). Each run is cancelled only once.
    */
   makeWayForStops(toStop: readonly string[]): void {
     for (const slot of this.slots.all()) {
@@ -160,8 +160,8 @@ export class OperationDesk {
   }
 
   /**
-   * Ends the first half of live migrations to targets that may not get the service any more. A slow one could still
-   * reach a machine that was reset, as soon as it has booted again, and its next life would not know of it.
+   * Cancels each `migrate_to` whose target may no longer receive the service. A slow migration could still reach a
+   * target that was reset, once it has booted again, and the new incarnation would not know about the instance.
    */
   endMigrations(mayGet: (resource: string, target: string) => boolean): void {
     for (const slot of this.#runs.values()) {
@@ -171,17 +171,17 @@ export class OperationDesk {
     }
   }
 
-  /** Ends what is under way for a resource, once. */
+  /** Cancels the running operation of a resource, at most once. */
   #end({ running, history }: ResourceSlot, because: Ending): void {
     if (!running || this.#ending.has(running.runId)) return;
     const { runId } = running;
     this.#ending.set(runId, because);
-    // The start of a fence device is only a look at it, which takes effect nowhere: it may end by itself.
+    // The start of a fence device is only a check with no side effects, so it may be left to finish.
     if (history.resource.class !== 'stonith') this.#outbox.emit({ kind: 'cancelAgent', runId });
     else if (because === 'newer') this.#outbox.emit({ kind: 'cancelFence', runId });
   }
 
-  /** Rule 15: stops (or demotes) a resource on this member's own account. */
+  /** Stops or demotes a resource on this node's own initiative (rule 15). */
   runLocally(resource: string, operation: 'stop' | 'demote', timeoutMs: number, wallMs: number): void {
     const slot = this.slots.toStop(resource);
     if (!slot) return;
@@ -196,8 +196,8 @@ export class OperationDesk {
   }
 
   /**
-   * Probes for copies that earlier records leave open and that no leader will ask about, since the configuration does
-   * not name them any more. A copy that is found is reported, and then stopped like anything that was removed.
+   * Probes for instances that earlier records show as possibly active, and that no leader will probe because they are
+   * no longer configured. An instance that is found is reported, and then stopped like any removed resource.
    */
   lookForLeftovers(isConfigured: (resource: string) => boolean, wallMs: number): void {
     for (const { id, copy, class: standard, provider, type } of [...this.slots.unlooked()]) {
@@ -238,9 +238,9 @@ export class OperationDesk {
       default: {
         const job = makeJob(command);
         if (job.intervalMs > 0 && job.targetRc !== OCF.notRunning && !this.slots.get(resource.id)) {
-          // The copy it was found with was that of another name, say, and has ended since: that is no failure.
+          // The instance may have belonged to another resource name and stopped since, which is not a failure.
           this.intake.refuse(command, 'it has no record here any more');
-          // A leader that orders this may go by a record, and would order it again without end.
+          // Report the history as removed, or a leader that relies on a stale one would repeat this command forever.
           this.changes.dropped(resource.id);
         } else this.#enqueue(this.slots.open(action, resource), job, wallMs);
       }
@@ -258,7 +258,7 @@ export class OperationDesk {
     while (slot.running === null) {
       const job = slot.queue.shift();
       if (!job) return;
-      // It may have become void while it waited.
+      // The job may have been cancelled or superseded while it was queued.
       if (job.intervalMs > 0 && !slot.recurringOf(job)) {
         this.intake.answerJob(job, 'failed', OCF.unknown, 'cancelled');
         continue;
@@ -284,7 +284,7 @@ export class OperationDesk {
     slot.running = { runId, job, callId: ++this.lastCallId, beganAt, attributes, before, isRepeat, knowsEnd };
     this.#runs.set(runId, slot);
     if (STARTING.has(job.operation)) slot.activeSince = slot.activeSince || ++this.#activations;
-    // The leader hears of such an operation as pending, also of a stop on this member's own account.
+    // A one-time operation is reported to the leader as pending, even a stop on this node's own initiative.
     if (job.intervalMs === 0 && job.operation !== 'notify') {
       slot.history.recordPending(this.#executed(slot, slot.running, OP_STATUS.pending));
       this.changes.changed(slot.id);
@@ -315,7 +315,7 @@ export class OperationDesk {
     });
   }
 
-  /** Takes in a fence agent's answer. Returns false if the agent was not started for a device resource. */
+  /** Handles a fence agent's result. Returns false if the run does not belong to a fence device resource. */
   deviceResult(result: FenceResult, nowMs: number, wallMs: number): boolean {
     const slot = this.#runs.get(result.runId);
     if (!slot) return false;
@@ -345,10 +345,10 @@ export class OperationDesk {
     const isEnded = because === 'authority';
     const result = because === 'target' ? { ...told, ...TARGET_ENDED } : doubted(slot, job, told);
     if (told.unknown && STARTING.has(job.operation)) slot.unended = true;
-    // One that was ordered anew meanwhile is still to run, and to be answered.
+    // If the operation was ordered again meanwhile, the new job must still run and report its own result.
     const recurring = slot.recurringOf(job);
     if (job.intervalMs > 0 && recurring) recurring.nextAtMs = nowMs + job.intervalMs;
-    // Cancelled for a newer command, or no longer wanted: it says nothing about the resource.
+    // A recurring operation that was cancelled or superseded says nothing about the state of the resource.
     if (job.intervalMs > 0 && (!recurring || result.opStatus === OP_STATUS.cancelled)) {
       if (!running.isRepeat) this.intake.answerJob(job, 'failed', result.rcCode, 'cancelled');
       return;
@@ -359,7 +359,7 @@ export class OperationDesk {
     }
     slot.noteLook(running, result);
     if (this.#isGone(slot, job, result) && !slot.isNamedBy(job.action)) {
-      // Nothing is left of what was started here; what the configuration names now may still be here.
+      // The instance started here is gone, but one with the current configuration may exist, so probe again.
       this.slots.beginAnew(slot, job.action.resource!);
       this.#begin(slot, job, wallSeconds * 1000);
       return;
@@ -370,11 +370,11 @@ export class OperationDesk {
       this.slots.forgetSame(slot, ended, !this.#facts.isConfigured(slot.id));
     this.#noteActivity(slot, job, result);
     if (isEnded) {
-      // Ended by this member, not failed; whether it took effect is open, and the stop that follows will tell.
+      // This node cancelled the operation, so it has not failed. The following stop settles whether it took effect.
       slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
       this.changes.changed(slot.id);
       this.intake.answerJob(job, 'failed', result.rcCode, 'ended because authority was lost');
-      // A probe without an answer is no record at all: there will be another.
+      // A cancelled probe must leave no history, so that the resource is probed again.
       if (job.operation === 'monitor') this.slots.lose(slot.id);
       return;
     }
@@ -406,7 +406,7 @@ export class OperationDesk {
     if (told) this.#outbox.log('debug', 'operation-ended', endingText(told), told);
   }
 
-  /** Answers a notification. Its failure says nothing about the resource: not every agent has the action. */
+  /** Reports a notification as done. Its failure says nothing about the resource, as not every agent supports it. */
   #notified(slot: ResourceSlot, job: Job, { rcCode, opStatus, exitReason }: AgentResult): void {
     if (hasFailed(opStatus, rcCode, OCF.ok) && rcCode !== OCF.unimplemented) {
       const reason = exitReason ?? null;
@@ -416,13 +416,13 @@ export class OperationDesk {
     this.intake.answerJob(job, 'done', rcCode, null);
   }
 
-  /** True for a probe that found no copy, or no agent where no copy was ever granted. */
+  /** Returns true for a probe that found no instance, or found no agent on a node that has no grant. */
   #isGone(slot: ResourceSlot, job: Job, result: AgentResult): boolean {
     if (!isProbe(job)) return false;
     return saysStopped(job, result) || (result.rcCode === OCF.notInstalled && !this.#mayHold(slot));
   }
 
-  /** True if a resource was neither granted to this member nor found here: it does not run, whatever its agent says. */
+  /** Returns true if a resource was neither granted to this node nor found here, so it cannot be running. */
   #neverRan(slot: ResourceSlot): boolean {
     return slot.copy === undefined && !this.#mayHold(slot);
   }
@@ -455,7 +455,7 @@ export class OperationDesk {
   #executed(slot: ResourceSlot, running: NonNullable<ResourceSlot['running']>, status: number) {
     const { job, callId, beganAt, attributes } = running;
     return {
-      // A recurring operation is known by what was asked for, any other by what it was done with.
+      // A recurring operation is recorded with the requested attributes, any other with those that it ran with.
       action: job.intervalMs > 0 ? job.action : { ...job.action, attributes },
       operation: job.operation,
       intervalMs: job.intervalMs,

@@ -2,13 +2,13 @@ import type { GraphAction, OperationRecord } from '@holdfast/model';
 import { isParameter, parameterDigest } from '@holdfast/policy-engine';
 import type { AgentFacts } from './agent-knowledge.ts';
 
-/** The fields of a record that tell with which parameters an operation ran. */
+/** The fields of an operation record that identify the parameters that it ran with. */
 export type OperationDigests = Pick<
   OperationRecord,
   'opDigest' | 'opRestartDigest' | 'opForceRestart' | 'opSecureDigest' | 'opSecureParams'
 >;
 
-/** One-time operations that run with the parameters a resource was started with; a change is noticed by the digest. */
+/** One-time operations whose parameters are digested, so that a configuration change can be detected. */
 const DIGESTED: ReadonlySet<string> = new Set([
   'start',
   'monitor',
@@ -19,11 +19,11 @@ const DIGESTED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Digests of the parameters an operation ran with, in the layout of the CIB: `op-digest` over all of them (a recurring
- * operation is also defined by its timeout), `op-restart-digest` over those that cannot be reloaded, which
- * `op-force-restart` names, and `op-secure-digest` over those that are not private, which `op-secure-params` names.
+ * Computes the digests of an operation's parameters in the CIB's format. `op-digest` covers all of them, plus the
+ * timeout of a recurring operation. `op-restart-digest` covers those that cannot be reloaded, listed in
+ * `op-force-restart`. `op-secure-digest` omits the private ones, listed in `op-secure-params`.
  *
- * @param facts what the agent says of itself; without it every change is taken to need a restart
+ * @param facts the agent's metadata; without it, every change is assumed to need a restart
  */
 export function operationDigests(
   action: GraphAction,
@@ -60,7 +60,7 @@ export function operationDigests(
   };
 }
 
-/** Names between spaces, so that a reader can look for ` name `. */
+/** Joins names with a space on both sides of each, so that a reader can search for ` name `. */
 function listOf(names: readonly string[]): string {
   return ` ${names.join(' ')} `;
 }

@@ -12,10 +12,10 @@ import type { AgentFacts } from './agent-knowledge.ts';
 import { type OperationDigests, operationDigests } from './operation-digests.ts';
 import type { RememberedResource } from './remembered-resource.ts';
 
-/** A successful reload counts as a start with the new parameters; a failed one as a check that failed. */
+/** A successful reload is recorded as a start with the new parameters, a failed one as a failed monitor. */
 const RELOADS: ReadonlySet<string> = new Set(['reload', 'reload-agent']);
 
-/** Identity of one execution, for its record. */
+/** Identifies one execution of an operation for its history record. */
 export interface ExecutedOperation {
   readonly action: GraphAction;
   /** Name of the operation as recorded (`monitor`, `start`, ...). */
@@ -26,24 +26,24 @@ export interface ExecutedOperation {
   /** `action:transition:rc:uuid`. */
   readonly transitionKey: string;
   readonly node: string;
-  /** Epoch seconds at which it began. */
+  /** Start time in epoch seconds. */
   readonly beganAt: number;
 }
 
 /**
- * Operation records of one resource on this member, in the layout that CIB readers know: the last plain operation, the
- * last failure, one record per recurring operation, and one each for the two halves of a live migration.
+ * The operation records of one resource on this node, in the CIB's layout: the last one-time operation, the last
+ * failure, one record per recurring operation, and one each for `migrate_to` and `migrate_from`.
  */
 export class OperationHistory {
   readonly resource: NonNullable<GraphAction['resource']>;
-  /** The agent's own word about its parameters, once that is known. */
+  /** The agent's parameter metadata, once it has been read. */
   #facts: AgentFacts | undefined;
   readonly #records = new Map<string, OperationRecord>();
-  /** Records made before the agent was known, to be completed then. */
+  /** Records made before the agent's metadata was read. Their digests are completed later. */
   readonly #incomplete = new Map<string, ExecutedOperation>();
-  /** Digests of the parameters the service was started with, or found running with when nobody knows better. */
+  /** Digests of the parameters that the service was started with or, failing that, found running with. */
   #started: OperationDigests | undefined;
-  /** Memory of an earlier life; becomes part of the history with the first probe of this one. */
+  /** State persisted by an earlier incarnation. The first probe merges it into the history. */
   #remembered: RememberedResource | undefined;
 
   constructor(resource: NonNullable<GraphAction['resource']>, remembered?: RememberedResource) {
@@ -72,8 +72,8 @@ export class OperationHistory {
   }
 
   /**
-   * The record of an operation under way, so that others see it as pending. A reload leaves that of the start, which
-   * says that the resource runs: else a new leader would stop what waits for it.
+   * Records an operation as pending. A reload is skipped, which keeps the start record that shows the resource as
+   * running. Otherwise a new leader would stop its dependents.
    */
   recordPending(executed: ExecutedOperation): void {
     const { id } = this.resource;
@@ -91,7 +91,7 @@ export class OperationHistory {
     this.#put(this.#make(recordId, executed, pending, executed.beganAt));
   }
 
-  /** The agent has told about itself. Returns whether records were completed. */
+  /** Completes the digests once the agent's metadata is known. Returns whether any record was incomplete. */
   complete(facts: AgentFacts): boolean {
     this.#facts = facts;
     for (const [recordId, executed] of this.#incomplete) {
@@ -107,7 +107,7 @@ export class OperationHistory {
     return completed;
   }
 
-  /** A recurring operation was cancelled. */
+  /** Removes the record of a cancelled recurring operation. */
   forgetRecurring(operation: string, intervalMs: number): void {
     this.#records.delete(`${this.resource.id}_${operation}_${intervalMs}`);
   }
@@ -130,20 +130,20 @@ export class OperationHistory {
       this.#put({ ...last, id: `${id}_promote_0` });
   }
 
-  /** Started or stopped here since: what was sent off or taken in before is no half of a migration any more. */
+  /** Removes the migration records, which a later start or stop on this node has made obsolete. */
   #forgetMigration(): void {
     const { id } = this.resource;
     for (const half of ['migrate_to', 'migrate_from']) {
       const record = this.#records.get(`${id}_${half}_0`);
       this.#records.delete(`${id}_${half}_0`);
       if (!record || !isFailedMigration(record)) continue;
-      // The failure stays on record for the operator. Without the node names it says nothing about the other node.
+      // Keep the failure for the operator, but without the node names, so that it implies nothing about the other node.
       const { migrateSource: _source, migrateTarget: _target, ...failure } = record;
       this.#put({ ...failure, id: `${id}_last_failure_0` });
     }
   }
 
-  /** An operator has looked at the failure. */
+  /** Removes the failure record in a cleanup. */
   forgetFailures(): void {
     this.#records.delete(`${this.resource.id}_last_failure_0`);
     this.#records.delete(`${this.resource.id}_promote_0`);
@@ -159,7 +159,7 @@ export class OperationHistory {
     return { id, class: this.resource.class, ...(provider ? { provider } : {}), type, operations };
   }
 
-  /** Memory of this resource for a later life of this member; undefined if there is nothing to remember. */
+  /** Returns the state to persist for a later incarnation, or undefined if there is none. */
   toRemember(): RememberedResource | undefined {
     if (this.#remembered) return this.#remembered;
     if (!this.#started || provesStopped(this.toResourceHistory())) return undefined;
@@ -173,7 +173,7 @@ export class OperationHistory {
     };
   }
 
-  /** The first result of this life: what is not found missing still runs with what it was started with. */
+  /** On the first result of this incarnation, adopts the persisted start digests unless the resource is not running. */
   #recall({ opStatus, rcCode }: AgentResult): void {
     const remembered = this.#remembered;
     this.#remembered = undefined;
@@ -203,14 +203,14 @@ export class OperationHistory {
   }
 }
 
-/** A probe that found a clear state, expected or not, has not failed: an earlier failure stays the last one. */
+/** Returns true for a probe that found a clean state, expected or not. It must not replace the last failure. */
 function isFinding({ operation, intervalMs }: ExecutedOperation, { opStatus, rcCode }: AgentResult): boolean {
   if (operation !== 'monitor' || intervalMs > 0 || opStatus !== OP_STATUS.done) return false;
   const found = foundBy(rcCode);
   return found !== undefined && found.condition !== 'failed';
 }
 
-/** True for either half of a live migration that has ended with a failure. */
+/** Returns true for a `migrate_to` or `migrate_from` that has failed. */
 export function isFailedMigration({ operation, opStatus, rcCode }: OperationRecord): boolean {
   if (opStatus === OP_STATUS.pending || opStatus === OP_STATUS.cancelled) return false;
   return operation.startsWith('migrate_') && hasFailed(opStatus, rcCode, OCF.ok);
@@ -221,8 +221,8 @@ function isRunning({ rcCode }: AgentResult): boolean {
 }
 
 /**
- * True if the newest record proves the resource stopped here: a stop that succeeded, or a monitor that found it not
- * running. A pending operation proves nothing, nor does an agent that is missing.
+ * Returns true if the newest record proves that the resource is stopped: a successful stop, or a monitor that found it
+ * not running. A pending operation proves nothing, and neither does a missing agent.
  */
 export function provesStopped(history: ResourceHistory): boolean {
   const newest = newestRecord(history);
@@ -231,15 +231,15 @@ export function provesStopped(history: ResourceHistory): boolean {
   return newest.operation === 'monitor' && newest.rcCode === OCF.notRunning;
 }
 
-/** True if the newest record is a probe that could not tell, because the agent or what it needs is missing. */
+/** Returns true if the newest record is a probe that found the agent or one of its dependencies missing. */
 export function isNotInstalled(history: ResourceHistory): boolean {
   const newest = newestRecord(history);
   return newest?.operation === 'monitor' && newest.intervalMs === 0 && newest.rcCode === OCF.notInstalled;
 }
 
 /**
- * True if the newest record is a probe that ended with an error, and so tells neither that the resource is here nor
- * that it is not.
+ * Returns true if the newest record is a probe that failed, and so shows neither that the resource is active nor that
+ * it is stopped.
  */
 export function isFailedProbe(history: ResourceHistory): boolean {
   const newest = newestRecord(history);
@@ -247,13 +247,13 @@ export function isFailedProbe(history: ResourceHistory): boolean {
   return newest.opStatus !== OP_STATUS.done || foundBy(newest.rcCode) === undefined;
 }
 
-/** True if the newest record shows the copy here promoted. */
+/** Returns true if the newest record shows the instance as promoted. */
 export function isFoundPromoted(history: ResourceHistory): boolean {
   const newest = newestRecord(history);
   return newest?.opStatus === OP_STATUS.done && foundBy(newest.rcCode)?.promoted === true;
 }
 
-/** True if the newest record proves the copy here not promoted, running or not. */
+/** Returns true if the newest record proves that the instance is stopped or unpromoted. */
 export function provesNotPromoted(history: ResourceHistory): boolean {
   if (provesStopped(history)) return true;
   const newest = newestRecord(history);
@@ -261,7 +261,7 @@ export function provesNotPromoted(history: ResourceHistory): boolean {
   return newest.operation === 'start' || newest.operation === 'demote' || newest.operation === 'monitor';
 }
 
-/** The record that tells the present state: a pending one if there is any, else the newest that was not cancelled. */
+/** Returns the record that determines the current state: a pending one, or else the newest that was not cancelled. */
 export function newestRecord(history: ResourceHistory): OperationRecord | undefined {
   let newest: OperationRecord | undefined;
   for (const record of history.operations) {

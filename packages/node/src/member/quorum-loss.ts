@@ -7,28 +7,28 @@ import type { OperationDesk } from './operation-desk.ts';
 
 type Policy = 'stop' | 'demote' | 'leave' | 'fence';
 
-/** Terms on which others may start elsewhere what runs here. */
+/** The conditions under which other nodes may take over this node's resources. */
 export interface LossTerms {
-  /** Once this member's lease has ended. */
+  /** Returns true if they recover without fencing as soon as this node's lease has expired. */
   readonly withoutProof: () => boolean;
-  /** The same, or in some other way that does not end what runs here. */
+  /** Returns true if they may recover in any way that does not itself stop the resources here. */
   readonly needsStop: () => boolean;
 }
 
-/** Rule 15: what a member does on its own when it has lost the right to run things. */
+/** Applies `no-quorum-policy` on this node's own initiative when it has lost its authority (rule 15). */
 export class QuorumLoss {
   readonly #context: NodeContext;
   readonly #desk: OperationDesk;
   readonly #lease: AuthorityLease;
   readonly #terms: LossTerms;
-  /** Time until which a new life may wait for its first lease: what it finds running has lost nothing yet. */
+  /** Until when a new incarnation may wait for its first lease before running resources count as without quorum. */
   readonly #firstLeaseMs: number;
   #lapsed = false;
-  /** Operations that were tried in this loss, such as `stop web`. */
+  /** Operations already attempted during this loss of quorum, such as `stop web`. */
   readonly #tried = new Set<string>();
-  /** A stop failed: the watchdog must not be petted any more. */
+  /** Whether the watchdog must no longer be fed, for example because a stop has failed. */
   selfFence = false;
-  /** Nothing that must not run twice is left, or nothing more can be done about it. */
+  /** Whether all exclusive instances have stopped, or nothing more can be done to stop them. */
   hasEnded = false;
 
   constructor(context: NodeContext, desk: OperationDesk, lease: AuthorityLease, terms: LossTerms) {
@@ -39,7 +39,7 @@ export class QuorumLoss {
     this.#firstLeaseMs = context.nowMs + context.timing.leaseMs;
   }
 
-  /** Ends queued starts at once; after the delay stops (or demotes) what must not run twice, newest first. */
+  /** Refuses queued starts at once. After the delay, stops or demotes the exclusive instances, newest first. */
   advance(): void {
     const { nowMs, wallMs, outbox, replica, autonomy } = this.#context;
     const { mustStopAll } = autonomy;
@@ -56,7 +56,7 @@ export class QuorumLoss {
     const policy = mustStopAll ? 'stop' : this.#policy();
     if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
     if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;
-    // Where others recover without proof, this stop takes the place of fencing, which spares no unmanaged resource.
+    // If other nodes recover without fencing, this stop replaces fencing, which would not spare unmanaged resources.
     const sparesUnmanaged = !this.#terms.withoutProof();
     const active = this.#desk.slots
       .activeResources()
@@ -77,7 +77,7 @@ export class QuorumLoss {
     if (active.length > 0) this.selfFence = true;
   }
 
-  /** With `demote` a promoted copy is demoted and goes on; it is stopped only if that did not help. */
+  /** Returns the next operation to try. Under `demote`, a promoted instance is stopped only if its demotion failed. */
   #nextStep(id: string, policy: Policy): 'demote' | 'stop' | undefined {
     const demotes = policy === 'demote' && !this.#context.replica.facts.isExclusive(id);
     if (demotes && !this.#tried.has(`demote ${id}`)) return 'demote';
@@ -90,8 +90,9 @@ export class QuorumLoss {
   }
 
   /**
-   * Time at which resources are stopped. Where others need a proof the stop is a courtesy: it waits for a blip to pass,
-   * and while a majority is in contact, which then elects a leader. In `unsafe` clusters it must not wait.
+   * Returns when resources are stopped. If other nodes need fencing to recover, the stop is not needed for safety, so
+   * it waits out brief outages and any time in which a majority is in contact and can elect a leader. With
+   * `unsafe-recovery` it must not wait.
    */
   #stopAtMs(): number {
     const { replica, timing } = this.#context;
@@ -119,7 +120,7 @@ export class QuorumLoss {
   }
 }
 
-/** Exclusive here and now: a primitive, a unique instance, or the promoted copy of a clone. */
+/** Returns true if the instance is currently exclusive: a primitive, a unique instance, or a promoted instance. */
 export function mustNotRunTwice(facts: ConfigurationFacts, desk: OperationDesk, id: string): boolean {
   return facts.isExclusive(id) || (facts.promotedRole(id) !== undefined && desk.slots.mayBePromoted(id));
 }

@@ -9,29 +9,29 @@ import type { MemberFacts } from './member-facts.ts';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 import type { ResourceSlots } from './resource-slots.ts';
 
-/** Parts of the member that its recurring operations need. */
+/** The components that the monitor scheduler uses. */
 export interface RecurringParts {
   readonly facts: MemberFacts;
   readonly slots: ResourceSlots;
   readonly intake: CommandIntake;
   readonly changes: ChangeLog;
   readonly outbox: Outbox;
-  /** Ends what is under way for a resource. */
+  /** Cancels the running operation of a resource. */
   readonly endRun: (slot: ResourceSlot) => void;
 }
 
-/** Recurring operations: when they are due, what ends them, and what an ended process has to do with them. */
+/** Schedules and cancels recurring operations, and runs them early when a resource's process exits. */
 export class RecurringDesk {
   readonly #parts: RecurringParts;
   #dueMs = Number.POSITIVE_INFINITY;
-  /** The resource of which that is. */
+  /** The resource whose operation is due at `#dueMs`. */
   #dueFirst: ResourceSlot | undefined;
 
   constructor(parts: RecurringParts) {
     this.#parts = parts;
   }
 
-  /** Operations that are due, one of each resource, to be begun at once. */
+  /** Yields the operations that are due, at most one per resource. The caller must start each at once. */
   *takeDue(nowMs: number): Generator<{ readonly slot: ResourceSlot; readonly job: Job }> {
     if (nowMs < this.#dueMs) return;
     for (const slot of this.#parts.slots.all()) {
@@ -49,7 +49,7 @@ export class RecurringDesk {
     return this.#dueMs;
   }
 
-  /** Times or resources have changed: finds out when the next operation is due. */
+  /** Recomputes when the next operation is due, after schedules or resources have changed. */
   schedule(): void {
     this.#dueMs = Number.POSITIVE_INFINITY;
     this.#dueFirst = undefined;
@@ -63,7 +63,9 @@ export class RecurringDesk {
     this.#dueFirst = slot;
   }
 
-  /** A new recurring operation takes the place of one with its name and interval. Its first run is the caller's. */
+  /**
+   * Registers a recurring operation, replacing one with the same name and interval. The caller starts its first run.
+   */
   order(slot: ResourceSlot, job: Job): void {
     const key = `${job.operation}_${job.intervalMs}`;
     this.#answerWaiting(slot, slot.recurring.get(key));
@@ -71,8 +73,8 @@ export class RecurringDesk {
   }
 
   /**
-   * An operation that changes the resource is to come. It does not wait for monitors, whatever these wait for: one
-   * under way is ended, as Pacemaker's executor does (`services_action_cancel`).
+   * Cancels all recurring operations of a resource before a state change, which must not wait for a hanging monitor. A
+   * running one is killed, as in Pacemaker's executor (`services_action_cancel`).
    */
   endAll(slot: ResourceSlot): void {
     const { changes } = this.#parts;
@@ -86,7 +88,7 @@ export class RecurringDesk {
     if (slot.running && slot.running.job.intervalMs > 0) this.#parts.endRun(slot);
   }
 
-  /** The leader wants one recurring operation no more. One under way is ended. */
+  /** Executes the leader's `cancel` command for one recurring operation, killing it if it is running. */
   cancel(command: Command, nowMs: number): void {
     const { slots, changes, outbox, intake } = this.#parts;
     const { action } = command;
@@ -106,7 +108,7 @@ export class RecurringDesk {
     intake.answer(command, 'done', OCF.ok, null);
   }
 
-  /** True if a monitor that timed out is repeated first: a busy machine answers late, and a restart makes it busier. */
+  /** Returns true if a timed-out monitor is retried first. A busy host responds late, and a restart adds more load. */
   isAskedAgain(slot: ResourceSlot, recurring: Recurring, result: AgentResult): boolean {
     if (result.opStatus !== OP_STATUS.timeout || result.unknown) {
       recurring.timeouts = 0;
@@ -121,10 +123,10 @@ export class RecurringDesk {
     return true;
   }
 
-  /** A process of a resource has ended: a monitor is to tell what that means. */
+  /** Handles the exit of a resource's process by running its monitor early. */
   processEnded(resource: string, nowMs: number): void {
     const slot = this.#parts.slots.get(resource);
-    // It has failed already, and is recovered for that: one death would count as two.
+    // The resource has already failed and is being recovered, so one crash would count as two failures.
     for (const { job, reported } of slot?.recurring.values() ?? [])
       if (reported !== undefined && reported.rcCode !== job.targetRc) return;
     if (slot) {
@@ -134,9 +136,9 @@ export class RecurringDesk {
   }
 
   /**
-   * Something about a resource has ended or was cancelled. An ended process that nothing has explained yet is looked
-   * into now, or told where nothing looks any more: a monitor on its way may have been cancelled, or have looked
-   * before.
+   * Reschedules a resource after an operation has finished or was cancelled. An unexplained process exit triggers a
+   * monitor now, because an earlier one may have been cancelled or run too soon. If there is no monitor, the exit is
+   * logged.
    */
   goOn(slot: ResourceSlot, nowMs: number): void {
     if (slot.hasOpenEnd && slot.idle) {
@@ -146,7 +148,7 @@ export class RecurringDesk {
         this.#tellEnd(slot.id);
       }
     }
-    // All others are as before: there are many, and one that was due first may be due later now.
+    // Only this resource changed, so rescan all of them only if it was the first due and may now be due later.
     if (slot === this.#dueFirst) this.schedule();
     else this.#note(slot);
   }
@@ -157,7 +159,7 @@ export class RecurringDesk {
     this.#parts.outbox.log('warn', 'process-ended', message, { resource, node });
   }
 
-  /** Answers a recurring operation that ends between a first run, which timed out, and the next one. */
+  /** Fails the command of a recurring operation that is cancelled between a timed-out first run and its retry. */
   #answerWaiting({ running, queue }: ResourceSlot, recurring: Recurring | undefined): void {
     if (!recurring || !isUnanswered(recurring.job, recurring)) return;
     const { job } = recurring;

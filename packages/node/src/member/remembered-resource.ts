@@ -3,8 +3,8 @@ import type { OperationDigests } from './operation-digests.ts';
 import type { StartedCopy } from './started-copy.ts';
 
 /**
- * Memory of a resource for a later life of this member: what it was started with. Never whether it runs, nor what
- * failed last: a probe finds that out, and what it finds is newer than any record.
+ * The persisted state of a resource for a later incarnation: what it was started with. It never includes whether it
+ * runs or what failed last, because a probe determines that and is newer than any record.
  */
 export interface RememberedResource extends Pick<ResourceHistory, 'id' | 'class' | 'provider' | 'type'> {
   readonly started: OperationDigests;

@@ -1,7 +1,7 @@
 import type { FencingNote, MemberReport } from '@holdfast/protocol';
 import type { OperationDesk } from './operation-desk.ts';
 
-/** Parts of a report that do not come from the operation desk. */
+/** The fields of a report that do not come from `OperationDesk`. */
 export interface ReportBasis {
   readonly incarnation: number;
   readonly bootSince: number;
@@ -12,8 +12,8 @@ export interface ReportBasis {
 }
 
 /**
- * Tells one leader after the other about this member: everything first, then changes; one report at a time, repeated
- * until acknowledged.
+ * Reports this node's state to each leader: first in full, then as changes. One report is in flight at a time, and is
+ * resent until it is acknowledged.
  */
 export class Reporter {
   readonly #desk: OperationDesk;
@@ -31,7 +31,7 @@ export class Reporter {
     this.#repeatMs = repeatMs;
   }
 
-  /** Another leader or term: it knows nothing of this member. Commands of older terms are void from here on (S6). */
+  /** Starts over with a full report if the leader or term has changed, and voids the commands of older terms (S6). */
   serve(leader: string | undefined, term: number): void {
     if (leader === this.#leader && term === this.#term) return;
     this.#leader = leader;
@@ -43,7 +43,7 @@ export class Reporter {
     if (leader !== undefined) this.#desk.intake.guard.raise(term, 0);
   }
 
-  /** The leader knows nothing of this member: begins anew. Results not acknowledged yet go along once more. */
+  /** Starts over because the leader has no state for this node. Unacknowledged results are sent again. */
   #restart(): void {
     this.#full = true;
     if (this.#outstanding) this.#desk.changes.results.unshift(...this.#outstanding.results);
@@ -60,7 +60,7 @@ export class Reporter {
     this.#repeatAtMs = Number.POSITIVE_INFINITY;
   }
 
-  /** The report to send now, if any. */
+  /** Returns the report to send now, if any. */
   take(nowMs: number, basis: ReportBasis): MemberReport | undefined {
     if (this.#leader === undefined) return undefined;
     if (this.#outstanding) {

@@ -7,21 +7,21 @@ import { OperationHistory } from './operation-history.ts';
 import type { RememberedResource } from './remembered-resource.ts';
 import { attributesFor, CONFIGURING, copyOf, isNamedBy, type StartedCopy } from './started-copy.ts';
 
-/** Operations that may make a resource active, or more active, here. */
+/** Operations that may activate or promote a resource. */
 export const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
 
-/** Operations that bring a copy up here: it may run with their parameters from the first moment on. */
+/** Operations that create an instance here. It may be running with their parameters from the moment they start. */
 const BRINGING: ReadonlySet<string> = new Set(['start', 'migrate_from']);
 
-/** One execution that waits or runs. */
+/** A queued or running execution of an operation. */
 export interface Job {
   readonly action: GraphAction;
-  /** Operation the agent is asked for. */
+  /** The operation that the agent is called with. */
   readonly operation: string;
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly targetRc: number;
-  /** The command it answers; null for recurring repeats and local stops. */
+  /** Token of the command that the job belongs to; null for repeats of a recurring operation and for local stops. */
   readonly token: FencingToken | null;
   readonly transitionKey: string;
 }
@@ -32,18 +32,18 @@ export interface Recurring {
   nextAtMs: number;
   /** Last reported result; undefined before the first. */
   reported: { readonly rcCode: number; readonly opStatus: number } | undefined;
-  /** Times in a row that it gave no answer in time. */
+  /** Number of consecutive timeouts. */
   timeouts: number;
 }
 
-/** A result like no other: whatever comes next is news. */
+/** A placeholder that matches no real result, so that the next result is always reported. */
 const NOTHING = { rcCode: OCF.unknown, opStatus: OP_STATUS.pending } as const;
 
-/** Monitors that ended processes bring forward within one interval, or a minute if that is shorter. */
+/** Maximum number of early monitors that process exits may trigger per interval, or per minute if that is shorter. */
 const EARLY_MONITORS = 3;
 const MINUTE_MS = 60_000;
 
-/** Everything this member knows and does about one resource. One job at a time. */
+/** This node's state and job queue for one resource. Jobs run one at a time. */
 export class ResourceSlot {
   readonly id: string;
   history: OperationHistory;
@@ -56,33 +56,33 @@ export class ResourceSlot {
     readonly beganAt: number;
     /** Attributes that the agent was given. */
     readonly attributes: GraphAction['attributes'];
-    /** The copy that was here before, and whether the resource was known to be stopped. */
+    /** The instance before this job started, and whether the resource was known to be stopped. */
     readonly before: { readonly copy: StartedCopy | undefined; readonly stopped: boolean };
-    /** Its command has been answered by an earlier run. */
+    /** Whether an earlier run has already reported the command's result. */
     readonly isRepeat: boolean;
-    /** It began after the end of a process that nothing has explained yet. */
+    /** Whether the job started after a process exit that is still unexplained. */
     readonly knowsEnd: boolean;
   } | null = null;
-  /** The newest action seen, for its parameters: a local stop needs them. */
+  /** The most recent action, whose parameters a local stop needs. */
   lastAction: GraphAction;
-  /** Order in which resources became active here; 0 while proven stopped. */
+  /** Sequence number of the resource's activation on this node; 0 while it is confirmed stopped. */
   activeSince = 0;
   /**
-   * A start could not be ended, not even by KILL: it may still take effect, whatever the agent says. Until an operator
-   * has cleaned up, or the life ends.
+   * Whether a start survived even SIGKILL, so that it may still take effect whatever the agent reports. Lasts until an
+   * operator's cleanup or a restart of the daemon.
    */
   unended = false;
-  /** The copy that was started or found here and is not proven gone: later operations get its parameters (rule 20). */
+  /** The instance started or found here, until confirmed stopped. Later operations use its parameters (rule 20). */
   copy: StartedCopy | undefined;
-  /** The copy found here was that of another name and has ended: a monitor that is at work says nothing of this one. */
+  /** Whether the instance found here belonged to another name and has stopped, which voids a running monitor. */
   wasAnothers = false;
-  /** It was stopped, and the start since could not be executed at all: there is nothing to stop. */
+  /** Whether the resource was stopped and the following start could not be executed, so there is nothing to stop. */
   untouched = false;
-  /** Fence devices only: the device is in use on this member. */
+  /** For fence devices only: whether the device is in use on this node. */
   deviceRegistered = false;
-  /** A process of it has ended, and nothing has told since what that means. */
+  /** Whether a process of the resource has exited and no operation has shown the effect yet. */
   hasOpenEnd = false;
-  /** Times for which the last monitors were brought forward. */
+  /** Due times of the most recent early monitors. */
   #broughtForward: readonly number[] = [];
 
   constructor(
@@ -95,9 +95,9 @@ export class ResourceSlot {
     this.lastAction = action;
   }
 
-  /** Attributes for the agent with this job, which begins: a start may bring up a new copy from here on. */
+  /** Returns the agent's attributes for a starting job. For a start, also records the instance that it may create. */
   attributesFor({ action }: Job): GraphAction['attributes'] {
-    // A fence device is no process: it is what the configuration says.
+    // A fence device has no process, so it always uses the configured parameters.
     if (this.history.resource.class === 'stonith') return action.attributes;
     if (BRINGING.has(action.operation)) {
       this.copy = copyOf(action);
@@ -106,14 +106,14 @@ export class ResourceSlot {
     return attributesFor(action, this.copy);
   }
 
-  /** True if the configuration, as this action has it, names the copy that was started here, or if there is no copy. */
+  /** Returns true if the action's agent and parameters match the instance started here, or if there is none. */
   isNamedBy(action: GraphAction): boolean {
     const { copy, history } = this;
     if (copy === undefined || action.resource === undefined) return true;
     return isSameAgent(history.resource, action.resource) && isNamedBy(copy, action);
   }
 
-  /** Notes what an operation did to the copy, or found of it. */
+  /** Updates the tracked instance from the result of an operation. */
   noteCopy({ job, before }: NonNullable<ResourceSlot['running']>, result: AgentResult): void {
     const { operation, intervalMs, action } = job;
     const { opStatus, rcCode } = result;
@@ -130,7 +130,7 @@ export class ResourceSlot {
     } else if (CONFIGURING.has(operation) && rcCode === OCF.ok) this.copy = copyOf(action);
   }
 
-  /** Memory of this resource for a later life of this member; undefined if there is nothing to remember. */
+  /** Returns the state to persist for a later incarnation, or undefined if there is none. */
   toRemember(): RememberedResource | undefined {
     const remembered = this.history.toRemember();
     const { copy } = this;
@@ -138,7 +138,9 @@ export class ResourceSlot {
     return { ...(remembered ?? { ...agentAndId(this.history.resource), started: {} }), copy };
   }
 
-  /** The history as the leader is told it. Parameters stay here: they may be secret, and nobody else needs them. */
+  /**
+   * Returns the history to report to the leader. Parameters are omitted: they may be secret and are needed only here.
+   */
   toReport(): ResourceHistory {
     const history = this.history.toResourceHistory();
     if (this.copy === undefined) {
@@ -151,8 +153,8 @@ export class ResourceSlot {
   }
 
   /**
-   * The failures of this resource are forgotten: what still fails is asked at once and told again. It would be believed
-   * to be well otherwise, since a recurring operation tells only what is new.
+   * After a cleanup, reruns failed recurring operations at once and forces a report. They report only changes, so a
+   * resource that still fails would otherwise appear healthy.
    */
   askAgain(): void {
     for (const recurring of this.recurring.values()) {
@@ -163,21 +165,21 @@ export class ResourceSlot {
     }
   }
 
-  /** The recurring operation of a job, unless it was ordered anew or ended since. */
+  /** Returns the recurring operation of a job, unless it has been replaced or cancelled since. */
   recurringOf(job: Job): Recurring | undefined {
     const known = this.recurring.get(`${job.operation}_${job.intervalMs}`);
     return known?.job === job ? known : undefined;
   }
 
-  /** The order of this job became void while it waited. What it was to watch goes on, and so does the watching. */
+  /** Keeps a monitor running although its command became void in the queue, because the resource is still active. */
   keepWatching(job: Job, nowMs: number): void {
     const recurring = this.recurringOf(job);
     if (recurring) Object.assign(recurring, { reported: NOTHING, nextAtMs: nowMs });
   }
 
   /**
-   * A process of the resource has ended: the recurring operation that would find that first is due now. After a few
-   * times it has to wait: a service that ends as soon as it has started is not started without pause.
+   * Makes the most frequent recurring operation due now, after a process of the resource has exited. This is rate
+   * limited, so that a service that exits right after its start is not restarted in a tight loop.
    */
   bringForward(nowMs: number): void {
     const [first] = [...this.recurring.values()].sort((a, b) => a.job.intervalMs - b.job.intervalMs);
@@ -190,10 +192,10 @@ export class ResourceSlot {
     this.#broughtForward = [...this.#broughtForward, dueMs].slice(-EARLY_MONITORS);
   }
 
-  /** An operation has ended: what it says of the resource explains the end of a process, unless it may be older. */
+  /** Marks a process exit as explained by a finished operation, unless the result may predate the exit. */
   noteLook({ job, knowsEnd }: NonNullable<ResourceSlot['running']>, result: AgentResult): void {
     if (result.opStatus === OP_STATUS.cancelled) return;
-    // A failure leads to a recovery whatever came first; a second look would count it twice.
+    // A failure triggers recovery whichever came first, and a second monitor would count it twice.
     const explains = knowsEnd || job.operation !== 'monitor' || result.rcCode !== job.targetRc;
     if (explains) this.hasOpenEnd = false;
   }
@@ -202,7 +204,7 @@ export class ResourceSlot {
     return this.running === null && this.queue.length === 0;
   }
 
-  /** Time at which the next recurring operation is due; Infinity while busy or without one. */
+  /** Returns when the next recurring operation is due; Infinity if the slot is busy or there is none. */
   nextDueMs(): number {
     if (!this.idle) return Number.POSITIVE_INFINITY;
     let dueMs = Number.POSITIVE_INFINITY;

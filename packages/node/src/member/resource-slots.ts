@@ -10,7 +10,7 @@ import { type Job, ResourceSlot } from './resource-slot.ts';
 import { isSameCopy, type StartedCopy } from './started-copy.ts';
 import type { TransientAttributes } from './transient-attributes.ts';
 
-/** Parts of the member that the records of its resources need. */
+/** The components that `ResourceSlots` uses. */
 export interface RecordParts {
   readonly memory: MemberMemory;
   readonly agents: AgentKnowledge;
@@ -18,14 +18,14 @@ export interface RecordParts {
   readonly attributes: TransientAttributes;
 }
 
-/** The resources that this member has records of, and what operators may do to those. */
+/** The resources for which this node has a history, and the cleanup operations on them. */
 export class ResourceSlots {
-  /** Resources that may come here by a live migration, with nothing being executed here: no probe rules them out. */
+  /** Resources that may arrive by live migration without a local operation, so that no probe can rule them out. */
   expected: ReadonlyMap<string, unknown> = new Map();
-  /** Records of something that may be active were forgotten since this was last looked at. */
+  /** Whether the history of a possibly active resource was removed since the last scan for orphans. */
   hasForgotten = false;
   readonly #slots = new Map<string, ResourceSlot>();
-  /** Without records, but not proven stopped: when these were last known to be active, until a probe has ended. */
+  /** Slots whose history was removed while the resource was active. Kept until the next operation, normally a probe. */
   readonly #unproven = new Map<string, ResourceSlot>();
   readonly #parts: RecordParts;
 
@@ -37,7 +37,7 @@ export class ResourceSlots {
     return this.#slots.get(resource);
   }
 
-  /** Also what there are no records of any more, but what may be active. */
+  /** Returns a resource's slot, including one that has no history any more but may be active. */
   known(resource: string): ResourceSlot | undefined {
     return this.#slots.get(resource) ?? this.#unproven.get(resource);
   }
@@ -46,13 +46,13 @@ export class ResourceSlots {
     return this.#slots.values();
   }
 
-  /** The slot of an action's resource; a new one begins with what the member remembers. */
+  /** Returns the slot of an action's resource, creating it from the persisted state if necessary. */
   open(action: GraphAction, resource: NonNullable<GraphAction['resource']>): ResourceSlot {
     const { memory, agents, changes } = this.#parts;
     const before = this.#slots.get(resource.id);
     if (before) {
       before.lastAction = action;
-      // A start by another agent has nothing to do with what was here.
+      // A start with a different agent is unrelated to the previous instance.
       if (action.operation === 'start' && !isSameAgent(before.history.resource, resource))
         this.beginAnew(before, resource);
       return before;
@@ -64,12 +64,12 @@ export class ResourceSlots {
     slot.activeSince = unproven?.activeSince ?? 0;
     this.#unproven.delete(slot.id);
     this.#slots.set(slot.id, slot);
-    // The leader may not have heard yet that the record before is gone, and what follows may leave none.
+    // The leader may not know of the removal yet, and the next operation may leave no record, so report a change.
     if (changes.removed.delete(slot.id)) changes.changed(slot.id);
     return slot;
   }
 
-  /** The copy of before is gone: from here on the resource is what the configuration names. */
+  /** Resets a slot to the configured resource, because its previous instance is gone. */
   beginAnew(slot: ResourceSlot, resource: NonNullable<GraphAction['resource']>): void {
     slot.copy = undefined;
     slot.history = new OperationHistory(resource);
@@ -77,7 +77,7 @@ export class ResourceSlots {
     if (known) slot.history.complete(known);
   }
 
-  /** Resources that may be active here by earlier records and have none now: only a probe will tell. */
+  /** Yields the resources that earlier records show as possibly active, and that have no history until a probe. */
   *unlooked(): Generator<RememberedResource> {
     yield* this.#parts.memory.untaken();
     for (const slot of this.#unproven.values()) {
@@ -86,13 +86,13 @@ export class ResourceSlots {
     }
   }
 
-  /** The slot of what may be active here, to be stopped. */
+  /** Returns the slot of a possibly active resource in order to stop it, reopening the slot if necessary. */
   toStop(resource: string): ResourceSlot | undefined {
     const action = this.#unproven.get(resource)?.lastAction;
     return action?.resource ? this.open(action, action.resource) : this.#slots.get(resource);
   }
 
-  /** An agent has told about itself: records made meanwhile get the digests they lack. */
+  /** Adds the missing digests to the records that were made before an agent's metadata was read. */
   completeHistories(): void {
     const { agents, changes } = this.#parts;
     for (const slot of this.#slots.values()) {
@@ -101,7 +101,7 @@ export class ResourceSlots {
     }
   }
 
-  /** Resources that may be active here, the last started first. */
+  /** Returns the resources that may be active here, most recently started first. */
   activeResources(): string[] {
     const active = [...this.#slots.values(), ...this.#unproven.values()].filter(
       ({ id, activeSince }) => activeSince > 0 || this.expected.has(id),
@@ -109,7 +109,7 @@ export class ResourceSlots {
     return active.sort((left, right) => right.activeSince - left.activeSince).map((slot) => slot.id);
   }
 
-  /** True if the records leave open that the copy here is promoted. */
+  /** Returns true unless the history rules out that the local instance is promoted. */
   mayBePromoted(resource: string): boolean {
     const slot = this.#slots.get(resource);
     if (slot === undefined) return this.#unproven.has(resource);
@@ -120,7 +120,7 @@ export class ResourceSlots {
     return this.#slots.get(resource)?.idle === false;
   }
 
-  /** An operator has seen the failures. Without arguments: all of them. */
+  /** Clears the matching failures and fail counts, or all of them if called without arguments. */
   cleanup(resource?: string, operation?: string, intervalMs?: number): void {
     const { attributes, changes } = this.#parts;
     if (attributes.clearFailures(resource, operation, intervalMs)) changes.forced = true;
@@ -134,8 +134,8 @@ export class ResourceSlots {
   }
 
   /**
-   * An operator has mended what failed: forgets the whole history of resources with a failure, so that they are probed
-   * again. Forgetting the failure alone would leave a failed stop as the last word.
+   * Performs an operator's cleanup: removes the whole history of failed resources, so that they are probed again.
+   * Clearing only the failure would leave a failed stop as the newest record.
    */
   cleanupByOperator(resource?: string, operation?: string): void {
     const failed = [...this.#slots.values()].filter(
@@ -145,17 +145,17 @@ export class ResourceSlots {
     for (const slot of failed) if (slot.idle) this.#drop(slot);
   }
 
-  /** Removes the history of one resource, or all of it, so that the leader probes again. Busy ones are kept. */
+  /** Removes the history of one resource or of all, so that the leader probes again. Busy resources are skipped. */
   forget(resource?: string): void {
     const slots = resource === undefined ? [...this.#slots.values()] : [this.#slots.get(resource)];
     for (const slot of slots) if (slot?.idle) this.#drop(slot);
   }
 
   /**
-   * A copy was stopped: what is known of the same service under another name is not true any more. That happens to a
-   * resource that was renamed while it ran, when its copy is found by the new name before the old one has stopped it.
+   * After a stop, discards the stale history of the same service under another name. That occurs when a running
+   * resource is renamed, and a probe of the new name finds the instance before it is stopped under the old one.
    *
-   * @param isDeleted the stopped resource is no longer configured, so its successor may have other parameters too
+   * @param isDeleted the stopped resource is no longer configured, so its successor may also have other parameters
    */
   forgetSame(stopped: ResourceSlot, copy: StartedCopy, isDeleted: boolean): void {
     for (const other of [...this.#slots.values()]) {
@@ -171,7 +171,9 @@ export class ResourceSlots {
     }
   }
 
-  /** True if a monitor tells only that the copy found here was another name's, which is being stopped or has been. */
+  /**
+   * Returns true if a monitor's result merely reflects that the instance was, or is being, stopped under another name.
+   */
   isAnothersEnd(slot: ResourceSlot, { operation }: Job, { rcCode }: AgentResult): boolean {
     const { wasAnothers, copy } = slot;
     slot.wasAnothers = false;
@@ -186,13 +188,13 @@ export class ResourceSlots {
     );
   }
 
-  /** Forgets what no command asked to forget: without a word the leader would go by the old record for good. */
+  /** Removes a history without a command and flags the report, or the leader would rely on the old one forever. */
   lose(resource: string): void {
     this.forget(resource);
     this.#parts.changes.unsolicited = true;
   }
 
-  /** To have no record of a resource does not stop it: only a probe or a stop proves that. */
+  /** Removes a history. An active resource stays tracked, because only a probe or stop proves that it has stopped. */
   #drop(slot: ResourceSlot): void {
     this.#slots.delete(slot.id);
     if (slot.activeSince > 0) {
@@ -208,7 +210,7 @@ interface NamedCopy {
   readonly copy: StartedCopy;
 }
 
-/** True if one service is known here by two names. Without parameters nothing tells. */
+/** Returns true if two resource names refer to one service. Without parameters that cannot be determined. */
 function isSameUnderTwoNames(one: NamedCopy, other: NamedCopy): boolean {
   return (
     one.slot.id !== other.slot.id &&

@@ -1,4 +1,4 @@
-/** Numbers of agent and fence runs, unique within one life of a member. */
+/** Generates ids for agent and fence runs, unique within one incarnation. */
 export class RunIds {
   #last = 0;
 

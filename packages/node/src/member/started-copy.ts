@@ -1,20 +1,17 @@
 import type { CopyOptions, GraphAction } from '@holdfast/model';
 import { isParameter } from '@holdfast/policy-engine';
 
-/**
- * Parameters and options that a copy of a resource was started with, or found running with when nobody knows better
- * (rule 20).
- */
+/** The parameters and options that an instance was started with or, failing that, found running with (rule 20). */
 export interface StartedCopy {
   readonly parameters: Readonly<Record<string, string>>;
   readonly options?: CopyOptions;
-  /** The `CRM_meta_*` variables of its clone, by which an agent tells instances apart. Absent before 0.10.0. */
+  /** The `CRM_meta_*` variables of its clone, by which an agent distinguishes instances. Absent before 0.10.0. */
   readonly clone?: Readonly<Record<string, string>>;
-  /** A probe found it: it may be known here by another name, too. */
+  /** Set if a probe found the instance, which may then also be known here under another name. */
   readonly found?: true;
 }
 
-/** Operations that bring a copy up with the parameters of the configuration, or give it those. */
+/** Operations that start an instance with the configured parameters, or apply them to it. */
 export const CONFIGURING: ReadonlySet<string> = new Set(['start', 'migrate_from', 'reload', 'reload-agent']);
 
 const UNIQUE = 'CRM_meta_globally_unique';
@@ -25,7 +22,7 @@ const CLONE_VARIABLES = [
   ...['clone', 'promoted', 'master'].flatMap((kind) => [`CRM_meta_${kind}_max`, `CRM_meta_${kind}_node_max`]),
 ];
 
-/** The copy that the action starts or looks for: all that it says but what is for this one operation. */
+/** Returns the instance that an action starts or probes: its attributes without the operation-specific ones. */
 export function copyOf({ attributes, ownParameters = [], copyOptions }: GraphAction): StartedCopy {
   const parameters = Object.entries(attributes).filter(
     ([name]) => isParameter(name) && !ownParameters.includes(name),
@@ -42,14 +39,14 @@ export function copyOf({ attributes, ownParameters = [], copyOptions }: GraphAct
 }
 
 /**
- * Attributes for the agent: the parameters that the copy was started with, whatever the configuration has become, and
- * from the action those about the operation itself.
+ * Returns the agent's attributes: the parameters that the instance was started with, regardless of later configuration
+ * changes, plus the action's operation-specific attributes.
  */
 export function attributesFor(action: GraphAction, copy: StartedCopy | undefined): GraphAction['attributes'] {
   const { attributes, operation, ownParameters = [] } = action;
   if (copy === undefined || CONFIGURING.has(operation)) return attributes;
   const own = Object.entries(attributes).filter(
-    // Leaders of before do not name an operation's own parameters; those that are in use begin like this.
+    // Older leaders do not list an operation's own parameters. Those in actual use start with `OCF_`.
     ([name]) => !isParameter(name) || ownParameters.includes(name) || name.startsWith('OCF_'),
   );
   const given = { ...copy.parameters, ...Object.fromEntries(own) };
@@ -59,18 +56,18 @@ export function attributesFor(action: GraphAction, copy: StartedCopy | undefined
   return isAnonymous ? { ...copy.clone, ...given } : { ...given, ...copy.clone };
 }
 
-/** Time for an operation: what the copy was started with, or more if the configuration gives more now. */
+/** Returns an operation's timeout: the one that the instance was started with, or the configured one if longer. */
 export function timeoutFor(operation: string, timeoutMs: number, copy: StartedCopy | undefined): number {
   const remembered = Number(copy?.options?.[operation]?.timeout ?? 0);
   return remembered > timeoutMs ? remembered : timeoutMs;
 }
 
-/** True if the configuration, as this action has it, names the very same copy. */
+/** Returns true if the action has the same parameters as the started instance. */
 export function isNamedBy(copy: StartedCopy, action: GraphAction): boolean {
   return isSameCopy(copy, copyOf(action));
 }
 
-/** True if both have the same parameters. */
+/** Returns true if two instances have the same parameters. */
 export function isSameCopy({ parameters: one }: StartedCopy, { parameters: other }: StartedCopy): boolean {
   const names = Object.keys(one);
   return names.length === Object.keys(other).length && names.every((name) => one[name] === other[name]);

@@ -1,21 +1,20 @@
 import { INFINITY_SCORE, nextAttributeValue } from '@holdfast/model';
 
 /**
- * Attributes of this member that end with the boot of its machine: fail counts and what agents and operators set with
- * `reboot`. A restart of the daemon alone does not end them (MemberMemory).
+ * This node's attributes that last until its host reboots: fail counts, and those set with the `reboot` lifetime. They
+ * survive a restart of the daemon (see `MemberMemory`).
  */
 export class TransientAttributes {
   readonly #values: Map<string, string>;
-  /** Raised with each change. */
+  /** Incremented on every change. */
   version = 0;
   readonly #dampeningMs = new Map<string, number>();
 
-  /** @param restored of an earlier life on the same boot */
+  /** @param restored the attributes of an earlier incarnation on the same boot */
   constructor(restored: Readonly<Record<string, string>>) {
     this.#values = new Map(Object.entries(restored));
   }
 
-  /** All of it is over. */
   clear(): void {
     if (this.#values.size > 0) this.version++;
     this.#values.clear();
@@ -25,20 +24,19 @@ export class TransientAttributes {
     return this.#values.get(name);
   }
 
-  /** Time that changes of an attribute wait for others, by its name. Milliseconds; undefined: none waits. */
+  /** The dampening delay per attribute name, in milliseconds; undefined if no attribute is dampened. */
   get dampening(): Readonly<Record<string, number>> | undefined {
     return this.#dampeningMs.size === 0 ? undefined : Object.fromEntries(this.#dampeningMs);
   }
 
-  /** From now on changes of this name wait so long; 0: they count at once. */
+  /** Sets the dampening delay of an attribute. With 0, changes take effect at once. */
   dampen(name: string, forMs: number): void {
     if (forMs > 0) this.#dampeningMs.set(name, forMs);
     else this.#dampeningMs.delete(name);
   }
 
   /**
-   * Sets an attribute as agents and operators say it: `value++` and `value+=N` count on, from 0 if there is no number
-   * yet.
+   * Sets an attribute for an agent or operator. `value++` and `value+=N` increment it, from 0 if it is not a number.
    */
   say(name: string, text: string | null): void {
     this.set(name, text === null ? null : nextAttributeValue(text, this.#values.get(name)));
@@ -53,7 +51,7 @@ export class TransientAttributes {
     }
   }
 
-  /** Counts a failure of an operation. Fatal ones go to INFINITY at once. */
+  /** Increments an operation's fail count. A fatal failure sets it to INFINITY. */
   countFailure(options: {
     resource: string;
     operation: string;
@@ -69,7 +67,7 @@ export class TransientAttributes {
     this.set(`last-failure-${suffix}`, String(wallSeconds));
   }
 
-  /** Forgets failures of a resource, or of all; with an operation only those of it. Returns whether there were any. */
+  /** Clears the fail counts that match the given filters, or all of them. Returns whether there were any. */
   clearFailures(resource?: string, operation?: string, intervalMs?: number): boolean {
     const before = this.version;
     for (const name of [...this.#values.keys()]) {

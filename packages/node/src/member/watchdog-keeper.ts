@@ -2,45 +2,45 @@ import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
 
-/** Questions that the keeper asks of the member it belongs to. */
+/** The facts about the local node that the watchdog controller needs. */
 export interface WatchdogHooks {
-  /** This member's record, once the log has it. */
+  /** Returns this node's record in the replicated state, once it exists. */
   readonly record: () => MemberRecord | undefined;
-  /** Rule 6: a leader has acknowledged this very life. */
+  /** Returns true if a leader has admitted the current incarnation (rule 6). */
   readonly admitted: () => boolean;
-  /** The lease holds, or the end of the watchdog's time would prove nothing to anybody. */
+  /** Returns true if the lease holds, or if no other node could treat the watchdog's expiry as fencing. */
   readonly mayRunOn: () => boolean;
-  /** Something that must not run twice may be active here, or on its way here. */
+  /** Returns true if an exclusive instance may be active here or migrating here. */
   readonly hostsExclusive: () => boolean;
-  /** A stop failed: nothing but the watchdog can end what runs here. */
+  /** Returns true if a stop has failed, so that only the watchdog can stop the resources here. */
   readonly selfFence: () => boolean;
 }
 
-/** A member's word about its watchdog; later words have higher numbers. */
+/** A node's announcement of its watchdog timeout. Later announcements have higher round numbers. */
 export interface WatchdogWord {
   readonly watchdogMs: number | null;
   readonly watchdogRound: number;
 }
 
 /**
- * Rule 11: arms this host's watchdog as `fencing-watchdog-timeout` asks, feeds it, and has the log say so. Others count
- * on the time in the log, so the order is strict: armed first and recorded then; for another time, or none, the record
- * is taken back first and the device let go then. A device that was let go, or set to a longer time, while the log
- * still has the old one would prove the end of a member that goes on.
+ * Arms and feeds this host's watchdog according to `fencing-watchdog-timeout`, and has the timeout recorded in the log
+ * (rule 11). Other nodes rely on the recorded timeout, so the order is strict: the device is armed before the timeout
+ * is recorded, and the record is withdrawn before the device is changed or disarmed. Otherwise the stale record would
+ * let a node that is still running count as fenced.
  */
 export class WatchdogKeeper {
   readonly #context: NodeContext;
   readonly #hooks: WatchdogHooks;
   #device: 'idle' | 'arming' | 'armed' | 'disarming' = 'idle';
-  /** Timeout that the device was last asked for; a host without one is not asked again for the same. */
+  /** The timeout last requested from the device. A host without a watchdog is not asked for the same one again. */
   #askedMs = 0;
   /** The timeout in force while the device is armed. */
   #armedMs = 0;
   #word: WatchdogWord = { watchdogMs: null, watchdogRound: 0 };
-  /** The probes of this life were recorded: what runs here is known. */
+  /** Whether this incarnation's probes have been recorded, so that the active resources are known. */
   #surveyed = false;
   #petAtMs = NEVER;
-  /** Time at which a date rule may begin or end a maintenance. */
+  /** When a date rule may next start or end maintenance. */
   #recheckAtMs = NEVER;
 
   constructor(context: NodeContext, hooks: WatchdogHooks) {
@@ -48,27 +48,27 @@ export class WatchdogKeeper {
     this.#hooks = hooks;
   }
 
-  /** The host is reset when this daemon ends without letting go. */
+  /** Whether the host will be reset if the daemon exits without disarming the watchdog. */
   get isArmed(): boolean {
     return this.#device === 'armed';
   }
 
-  /** Others may count on its time, now or soon. */
+  /** Whether other nodes may rely on the watchdog timeout, now or soon. */
   get mayCount(): boolean {
     return this.#device !== 'idle' || (this.#hooks.record()?.watchdogMs ?? null) !== null;
   }
 
-  /** The newest word about the watchdog, for the leader. */
+  /** The newest announcement, to be sent to the leader. */
   get said(): WatchdogWord {
     return this.#word;
   }
 
-  /** The leader has to be told: the log does not have the last word. */
+  /** Whether the newest announcement is not in the log yet and must be sent to the leader. */
   get mustTell(): boolean {
     return (this.#hooks.record()?.watchdogRound ?? 0) < this.#word.watchdogRound;
   }
 
-  /** The device answered: the timeout in force, or null when it is not armed. */
+  /** Handles the device's response: the timeout in force, or null if it is not armed. */
   answered(armedTimeoutMs: number | null): void {
     this.#device = armedTimeoutMs === null ? 'idle' : 'armed';
     this.#petAtMs = armedTimeoutMs === null ? NEVER : this.#context.nowMs;
@@ -86,7 +86,7 @@ export class WatchdogKeeper {
     this.#feed();
   }
 
-  /** Disarms the device at the exit of the daemon. */
+  /** Disarms the device when the daemon exits. */
   letGo(): void {
     if (this.#device === 'idle' || this.#device === 'disarming') return;
     this.#device = 'disarming';
@@ -113,7 +113,7 @@ export class WatchdogKeeper {
     }
     if (this.#device !== 'armed') return;
     const wantedWord = wantedMs === this.#askedMs ? this.#armedMs : null;
-    // The log has taken the word back, as something has become exclusive: this member knows of that now.
+    // The log withdraws the timeout when a resource becomes exclusive. This node has seen that, so it announces again.
     const record = this.#hooks.record();
     const isTakenBack =
       record?.watchdogRound === this.#word.watchdogRound && record.watchdogMs !== this.#word.watchdogMs;
@@ -130,9 +130,8 @@ export class WatchdogKeeper {
   }
 
   /**
-   * Rules 11 and 15: fed while the lease holds or nobody counts on its end, or while nothing exclusive may run here;
-   * never once a stop has failed.
-   * Nothing is sent here by a live migration before this member has said that it knows of it.
+   * Feeds the watchdog while the lease holds, no node relies on its expiry, or nothing exclusive may run here, and
+   * never after a failed stop (rules 11 and 15). No live migration is sent here before this node has acknowledged it.
    */
   #feed(): void {
     const { nowMs, outbox } = this.#context;
@@ -143,7 +142,7 @@ export class WatchdogKeeper {
     outbox.emit({ kind: 'watchdog', action: 'pet' });
   }
 
-  /** Before its probes are recorded a life does not know what an earlier one has left running. */
+  /** Whether an exclusive instance may be here. Before its probes, an incarnation cannot know what was left running. */
   get mayHost(): boolean {
     return !this.#surveyed || this.#hooks.hostsExclusive();
   }

@@ -12,41 +12,41 @@ import { writeInSlices } from './command-text.ts';
 import { type ReadSnapshot, readSnapshot } from './snapshot-data.ts';
 import type { StagedChanges } from './staged-changes.ts';
 
-/** Snapshots up to this size are read at once: a few milliseconds. */
+/** Snapshots up to this size are parsed in one step, which takes a few milliseconds. */
 export const AT_ONCE_CHARS = 64 * 1024;
 
-/** Result of a change: the configuration before it, and the one after it or why it cannot be applied. */
+/** The result of a change: the previous configuration, and either the new one or the error. */
 export interface AppliedChange {
   readonly before: RevisionedConfiguration;
   readonly outcome: RevisionedConfiguration | HoldfastError;
 }
 
-/** A change that was read and applied in slices, or why it cannot be read; undefined: not prepared. */
+/** A change that was parsed and applied in slices, or its parse error; undefined if it was not prepared. */
 export type PreparedChange = AppliedChange | HoldfastError | undefined;
 
-/** The part of the state that changes of the configuration are about. */
+/** The part of the replicated state that configuration changes affect. */
 export interface ChangedState {
   readonly configuration: RevisionedConfiguration;
   readonly staged: StagedChanges;
 }
 
 /**
- * Committed entries on their way into the state, in order. A large change of the configuration is read, applied to a
- * copy and written for the hash in slices, one for each step of the node, so that heartbeats and votes never wait for
- * the whole of it (DESIGN 6); everything else goes through at once. What comes behind it waits: the order of the log is
- * the order of the state, and the configuration stays what it is until then.
+ * The queue of committed entries that are waiting to be applied. A large configuration change is parsed, applied to a
+ * copy and serialized for the hash in slices, one per step, so that it never delays heartbeats and votes (DESIGN 6).
+ * Other entries are applied at once. Later entries wait behind a large one to preserve log order, and the configuration
+ * is unchanged until it is complete.
  */
 export class ApplyQueue {
   readonly #entries: Entry[] = [];
   #preparing: Generator<void, AppliedChange> | undefined;
   #prepared: PreparedChange;
-  /** A snapshot that takes the place of the state, before any entry. */
+  /** A snapshot that must replace the state before any entry is applied. */
   #snapshot: Snapshot | undefined;
   #reading: Generator<void, ReadSnapshot> | undefined;
   #read: ReadSnapshot | undefined;
   readonly #state: ChangedState;
 
-  /** @param state what the next entry meets */
+  /** @param state the state that the next entry is applied to */
   constructor(state: ChangedState) {
     this.#state = state;
   }
@@ -55,12 +55,12 @@ export class ApplyQueue {
     for (const entry of entries) this.#entries.push(entry);
   }
 
-  /** Something is committed here that the state does not show yet. */
+  /** Whether a committed entry or snapshot has not been applied yet. */
   get isBehind(): boolean {
     return this.#entries.length > 0 || this.#snapshot !== undefined;
   }
 
-  /** A slice more of what is being prepared. */
+  /** Processes the next slice of the snapshot or large change being prepared. */
   prepare(): void {
     if (this.#reading) {
       const { done, value } = this.#reading.next();
@@ -80,7 +80,7 @@ export class ApplyQueue {
     this.#preparing = undefined;
   }
 
-  /** The next entry that may be applied now. */
+  /** Removes and returns the next entry, if it is ready to be applied. */
   take(): { readonly entry: Entry; readonly prepared: PreparedChange } | undefined {
     const entry = this.#entries[0];
     if (entry === undefined || this.#preparing || this.#snapshot) return undefined;
@@ -94,7 +94,7 @@ export class ApplyQueue {
     return { entry, prepared };
   }
 
-  /** A snapshot takes the place of all of it, once it is read. */
+  /** Replaces all queued entries with a snapshot, which is applied once it has been parsed. */
   install(snapshot: Snapshot): void {
     this.#entries.length = 0;
     this.#preparing = undefined;
@@ -102,13 +102,13 @@ export class ApplyQueue {
     this.#snapshot = snapshot;
     this.#reading = readSnapshot(snapshot.data);
     this.#read = undefined;
-    // A small one is read at once: slices would cost more than the work.
+    // A small snapshot is parsed at once, because slicing would cost more than the work.
     if (snapshot.data.length > AT_ONCE_CHARS) return;
     this.#read = finish(this.#reading);
     this.#reading = undefined;
   }
 
-  /** The snapshot that may take the place of the state now. */
+  /** Removes and returns the pending snapshot once it has been parsed. */
   takeSnapshot(): { readonly snapshot: Snapshot; readonly read: ReadSnapshot } | undefined {
     const snapshot = this.#snapshot;
     const read = this.#read;
@@ -143,7 +143,7 @@ function commandsOf(entry: Entry): readonly ReplicatedCommand[] {
   return (entry.payload as { readonly commands: readonly ReplicatedCommand[] }).commands;
 }
 
-/** The staged change that an entry is about. */
+/** Returns the command if the entry consists of a single `configureStaged`. */
 function stagedOf(
   commands: readonly ReplicatedCommand[],
 ): Extract<ReplicatedCommand, { kind: 'configureStaged' }> | undefined {
@@ -151,7 +151,7 @@ function stagedOf(
   return commands.length === 1 && only?.kind === 'configureStaged' ? only : undefined;
 }
 
-/** The change of an entry that changes the configuration and nothing else. */
+/** Returns the change if the entry consists of a single `configure`. */
 function changeOf(commands: readonly ReplicatedCommand[]): unknown {
   const only = commands[0];
   return commands.length === 1 && only?.kind === 'configure' ? only.change : undefined;

@@ -3,21 +3,21 @@ import type { AuditRecord } from '@holdfast/protocol';
 import { changeDifference, touchedBetween, touchedBy } from './change-difference.ts';
 import type { ReplicatedCommand } from './command.ts';
 
-/** Feature level from which on every member keeps a record of each change. */
+/** Lowest feature level at which every node keeps an audit record of each change. */
 export const AUDITED_LEVEL = 2;
-/** Each so many, so that what a script sets every minute does not take the place of a fencing. */
+/** Separate limits per category, so that a script's frequent changes cannot evict the record of a fencing. */
 const MAX_RECORDS = { change: 600, event: 400 } as const;
-/** Longest text in a record. */
+/** Maximum length of a string in a record. */
 const MAX_CHARS = 400;
-/** Actions that are changes by people and programs, and not deeds of the cluster. */
+/** The actions that count as changes by operators or programs, as opposed to actions of the cluster. */
 const CHANGES: ReadonlySet<string> = new Set(['configure', 'attribute', 'ticket']);
 
 /**
- * Changes by people and deeds of the cluster to machines, oldest first. It is part of the replicated state, so that
- * every member has it, also those that came later. It is bounded: what is older is in the members' log files.
+ * The audit records of operator changes and of cluster actions on nodes, oldest first. They are replicated state, so
+ * every node has them, even one that joined later. The trail is bounded; older records are in the nodes' log files.
  */
 export class AuditTrail {
-  /** Number of records ever made here: tells whether there are new ones. */
+  /** Total number of records ever added here, used to detect new ones. */
   count = 0;
   #kept: AuditRecord[] = [];
   readonly #sizes = { change: 0, event: 0 };
@@ -38,7 +38,7 @@ export class AuditTrail {
     );
   }
 
-  /** Replaces everything. */
+  /** Replaces all records with those of a snapshot. */
   restore(records: readonly AuditRecord[]): void {
     this.#kept = [];
     this.#sizes.change = 0;
@@ -46,7 +46,7 @@ export class AuditTrail {
     for (const record of records) this.add(record);
   }
 
-  /** Notes a command that was carried out, with what it did to the configuration. */
+  /** Records an applied command and its effect on the configuration. */
   note(command: ReplicatedCommand, before: Configuration, after: Configuration): void {
     const record = recordOf(command, before, after);
     if (record) this.add(record);
@@ -70,7 +70,7 @@ function recordOf(
     }
     case 'nodeAttribute': {
       const difference = changeDifference(before, after, touchedBetween(before, after));
-      // Agents set the same again and again; entries of before say neither who nor when.
+      // Agents set the same value repeatedly, and entries from older versions have no author or time.
       if (!command.by || difference.length === 0) return undefined;
       return { ...authorOf({ ...command, atMs: command.atMs ?? 0 }), action: 'attribute', difference };
     }
@@ -103,7 +103,7 @@ function recordOf(
       return { action: `member ${command.name} joined`, who: 'its token', reason: '', atMs: command.atMs };
     case 'proof': {
       const { target, method, device, atMs } = command;
-      // The person's own record comes with it.
+      // An operator's confirmation comes with its own `audit` command.
       if (method === 'operator') return undefined;
       return { action: `fenced ${target}`, who: 'the cluster', reason: `${method} by ${device}`, atMs };
     }
@@ -112,7 +112,7 @@ function recordOf(
   }
 }
 
-/** The part of a record that says who did it; of entries by older members the client's own word. */
+/** Returns the author fields of a record. Entries from older versions have only the origin that the client claimed. */
 export function authorOf(command: {
   readonly by?: { readonly user: string; readonly host: string; readonly command: string };
   readonly origin?: string;
@@ -122,7 +122,7 @@ export function authorOf(command: {
   return by ? { who: by.user, host: by.host, reason: by.command, atMs } : { who: origin, reason: '', atMs };
 }
 
-/** A person's own word and reason, with who that was by the kernel's word. */
+/** Builds the record of an operator's stated name and reason, with the user that the kernel identified. */
 export function auditOf(command: Extract<ReplicatedCommand, { kind: 'audit' }>): AuditRecord {
   const { action, who, reason, atMs, by } = command;
   if (!by) return { action, who, reason, atMs };

@@ -8,16 +8,16 @@ import {
   isSecretName,
 } from '@holdfast/model';
 
-/** Most lines that one record says of a change; the log has all of it. */
+/** Maximum number of lines in the audit record of a change. The log has the full change. */
 const MAX_LINES = 12;
 const MAX_VALUE_CHARS = 120;
-/** Entities beyond that are only counted. */
+/** Maximum number of entities described. Further ones are only counted. */
 const MAX_ENTITIES = 20;
 
-/** Entities that a change is about. */
+/** The entities that a change affects. */
 type Touched = readonly { readonly kind: EntityKind; readonly id: string }[];
 
-/** The effect of a change, in lines for people: one for each value that differs. Secret values are not told. */
+/** Describes a change with one human-readable line per changed value. Secret values are hidden. */
 export function changeDifference(before: Configuration, after: Configuration, touched: Touched): string[] {
   const lines = touched.slice(0, MAX_ENTITIES).flatMap(({ kind, id }) => {
     const [old, next] = [find(before, kind, id), find(after, kind, id)];
@@ -35,7 +35,7 @@ export function changeDifference(before: Configuration, after: Configuration, to
   return told;
 }
 
-/** Entities that a change names. */
+/** Returns the entities that a change names. */
 export function touchedBy(change: unknown): Touched {
   const operations = (change as { operations?: unknown } | null)?.operations;
   if (!Array.isArray(operations)) return [];
@@ -45,10 +45,7 @@ export function touchedBy(change: unknown): Touched {
   });
 }
 
-/**
- * Entities that differ between a configuration and what became of it, in which all that was not touched is the same
- * object.
- */
+/** Returns the entities that differ between two configurations. Unchanged entities must be the same objects. */
 export function touchedBetween(before: Configuration, after: Configuration): Touched {
   return ENTITY_KINDS.flatMap((kind) => {
     const [old, next]: (readonly unknown[])[] = [before[ENTITY_LISTS[kind]], after[ENTITY_LISTS[kind]]];
@@ -86,7 +83,7 @@ function valueDifferences(
   });
 }
 
-/** All texts in an entity by where they are, as `params target-role` or `operations monitor interval`. */
+/** Flattens an entity to its values by path, such as `params target-role` or `operations monitor interval`. */
 function valuesOf(entity: unknown): Map<string, string> {
   const values = new Map<string, string>();
   collect(values, '', entity);
@@ -109,10 +106,10 @@ function collect(values: Map<string, string>, path: string, value: unknown): voi
   } else if (value !== undefined && !path.endsWith(' name')) values.set(path, String(value));
 }
 
-/** The name that tells the members of a list apart. */
+/** Returns the label that distinguishes an element of a list. */
 function labelOf(value: unknown): string | undefined {
   const { name, id, pairs, attributes } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  // A pair in an element that is kept as XML, as in alerts: `nvpair` would not tell that it is a password.
+  // For a pair stored as raw XML, as in alerts, use its name: `nvpair` would not reveal that it is a password.
   const { name: ofPair } = (attributes ?? {}) as { name?: unknown };
   if (typeof ofPair === 'string') return ofPair;
   if (typeof name === 'string') return name;

@@ -2,24 +2,24 @@ import type { ClaimReport } from '@holdfast/protocol';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import type { MemberRecord } from './member-record.ts';
 
-/** More names are not kept. */
+/** Maximum number of claims. */
 export const MOST_CLAIMS = 1000;
 
-/** A name that one copy of a resource in the whole cluster has at a time. */
+/** A cluster-wide lock on a name, held by one resource instance at a time. */
 export interface Claim extends ClaimReport {
-  /** Life of the member in which the copy said so last. */
+  /** The node's incarnation when the instance last made the claim. */
   readonly incarnation: number;
-  /** Log index of that: what was seen of the copy before says nothing about this claim. */
+  /** Log index of the latest claim entry. Earlier observations of the instance are no evidence about this claim. */
   readonly index: number;
 }
 
 /**
- * Claims of copies that decide together which of them does something. Each ends with its copy, or with a life of its
- * machine that is proven over, and never by time: who has one may act on it.
+ * The claims by which instances decide which of them performs a task. A claim is released when its instance stops or
+ * its node's incarnation is fenced, and never by timeout, so its holder may safely act on it.
  */
 export class Claims {
   readonly #byName = new Map<string, Claim>();
-  /** Index of the newest word of a copy that counted. */
+  /** Log index of the newest claim entry that took effect. */
   #newest = 0;
 
   get size(): number {
@@ -38,7 +38,7 @@ export class Claims {
     return this.#byName.values();
   }
 
-  /** @returns the claim in force afterwards, as the outcome of a copy's own word */
+  /** @returns for a `claim` command, the claim that is in force afterwards */
   apply(
     index: number,
     command: Extract<ReplicatedCommand, { kind: 'claim' | 'claimEnd' }>,
@@ -52,7 +52,7 @@ export class Claims {
     }
     const { node, incarnation, copy, value } = command;
     const member = members.get(node);
-    // A word that comes after the end of the life that gave it counts for nothing.
+    // A claim from an incarnation that is no longer admitted is ignored.
     const counts = member?.status === 'admitted' && member.incarnation === incarnation;
     if (counts && (known === undefined || isOwner(known, command))) {
       this.#newest = index;
@@ -62,20 +62,20 @@ export class Claims {
     return { ok: true, value: claimReport(this.#byName.get(name)) };
   }
 
-  /** The machine was proven off, or is no member any more: everything up to that life is over. */
+  /** Releases a node's claims up to an incarnation, because it was fenced or is no longer in the cluster. */
   releaseNode(node: string, upToIncarnation: number): void {
     for (const claim of [...this.#byName.values()])
       if (claim.node === node && claim.incarnation <= upToIncarnation) this.#byName.delete(claim.name);
   }
 
-  /** Older snapshots lack these fields. */
+  /** Restores the claims from a snapshot. Older snapshots lack these fields. */
   restore({ claims = [], newestClaim = 0 }: ClaimsSnapshot): void {
     this.#byName.clear();
     for (const claim of claims) this.#byName.set(claim.name, claim);
     this.#newest = Math.max(newestClaim, ...claims.map(({ index }) => index));
   }
 
-  /** Part of a snapshot; none while there are none, so that older members can read it. */
+  /** Returns the snapshot fields. They are omitted while empty, so that older versions can read the snapshot. */
   toSnapshot(): ClaimsSnapshot {
     return {
       ...(this.#byName.size > 0 ? { claims: [...this.#byName.values()] } : {}),
@@ -84,12 +84,12 @@ export class Claims {
   }
 }
 
-/** True for the copy that has the claim; each machine has one of that name. */
+/** Returns true if the instance holds the claim. Instance names repeat across nodes, so the node must match too. */
 export function isOwner(claim: ClaimReport, { node, copy }: Pick<ClaimReport, 'node' | 'copy'>): boolean {
   return claim.node === node && claim.copy === copy;
 }
 
-/** The part of a claim that everybody is told; null: nobody has the name. */
+/** Returns the public fields of a claim, or null if the name is unclaimed. */
 export function claimReport(claim: Claim | undefined): ClaimReport | null {
   if (!claim) return null;
   const { name, node, copy, value } = claim;
@@ -100,6 +100,6 @@ export function claimReport(claim: Claim | undefined): ClaimReport | null {
 export interface ClaimsSnapshot {
   /** Absent when there are none, as below level 4. */
   readonly claims?: readonly Claim[];
-  /** Log index of the newest claim, even if it has ended. Absent before the first, and before version 0.10.0. */
+  /** Log index of the newest claim, even if it was released. Absent before the first, and before version 0.10.0. */
   readonly newestClaim?: number;
 }

@@ -1,17 +1,17 @@
 import { HoldfastError } from '@holdfast/model';
 import type { CommandOutcome } from './command.ts';
 
-/** The entry took effect, or had no need to. */
+/** Outcome of an entry that took effect or was a no-op. */
 export const DONE: CommandOutcome = { ok: true, value: null };
-/** The entry came too late: what it was about has changed since. */
+/** Outcome of a stale entry, whose subject has changed since it was proposed. */
 export const VOID: CommandOutcome = { ok: true, value: 'void' };
 
-/** The entry has no effect, for a reason that its sender is to hear. */
+/** Returns the outcome of a rejected entry, with an error for its proposer. */
 export function refuse(code: HoldfastError['code'], details: HoldfastError['details']): CommandOutcome {
   return failed(new HoldfastError(code, details));
 }
 
-/** As `refuse`, with an error that is there already. */
+/** Returns the outcome of a rejected entry from an existing error. */
 export function failed(error: HoldfastError): CommandOutcome {
   return { ok: false, error: error.toJSON() };
 }

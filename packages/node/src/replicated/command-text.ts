@@ -1,12 +1,12 @@
 import { OPERATIONS_PER_SLICE } from '@holdfast/model';
 import type { ReplicatedCommand } from './command.ts';
 
-/** Longer texts are forgotten once they are in the hash; of short ones the log may hold many. */
+/** Longer strings are evicted from the cache once hashed. Short ones stay, although the log may hold many. */
 const KEPT_CHARS = 4 * 1024;
 
 const texts = new WeakMap<readonly ReplicatedCommand[], string>();
 
-/** The commands of one entry as JSON. A leader needs it twice: for the size of its proposal and for the hash. */
+/** Returns an entry's commands as JSON. Cached, because the leader needs it for the proposal size and the hash. */
 export function commandText(commands: readonly ReplicatedCommand[]): string {
   let text = texts.get(commands);
   if (text === undefined) {
@@ -16,19 +16,19 @@ export function commandText(commands: readonly ReplicatedCommand[]): string {
   return text;
 }
 
-/** The entry is applied: only a short text is worth its memory. */
+/** Evicts the cached JSON of an applied entry, unless it is short. */
 export function appliedText(commands: readonly ReplicatedCommand[]): void {
   if ((texts.get(commands)?.length ?? 0) > KEPT_CHARS) texts.delete(commands);
 }
 
 const EMPTY_CHANGE = '"change":{"operations":[]}';
 
-/** Writes the text of one large change in slices, so that `commandText` finds it. */
+/** Serializes one large change in slices and caches the result for `commandText`. */
 export function* writeInSlices(commands: readonly ReplicatedCommand[]): Generator<void, void> {
   const [command] = commands;
   if (commands.length !== 1 || command?.kind !== 'configure' || texts.has(commands)) return;
   const { operations } = command.change as { readonly operations: readonly unknown[] };
-  // Within a text the quotes would be escaped, so this is the change itself.
+  // Inside a JSON string the quotes would be escaped, so the separator can match only the change itself.
   const [head, tail] = JSON.stringify([{ ...command, change: { operations: [] } }]).split(EMPTY_CHANGE);
   const pieces: string[] = [];
   for (const [at, operation] of operations.entries()) {

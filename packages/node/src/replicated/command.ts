@@ -2,29 +2,29 @@ import type { TicketChange } from '@holdfast/model';
 import type { ApiError, Author, PageAuthority, PageToken } from '@holdfast/protocol';
 import type { AttributeChanges } from './told-attributes.ts';
 
-/** One possible holder of an exclusive instance: a life of a member. */
+/** A node incarnation that may be running an exclusive instance. */
 export interface Holder {
   readonly node: string;
   readonly incarnation: number;
-  /** It may come there by a live migration, without an operation on that member. Absent: it may not. */
+  /** Set if the instance may arrive by live migration, without any operation on that node. */
   readonly arriving?: true;
-  /** The source of that migration, until the target is known to have completed it. From level 7. */
+  /** The source of the live migration, until the target is known to have completed it. From level 7. */
   readonly from?: { readonly node: string; readonly incarnation: number };
-  /** Log index since which it may come there. Only in the state, not in commands. */
+  /** Log index since which the instance may arrive. Only in the state, not in commands. */
   readonly since?: number;
 }
 
-/** An exclusive instance and a life of a member that may hold it. */
+/** An ownership record: an exclusive instance and a node incarnation that may be running it. */
 export interface Holding extends Holder {
   readonly instance: string;
 }
 
-/** Why a holding ended; kept in the log for the audit (S2). */
+/** Why an ownership record was released. Stored in the log for auditing (S2). */
 export type ReleaseEvidence = 'stopped' | 'probed' | 'unsafe';
 
 /**
- * Content of the replicated log's command entries. Deterministic: applied in order, every member reaches the same
- * state. Wall-clock stamps were read by the proposer and travel with the command.
+ * A command in the replicated log. Commands are deterministic: applied in order, they give every node the same state.
+ * Timestamps are read by the proposer and are part of the command.
  */
 export type ReplicatedCommand =
   | {
@@ -34,15 +34,15 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
-  /** One part of a change too large for one entry: see StagedChanges. */
+  /** One part of a change that is too large for one entry. See `StagedChanges`. */
   | {
       readonly kind: 'stage';
       readonly id: string;
-      /** From 0. */
+      /** Zero-based part number. */
       readonly part: number;
       readonly operations: readonly unknown[];
     }
-  /** All parts are there: the change is applied here, or with `dryRun` only checked. */
+  /** Applies a staged change whose parts are all present, or with `dryRun` only validates it. */
   | {
       readonly kind: 'configureStaged';
       readonly id: string;
@@ -52,9 +52,9 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
-  /** Its sender has given up; void if another part has come. */
+  /** Discards an abandoned staged change. Void if another part has arrived since. */
   | { readonly kind: 'unstage'; readonly id: string; readonly parts: number }
-  /** Permanent node attribute; null removes it. */
+  /** Sets a permanent node attribute; null removes it. */
   | {
       readonly kind: 'nodeAttribute';
       readonly node: string;
@@ -70,11 +70,11 @@ export type ReplicatedCommand =
       readonly addresses: readonly string[];
       readonly voter: boolean;
       readonly witness: boolean;
-      /** The invitation that is used up; null for the founder. */
+      /** The invitation that the join consumes; null for the founder. */
       readonly ticketPeerId: string | null;
       readonly atMs: number;
     }
-  /** Invites one machine. */
+  /** Issues an invitation for one node to join. */
   | {
       readonly kind: 'ticket';
       readonly peerId: string;
@@ -83,14 +83,14 @@ export type ReplicatedCommand =
       readonly witness: boolean;
       /** Epoch milliseconds. */
       readonly expiresAtMs: number;
-      /** So many machines may use it after the next one: with each that joins it is given out again. Absent: 0. */
+      /** Number of further nodes that may use the invitation. It is reissued after each join. Absent: 0. */
       readonly more?: number;
       readonly by?: Author;
       readonly atMs?: number;
     }
-  /** Somebody may use the page with this token. From level 3. */
+  /** Adds a dashboard access token. From level 3. */
   | { readonly kind: 'pageToken'; readonly token: PageToken; readonly by?: Author; readonly atMs: number }
-  /** Not any more. From level 3. */
+  /** Revokes a dashboard access token. From level 3. */
   | {
       readonly kind: 'pageTokenEnd';
       readonly id: string;
@@ -98,16 +98,16 @@ export type ReplicatedCommand =
       readonly by?: Author;
       readonly atMs: number;
     }
-  /** The authority of the cluster for its pages; the first one stays while it may sign. From level 4. */
+  /** Sets the dashboard CA, unless the existing one may still sign. From level 4. */
   | {
       readonly kind: 'pageAuthority';
       readonly authority: PageAuthority;
       readonly by?: Author;
       readonly atMs: number;
     }
-  /** It signs no more, and the next one that is proposed takes its place. From level 5. */
+  /** Retires the dashboard CA, so that the next one proposed replaces it. From level 5. */
   | { readonly kind: 'pageAuthorityEnd'; readonly by?: Author; readonly atMs: number }
-  /** A ticket of this site is changed, or with null forgotten. From level 4. */
+  /** Changes a ticket of this site; null deletes it. From level 4. */
   | {
       readonly kind: 'siteTicket';
       readonly id: string;
@@ -115,34 +115,34 @@ export type ReplicatedCommand =
       readonly by?: Author;
       readonly atMs: number;
     }
-  /** Rule 6: a leader acknowledges this life of a member. */
+  /** Admits an incarnation of a node (rule 6). */
   | {
       readonly kind: 'admit';
       readonly node: string;
       readonly incarnation: number;
-      /** Random name of this life. Absent in logs from before lives had names. */
+      /** Random id of the incarnation. Absent in logs that predate incarnation ids. */
       readonly life?: string;
-      /** Newest level this life speaks. Absent: 1. */
+      /** Highest feature level that the incarnation supports. Absent: 1. */
       readonly featureLevel?: number;
-      /** Absent in logs before 0.4.0; older members pass over it. */
+      /** Absent in logs before 0.4.0. Older versions ignore it. */
       readonly atMs?: number;
     }
-  /** S14: every member speaks this level, so that it may be used. Void when one does not. */
+  /** Raises the cluster's feature level (S14). Void unless every node supports it. */
   | { readonly kind: 'featureLevel'; readonly level: number }
-  /** Rule 17: every member knows what `unsafe-recovery` asks of it since that entry. Void for an older one. */
+  /** Records that all nodes have applied the `unsafe-recovery` change at `index` (rule 17). Void if superseded. */
   | { readonly kind: 'unsafeKnown'; readonly index: number }
-  /** Rule 6: the probes of this life are recorded; it may be given starts. */
+  /** Records that the incarnation's probes are complete, so that it may start resources (rule 6). */
   | { readonly kind: 'probed'; readonly node: string; readonly incarnation: number }
-  /** Rule 11: this life has armed (or with null has no) watchdog. */
+  /** Records the timeout of the incarnation's armed watchdog, or null for none (rule 11). */
   | {
       readonly kind: 'watchdog';
       readonly node: string;
       readonly incarnation: number;
       readonly timeoutMs: number | null;
-      /** Number of that word in this life; older ones are void. Absent in old logs: newer than the one before. */
+      /** Sequence number within the incarnation; older announcements are void. Absent in old logs: the next number. */
       readonly round?: number;
     }
-  /** The member is out of reach. With `unsafe` its holdings end without proof (rule 17's opt-out). */
+  /** Declares a node lost. With `unsafe`, its ownership records are released without fencing (rule 17's opt-out). */
   | {
       readonly kind: 'lost';
       readonly node: string;
@@ -156,7 +156,7 @@ export type ReplicatedCommand =
       readonly incarnation: number;
       readonly demote: boolean;
     }
-  /** Its daemon listens elsewhere now. From level 2. */
+  /** Changes the addresses on which a node's daemon listens. From level 2. */
   | {
       readonly kind: 'addresses';
       readonly node: string;
@@ -165,7 +165,7 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
-  /** Takes a member off the list that has ended for good: left, proven off, or never there. From level 2. */
+  /** Removes a node that has left, was fenced, or was never admitted. From level 2. */
   | {
       readonly kind: 'removeMember';
       readonly node: string;
@@ -173,10 +173,7 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
-  /**
-   * Changes of the attributes that this life has until its machine boots, for others to read; null removes one. From
-   * level 2.
-   */
+  /** Replicates changes to an incarnation's transient attributes; null removes one. From level 2. */
   | {
       readonly kind: 'attributes';
       readonly node: string;
@@ -184,36 +181,36 @@ export type ReplicatedCommand =
       readonly changes: AttributeChanges;
     }
   /**
-   * A copy takes a name that only one in the cluster has, or says something else with it; null: it gives it back. Void
-   * while another copy has it. From level 4.
+   * Acquires or updates an instance's claim on a cluster-wide name; null releases it. Void while another instance holds
+   * it. From level 4.
    */
   | {
       readonly kind: 'claim';
       readonly name: string;
       readonly node: string;
       readonly incarnation: number;
-      /** OCF_RESOURCE_INSTANCE of the copy; empty when nobody's agent said it. */
+      /** OCF_RESOURCE_INSTANCE of the claimant; empty if the request did not come from an agent. */
       readonly copy: string;
       readonly value: string | null;
     }
-  /** That claim is over: its copy has ended. Void for a newer one. From level 4. */
+  /** Releases the claim made at `index` because its instance has stopped. Void for a newer claim. From level 4. */
   | { readonly kind: 'claimEnd'; readonly name: string; readonly index: number }
-  /** The member stopped everything and left. */
+  /** Records that a node has stopped its resources and left. */
   | {
       readonly kind: 'left';
       readonly node: string;
       readonly incarnation: number;
-      /** Instances that go on there, left alone in maintenance. Absent: none. From level 2. */
+      /** Instances that keep running on the node because they are in maintenance. Absent: none. From level 2. */
       readonly keeps?: readonly string[];
     }
-  /** S2: this life may hold the instance from here on. */
+  /** Grants ownership: the incarnations may run these instances from this entry on (S2). */
   | { readonly kind: 'grant'; readonly holdings: readonly Holding[] }
   | {
       readonly kind: 'release';
       readonly holdings: readonly Holding[];
       readonly evidence: ReleaseEvidence;
     }
-  /** Rule 8: proof that this life has ended. `operator` is the method of a manual confirmation. */
+  /** Confirms that an incarnation has been fenced (rule 8). The method `operator` is a manual confirmation. */
   | {
       readonly kind: 'proof';
       readonly target: string;
@@ -221,12 +218,16 @@ export type ReplicatedCommand =
       readonly method: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator';
       readonly device: string;
       readonly atMs: number;
-      /** Milliseconds that the device took; for the next tie. Absent: not known. Older members pass over it. */
+      /**
+       * Duration of the fencing in milliseconds, used to time the next tie. Absent: unknown. Older versions ignore it.
+       */
       readonly tookMs?: number;
-      /** Rule 18: what the target holds all the same, as it is not behind the fabric. Absent: nothing. From level 2. */
+      /**
+       * Instances that the target still owns as they do not depend on the fabric (rule 18). Absent: none. From level 2.
+       */
       readonly keeps?: readonly string[];
     }
-  /** S11: what a person decided, with the name and the reason. */
+  /** Records an operator's decision, with name and reason (S11). */
   | {
       readonly kind: 'audit';
       readonly action: string;
@@ -235,7 +236,7 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
-  /** Rule 16: the store of this identity is older than what it has promised. */
+  /** Marks the store of this identity as older than state that it has acknowledged (rule 16). */
   | {
       readonly kind: 'outdated';
       readonly node: string;
@@ -249,7 +250,7 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
-  /** Rule 10: the survivor goes on alone; what others acknowledged after `lastIndex` is lost. */
+  /** Forced recovery: the survivor continues alone, and writes acknowledged after `lastIndex` are lost (rule 10). */
   | {
       readonly kind: 'recover';
       readonly survivor: string;
@@ -260,7 +261,7 @@ export type ReplicatedCommand =
       readonly lastIndex: number;
     };
 
-/** Outcome of one command, the same on every member. */
+/** The outcome of one command, which is the same on every node. */
 export type CommandOutcome =
   | { readonly ok: true; readonly value: unknown }
   | { readonly ok: false; readonly error: ApiError };

@@ -7,7 +7,7 @@ import { ConfigurationFacts } from './configuration-facts.ts';
 import { formerlyAnonymous, newlyExclusive } from './newly-exclusive.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
-/** From this feature level on, a lost member holds the anonymous instances that a change removes. */
+/** Lowest feature level at which a lost node becomes an owner of the anonymous instances that a change removes. */
 const HOLDS_REMOVED_INSTANCES = 7;
 
 /** Applies a change, which may have been prepared in slices. */
@@ -36,7 +36,7 @@ function preparedChange(
   return configured(state, index, prepared.outcome);
 }
 
-/** Keeps one part of a change that is too large for one entry. */
+/** Stores one part of a change that is too large for one entry. */
 export function stage(
   state: ReplicatedState,
   { id, part, operations }: Extract<ReplicatedCommand, { kind: 'stage' }>,
@@ -45,7 +45,7 @@ export function stage(
   return typeof parts === 'number' ? { ok: true, value: { parts } } : failed(parts);
 }
 
-/** Applies a change whose parts are all there. It ends with this entry, whatever comes of it. */
+/** Applies a staged change whose parts are all present. The parts are discarded whatever the outcome. */
 export function configureStaged(
   state: ReplicatedState,
   index: number,
@@ -59,7 +59,7 @@ export function configureStaged(
   return { ok: true, value: { revision: next.counter, dryRun: true } };
 }
 
-/** Applies a change that was made from the configuration as it is. */
+/** Applies an already decoded change to the current configuration. */
 export function configureChange(
   state: ReplicatedState,
   index: number,
@@ -84,9 +84,9 @@ function configured(
 }
 
 /**
- * Guards resources that have become exclusive. They may be active on members out of reach, to whom they never had to
- * be granted (S2). And whoever does not know of the change goes on feeding its watchdog without quorum (rule 11):
- * each member has to say anew, in the knowledge of this change, that its watchdog is armed.
+ * Guards resources that have become exclusive. They may be active on lost nodes, which never needed a grant, so those
+ * become owners (S2). A node that has not seen the change would keep feeding its watchdog without quorum (rule 11), so
+ * every node must announce its watchdog again after applying it.
  */
 function guardNewlyExclusive(state: ReplicatedState, index: number, configuration: Configuration): void {
   const instances = newlyExclusive(state.configuration.configuration, configuration, state.featureLevel);
@@ -99,7 +99,7 @@ function guardNewlyExclusive(state: ReplicatedState, index: number, configuratio
   }
 }
 
-/** A lost member may run an instance of a clone that is removed, and the service may return as an exclusive one. */
+/** Makes lost nodes owners of a removed clone's instances, because the service may return as an exclusive one. */
 function guardRemovedInstances(state: ReplicatedState, index: number, configuration: Configuration): void {
   if (state.featureLevel < HOLDS_REMOVED_INSTANCES) return;
   const lost = [...state.members.values()].filter(({ status, witness }) => status === 'lost' && !witness);

@@ -16,31 +16,31 @@ import {
 } from '@holdfast/model';
 import { bundleOfPart, type Definition } from './service-identity.ts';
 
-/** One primitive and the containers around it, from the outermost inward. */
+/** A primitive with its enclosing groups, clones and bundles, outermost first. */
 export interface PlacedPrimitive {
   readonly primitive: Primitive;
   readonly parents: readonly string[];
   readonly exclusive: boolean;
   readonly unique: boolean;
-  /** Instance of a promotable clone of which one copy at a time may be promoted. */
+  /** Whether it belongs to a promotable clone that allows only one promoted instance. */
   readonly singlePromoted: boolean;
-  /** Instance of a clone that sets `clone-max`. */
+  /** Whether it belongs to a clone that sets `clone-max`. */
   readonly limited: boolean;
-  /** The only instance of an anonymous clone with `clone-max=1`. It is as exclusive as a primitive. */
+  /** Whether it is the only instance of an anonymous clone with `clone-max=1`, and so as exclusive as a primitive. */
   readonly single: boolean;
 }
 
-/** Feature level from which every leader records a holding for the instance of a clone with `clone-max=1`. */
+/** Lowest feature level at which every leader records ownership of the instance of a clone with `clone-max=1`. */
 export const HOLDS_SINGLE_INSTANCES = 7;
 
 const PROMOTED_SUFFIX = '#promoted';
 
-/** The holding for the promoted role of a resource. */
+/** Returns the name under which ownership of a resource's promoted role is recorded. */
 export function promotedHolding(resource: string): string {
   return `${resource}${PROMOTED_SUFFIX}`;
 }
 
-/** The resource a holding is about, without instance number, and whether it is about the promoted role only. */
+/** Splits an ownership name into the resource, without instance number, and whether it means the promoted role. */
 export function holdingSubject(holding: string): {
   readonly resource: string;
   readonly promotedRole: boolean;
@@ -51,8 +51,8 @@ export function holdingSubject(holding: string): {
 }
 
 /**
- * Facts that the core itself reads in a configuration; placement is the policy engine's. Made once per change, and read
- * as far as somebody asks: a stream of changes to other parts costs nothing for the size of these.
+ * The facts that the node itself derives from a configuration; placement is left to the policy engine. Created once per
+ * change and computed lazily, so that a stream of changes to other parts does not pay for the size of these.
  */
 export class ConfigurationFacts {
   readonly #configuration: Configuration;
@@ -62,7 +62,7 @@ export class ConfigurationFacts {
   /** Options parsed once: some are asked for with every step. */
   #values = new Map<OptionName, unknown>();
 
-  /** @param before the facts of the configuration before the change: what is about a part that stayed is kept */
+  /** @param before the facts of the previous configuration, whose caches are reused for unchanged parts */
   constructor(configuration: Configuration, before?: ConfigurationFacts) {
     this.#configuration = configuration;
     if (before === undefined) return;
@@ -72,7 +72,7 @@ export class ConfigurationFacts {
     this.#values = before.#values;
   }
 
-  /** All primitives, those in containers included, by their ids. */
+  /** All primitives by id, including those in groups, clones and bundles. */
   get primitives(): ReadonlyMap<string, PlacedPrimitive> {
     if (this.#placed === undefined) {
       const placed = new Map<string, PlacedPrimitive>();
@@ -91,12 +91,12 @@ export class ConfigurationFacts {
     return this.#bundleById;
   }
 
-  /** The primitive with this id, or the bundle to which this container or address belongs. */
+  /** Returns the primitive with this id, or the bundle to which this container or virtual IP belongs. */
   definitionOf(resource: string): Definition | undefined {
     return this.primitives.get(resource)?.primitive ?? this.#bundles.get(bundleOfPart(resource) ?? '');
   }
 
-  /** All primitives and bundles. */
+  /** Yields all primitives and bundles. */
   *definitions(): Generator<Definition> {
     for (const { primitive } of this.primitives.values()) yield primitive;
     yield* this.#bundles.values();
@@ -108,15 +108,15 @@ export class ConfigurationFacts {
     return placed !== undefined && !placed.exclusive && !placed.unique && !placed.limited;
   }
 
-  /** A cluster option by its current name. */
+  /** Returns a cluster option by its current name. */
   option(name: string): string | undefined {
     this.#named ??= optionsByName(this.#configuration.options);
     return this.#named.get(name);
   }
 
   /**
-   * Delay after which a member that is cut off stops by itself, where others go on without proof; null where they do
-   * not, as in maintenance.
+   * The `unsafe-recovery` settings as a comparable string: the delay after which an isolated node stops its resources.
+   * Null if nodes do not recover without fencing, as in maintenance.
    */
   get unsafeTerms(): string | null {
     if (this.value('maintenance-mode')) return null;
@@ -129,7 +129,7 @@ export class ConfigurationFacts {
     return this.#values.get(name) as OptionValue<N>;
   }
 
-  /** True if at most one copy of this instance may be active in the cluster (S1). */
+  /** Returns true if this instance may be active on at most one node (S1). */
   isExclusive(instance: string): boolean {
     const known = this.primitives.get(instance) ?? this.primitives.get(instance.replace(/:\d+$/, ''));
     if (!known) return !instance.includes(':');
@@ -137,8 +137,8 @@ export class ConfigurationFacts {
   }
 
   /**
-   * The holding for the promoted role of an instance, where only one copy at a time may have it; undefined elsewhere. A
-   * promoted database is as exclusive as a primitive, though its clone runs everywhere.
+   * Returns the ownership name of an instance's promoted role if only one may be promoted, otherwise undefined. A
+   * database primary is as exclusive as a primitive, although its clone runs on every node.
    */
   promotedRole(instance: string): string | undefined {
     const base = instance.replace(/:\d+$/, '');
@@ -202,7 +202,7 @@ function bundleKind({ container: { attributes } }: Bundle): InstanceKind {
   return { exclusive: false, unique: false, singlePromoted, limited: false, single: false };
 }
 
-/** Whatever its rules say at the moment: what may be exclusive at some time is exclusive. */
+/** Classifies a clone regardless of its rules: one that may be exclusive at some time counts as exclusive. */
 function cloneKind(clone: Clone, blockById: BlockById): InstanceKind {
   const blocks = clone.meta.map((block) => (block.idRef === undefined ? block : blockById(block.idRef)));
   const pairs = blocks.flatMap((block) => block?.pairs ?? []);
@@ -223,7 +223,7 @@ function cloneKind(clone: Clone, blockById: BlockById): InstanceKind {
   };
 }
 
-/** The value of a name at any time: what has a rule does not count. */
+/** Returns an attribute's unconditional value, ignoring the blocks that have rules. */
 export function plainValue(blocks: readonly AttributeBlock[], name: string): string | undefined {
   for (const block of plainBlocks(blocks)) {
     const pair = block.pairs.find((each) => each.name === name);

@@ -15,11 +15,11 @@ export interface RecoveryDecision {
 }
 
 /**
- * Rule 10: makes the member whose store this is the only voter, under a raised epoch, while it is not running. Gives
- * the one atomic batch that does it; the member is then started with what the store holds. Its first entry after the
- * new member list puts person, reason and possible loss on record (S11).
+ * Returns the atomic batch that makes a stopped node the only voter under a new epoch (rule 10). The node is then
+ * started from its store. The first entry after the new member list records the operator, the reason and the possible
+ * loss (S11).
  *
- * @throws HoldfastError RECOVERY_REFUSED when the log does not hold that member
+ * @throws HoldfastError RECOVERY_REFUSED if the node is not in the log's member list
  */
 export function forcedRecovery(
   stored: StoredState,

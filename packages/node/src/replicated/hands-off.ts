@@ -20,19 +20,19 @@ interface Reading {
   /** Resource id -> whether it is managed. */
   readonly managed: ReadonlyMap<string, boolean>;
   readonly anyManaged: boolean;
-  /** Epoch milliseconds between which no date rule changes the reading. */
+  /** The interval, in epoch milliseconds, in which no date rule changes this result. */
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
 /**
- * Rule 21: says what the configuration tells the cluster to leave alone. The policy engine does the reading, so
- * templates, defaults, parents and date rules count here exactly as they do in a transition.
+ * Determines which nodes and resources are in maintenance or unmanaged (rule 21). The policy engine interprets the
+ * configuration, so templates, defaults, parents and date rules count exactly as they do in a transition.
  */
 export class HandsOff {
   readonly #state: State;
   readonly #clock: RuleClock;
-  /** Of the options, the nodes and the first resource, which answers most questions at a constant cost. */
+  /** The result for the options, the nodes and only the first resource. It answers most queries at constant cost. */
   #first: Reading | undefined;
   #whole: Reading | undefined;
   #configuration: State['configuration'] | undefined;
@@ -43,14 +43,14 @@ export class HandsOff {
     this.#clock = clock;
   }
 
-  /** True if the cluster manages nothing. The policy engine, like Pacemaker's, then fences no node. */
+  /** Whether the cluster manages nothing. The policy engine, like Pacemaker's, then fences no node. */
   get coversCluster(): boolean {
     const first = this.#read('first');
     if (first.maintenanceMode) return true;
     return first.managed.size > 0 && !first.anyManaged && !this.#read('whole').anyManaged;
   }
 
-  /** True if the node is in maintenance, by itself or with the whole cluster. */
+  /** Returns true if the node is in maintenance, individually or with the whole cluster. */
   coversNode(node: string): boolean {
     return this.coversCluster || this.#read('first').nodesInMaintenance.has(node);
   }
@@ -61,7 +61,7 @@ export class HandsOff {
     return this.#read('whole').managed.get(holdingSubject(instance).resource) === false;
   }
 
-  /** Epoch milliseconds at which a date rule may change an answer that was given. */
+  /** When a date rule may next change a result that was returned, in epoch milliseconds. */
   get changesAtMs(): number {
     return Math.min(this.#first?.untilMs ?? NEVER, this.#whole?.untilMs ?? NEVER);
   }

@@ -2,15 +2,15 @@ import type { Holder, Holding } from './command.ts';
 import { holdingSubject } from './configuration-facts.ts';
 import { bundleOfPart, type Definition } from './service-identity.ts';
 
-/** Lives that may hold each exclusive instance (S2). */
+/** The ownership records: the node incarnations that may be running each exclusive instance (S2). */
 export class Holdings {
-  /** Exclusive instance -> lives that may hold it. No entry: nobody. */
+  /** Per exclusive instance, the incarnations that may be running it. An instance without owners has no entry. */
   readonly holders = new Map<string, readonly Holder[]>();
-  /** Exclusive instances of which a holder may get its copy by a live migration. */
+  /** Exclusive instances that an owner may receive by live migration. */
   readonly arriving = new Set<string>();
-  /** Resource -> instances and roles of it that have an entry. */
+  /** Per resource, its instances and roles that have owners. */
   readonly #instances = new Map<string, Set<string>>();
-  /** Member -> instances that a life of it may hold. */
+  /** Per node, the instances that any of its incarnations owns. */
   readonly #heldAt = new Map<string, Set<string>>();
 
   restore(holders: Iterable<readonly [string, readonly Holder[]]>): void {
@@ -20,19 +20,21 @@ export class Holdings {
     }
   }
 
-  /** True if a member may have an exclusive instance, other than those named. */
+  /** Returns true if a node owns any exclusive instance other than the listed ones. */
   mayHold(node: string, otherThan: readonly string[] = []): boolean {
     for (const [instance, holders] of this.holders)
       if (holders.some((each) => each.node === node) && !otherThan.includes(instance)) return true;
     return false;
   }
 
-  /** Instances and roles of a resource that somebody may hold. */
+  /** Returns the instances and roles of a resource that have owners. */
   instancesOf(resource: string): Iterable<string> {
     return this.#instances.get(resource) ?? [];
   }
 
-  /** The holdings of every instance and role of a primitive, or of every container and address of a bundle. */
+  /**
+   * Returns the ownership records of a primitive's instances and roles, or of a bundle's containers and virtual IPs.
+   */
   of({ kind, id }: Definition): Holding[] {
     const instances =
       kind === 'bundle'
@@ -43,12 +45,12 @@ export class Holdings {
       .flatMap((instance) => (this.holders.get(instance) ?? []).map((each) => ({ instance, ...each })));
   }
 
-  /** Instances that a life of this member may hold. */
+  /** Returns the instances that any incarnation of this node owns. */
   heldAt(node: string): Iterable<string> {
     return this.#heldAt.get(node) ?? [];
   }
 
-  /** True if a life of a member, from this one on, may have any copy of a resource. */
+  /** Returns true if the given or a later incarnation of a node owns any instance of a resource. */
   wasGranted(resource: string, node: string, sinceIncarnation: number): boolean {
     for (const instance of this.instancesOf(resource)) {
       const holders = this.holders.get(instance) ?? [];
@@ -57,7 +59,7 @@ export class Holdings {
     return false;
   }
 
-  /** `index`: of the log entry that grants it. */
+  /** Adds an ownership record. `index` is the log index of the grant. */
   add(index: number, { instance, node, incarnation, arriving, from }: Holding): void {
     const holders = this.holders.get(instance) ?? [];
     const known = holders.find((each) => each.node === node && each.incarnation === incarnation);
@@ -75,7 +77,7 @@ export class Holdings {
     this.#keep(instance, (each) => each.node !== node || each.incarnation !== incarnation);
   }
 
-  /** Everything that a member held up to one of its lives, but for the instances in `keeps`. */
+  /** Releases a node's ownership records up to an incarnation, except for the instances in `keeps`. */
   releaseNode(node: string, upToIncarnation: number, keeps: readonly string[] = []): void {
     for (const instance of [...this.holders.keys()]) {
       if (keeps.includes(instance)) continue;

@@ -4,7 +4,7 @@ import { DONE, refuse, VOID } from './command-outcome.ts';
 import { mayBeReplaced, newMember } from './member-record.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
-/** Machines may join with this invitation. */
+/** Applies a `ticket` command, which stores an invitation to join. */
 export function invite(
   state: ReplicatedState,
   command: Extract<ReplicatedCommand, { kind: 'ticket' }>,
@@ -16,14 +16,14 @@ export function invite(
   return DONE;
 }
 
-/** A machine comes onto the list, with its invitation, also in the place of one that has ended. */
+/** Adds an invited node to the member list, possibly replacing a node of the same name that is down. */
 export function addMember(
   state: ReplicatedState,
   command: Extract<ReplicatedCommand, { kind: 'addMember' }>,
 ): CommandOutcome {
   const { name, peerId, addresses, voter, witness, ticketPeerId, atMs } = command;
   const known = state.members.get(name);
-  // The same machine asks again: its first answer was lost.
+  // The same node is retrying because its first response was lost.
   if (known?.peerId === peerId) return DONE;
   if (ticketPeerId !== null) {
     const invitation = state.invitations.get(ticketPeerId);
@@ -34,7 +34,7 @@ export function addMember(
       return refuse('TOKEN_INVALID', { problem: `it is for ${invitation.name}` });
     }
   }
-  // One that left in maintenance has services that go on: only its next life, or a proof, ends that.
+  // A node that left in maintenance counts as running its services until it restarts or is fenced.
   if (known && (!mayBeReplaced(known) || (known.status === 'left' && state.holdings.mayHold(name)))) {
     return refuse('TOKEN_INVALID', { problem: `a member named ${name} exists` });
   }
@@ -47,7 +47,7 @@ export function addMember(
   return DONE;
 }
 
-/** A member listens elsewhere from now on. */
+/** Applies a change of a node's addresses. */
 export function moveMember(
   state: ReplicatedState,
   command: Extract<ReplicatedCommand, { kind: 'addresses' }>,
@@ -60,7 +60,7 @@ export function moveMember(
   return DONE;
 }
 
-/** A member that has ended leaves the list. */
+/** Removes a node that is down from the member list. */
 export function removeMember(
   state: ReplicatedState,
   command: Extract<ReplicatedCommand, { kind: 'removeMember' }>,
@@ -68,7 +68,7 @@ export function removeMember(
   const { node } = command;
   const member = state.members.get(node);
   if (!member) return DONE;
-  // Rule 8: what it may still have has to be proven gone first.
+  // Rule 8: the resources that the node may still run must be confirmed stopped first.
   const hasEnded = member.status === 'new' || member.status === 'left' || member.status === 'fenced';
   if (!hasEnded || state.holdings.mayHold(node)) return VOID;
   state.members.delete(node);

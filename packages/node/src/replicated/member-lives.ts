@@ -3,7 +3,7 @@ import { DONE, refuse, VOID } from './command-outcome.ts';
 import type { MemberRecord } from './member-record.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
-/** A member's present life: let in, looked through, lost, or on its way out. Of an older one nothing counts. */
+/** Applies an entry that changes the state of a node's current incarnation. Entries for older ones are ignored. */
 export function changeLife(
   state: ReplicatedState,
   command: Extract<
@@ -44,7 +44,7 @@ export function changeLife(
       }
       return DONE;
     case 'left':
-      // A start may have been granted there since the leader looked: who may hold something has not left (S2).
+      // A start may have been granted since the leader checked, and a node that owns an instance has not left (S2).
       if (state.holdings.mayHold(member.name, command.keeps)) return VOID;
       state.updateMember(member, { status: 'left', probed: false, leaving: false });
       return DONE;
@@ -60,14 +60,14 @@ function noteWatchdog(
   if (watchdogRound > member.watchdogRound) state.updateMember(member, { watchdogMs, watchdogRound });
 }
 
-/** Rule 6 and S9: a life that was proven dead is never acknowledged again, nor one older than the present. */
+/** Admits an incarnation, unless it was fenced or is older than the current one (rule 6, S9). */
 function admit(
   state: ReplicatedState,
   member: MemberRecord,
   command: Extract<ReplicatedCommand, { kind: 'admit' }>,
 ): CommandOutcome {
   const { incarnation, life = null, featureLevel = 1, atMs } = command;
-  // Rule 16: neither a store that went back, nor another life with the number of the present one.
+  // Rule 16: reject a rolled-back store, and a different incarnation that reuses the current number.
   if (incarnation < member.incarnation || member.outdated) return DONE;
   if (incarnation === member.incarnation && member.life !== null && member.life !== life) return DONE;
   if (featureLevel < state.featureLevel) {
@@ -76,12 +76,12 @@ function admit(
   if (incarnation === member.incarnation && member.status !== 'lost' && member.status !== 'admitted')
     return DONE;
   state.stopAll = false;
-  // A life that merely was out of reach still has the watchdog it armed.
+  // An incarnation that was merely unreachable still has its watchdog armed.
   const watchdog =
     incarnation === member.incarnation ? {} : ({ watchdogMs: null, watchdogRound: 0 } as const);
   if (incarnation !== member.incarnation) state.attributes.forget(member.name);
   const fresh = { incarnation, life, featureLevel, probed: false, leaving: false };
-  // One that left in maintenance was not away: its services went on.
+  // A node that left in maintenance does not count as absent, because its services kept running.
   const wasAway =
     member.status !== 'admitted' && !(member.status === 'left' && state.holdings.mayHold(member.name));
   const since = wasAway && atMs !== undefined ? { sinceMs: atMs } : {};
@@ -89,7 +89,7 @@ function admit(
   return DONE;
 }
 
-/** Rule 16: its store went back to an earlier state, so that its word counts for nothing. */
+/** Marks a node's store as rolled back, so that its identity no longer counts (rule 16). */
 export function markOutdated(
   state: ReplicatedState,
   command: Extract<ReplicatedCommand, { kind: 'outdated' }>,
@@ -102,7 +102,7 @@ export function markOutdated(
   return DONE;
 }
 
-/** A life is proven over, and with it all that it held. */
+/** Applies a fencing confirmation, which releases everything that the incarnation owned. */
 export function prove(
   state: ReplicatedState,
   command: Extract<ReplicatedCommand, { kind: 'proof' }>,
@@ -110,25 +110,25 @@ export function prove(
   const { target, targetIncarnation } = command;
   const member = state.members.get(target);
   if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'member', id: target });
-  // Rule 8: void when the target has joined with a newer life since.
+  // Rule 8: the confirmation is void if the target has since joined with a newer incarnation.
   if (member.incarnation > targetIncarnation) return VOID;
-  // Rule 11: nor is time a proof when the log does not say that a watchdog counts it.
+  // Rule 11: a watchdog timeout confirms nothing unless the log records an armed watchdog.
   if (command.method === 'watchdog' && member.watchdogMs === null) return VOID;
   const { kind: _, keeps, ...proof } = command;
   const tookMs = proof.tookMs ?? state.proofs.get(target)?.tookMs;
   state.proofs.set(target, tookMs === undefined ? proof : { ...proof, tookMs });
   state.holdings.releaseNode(target, targetIncarnation, keeps);
-  // Rule 18: one that is only cut off from a fabric goes on with everything else.
+  // Rule 18: a node that is only cut off from a fabric keeps running everything else, and keeps its claims.
   if (command.method !== 'fabric') state.claims.releaseNode(target, targetIncarnation);
-  // One that left needs no end, and one that is new under this name has no life yet that could have ended.
+  // A node that left needs no fencing, and a new node under this name has no incarnation that could be fenced.
   if (member.status !== 'left' && member.status !== 'new')
     state.updateMember(member, { status: 'fenced', probed: false, leaving: false });
   return DONE;
 }
 
 /**
- * Rule 10: everybody else is out, and out of reach until proven otherwise. What they hold stays theirs until a proof
- * ends it: no recovery without proof here either (S10).
+ * Applies a forced recovery (rule 10): all other nodes are barred and count as lost. They keep their ownership records
+ * until they are fenced, because even here nothing is recovered without a confirmation (S10).
  */
 export function recover(
   state: ReplicatedState,
@@ -142,7 +142,7 @@ export function recover(
     if (member.status === 'admitted') {
       state.updateMember(member, { status: 'lost', probed: false, leaving: false });
     }
-    // Rule 11: time proves nothing to one that was made a majority by a person. Older members still count on it.
+    // Rule 11: a watchdog timeout proves nothing to a forced majority. Below level 2, nodes still rely on it.
     if (state.featureLevel >= 2) state.updateMember(state.members.get(member.name)!, { watchdogMs: null });
   }
   state.stopAll = false;

@@ -1,42 +1,41 @@
 /**
- * The log's record of one member. `status`:
- * `new` was never admitted; `admitted` has been acknowledged in its present life; `lost` is out of reach without proof;
- * `fenced` is proven gone; `left` went cleanly.
+ * The replicated record of one node. Its `status` is `new` (never admitted), `admitted` (in its current incarnation),
+ * `lost` (unreachable and not fenced), `fenced`, or `left` (shut down cleanly).
  */
 export interface MemberRecord {
   readonly name: string;
   readonly peerId: string;
   readonly addresses: readonly string[];
-  /** Is to have a vote once caught up. */
+  /** Whether the node becomes a voter once it has caught up. */
   readonly voter: boolean;
   readonly witness: boolean;
   readonly status: 'new' | 'admitted' | 'lost' | 'fenced' | 'left';
-  /** The newest life the cluster acknowledged; 0 before the first. */
+  /** The newest admitted incarnation; 0 before the first. */
   readonly incarnation: number;
-  /** Random name of that life; null before the first of this identity (rule 16). */
+  /** Random id of that incarnation; null until this identity is first admitted (rule 16). */
   readonly life: string | null;
-  /** Its store is older than what it has promised: the identity is not counted again (rule 16). */
+  /** Whether its store is older than state that it has acknowledged. The identity then never counts again (rule 16). */
   readonly outdated: boolean;
-  /** Newest feature level of that life; 1 before the first. */
+  /** Highest feature level that the incarnation supports; 1 before the first. */
   readonly featureLevel: number;
-  /** Rule 6: probes of this life are recorded. */
+  /** Whether the probes of this incarnation are recorded (rule 6). */
   readonly probed: boolean;
-  /** Rule 11: the armed watchdog's timeout in this life; null without one. Milliseconds. */
+  /** Timeout of this incarnation's armed watchdog in milliseconds; null if there is none (rule 11). */
   readonly watchdogMs: number | null;
-  /** Number of the word of this life that said so; 0 before the first. */
+  /** Sequence number of this incarnation's latest watchdog announcement; 0 before the first. */
   readonly watchdogRound: number;
   /**
-   * Epoch milliseconds since which it has been here; a new life that comes before the last one was missed is no
-   * absence. Absent: long ago, or not noted.
+   * Since when the node has been present, in epoch milliseconds. A restart before it was declared lost does not reset
+   * this. Absent: long ago, or not recorded.
    */
   readonly sinceMs?: number;
-  /** Wants to leave: resources move away. */
+  /** Whether the node is shutting down, so that its resources move away. */
   readonly leaving: boolean;
-  /** Gives its vote back on leaving (rule 13); false when the whole cluster stops. */
+  /** Whether the node gives up its vote when it leaves (rule 13); false when the whole cluster stops. */
   readonly demote: boolean;
 }
 
-/** The record of a machine that was let in and has not come yet. */
+/** Returns the record of a node that was added but has not been admitted yet. */
 export function newMember(
   known: Pick<MemberRecord, 'name' | 'peerId' | 'addresses' | 'voter' | 'witness' | 'incarnation'>,
 ): MemberRecord {
@@ -55,16 +54,16 @@ export function newMember(
 }
 
 /**
- * True if the name may be given to a machine with another identity (rule 16): its last life has ended, or it is a
- * witness out of reach, which holds nothing that would have to be proven stopped.
+ * Returns true if the name may be given to another identity (rule 16). That requires that the node is down, or is a
+ * lost witness, which runs nothing that would need fencing.
  */
 export function mayBeReplaced({ status, witness }: MemberRecord): boolean {
   return status === 'new' || status === 'left' || status === 'fenced' || (status === 'lost' && witness);
 }
 
 /**
- * The highest level that every member speaks (S14). Those that left, or were never here, do not count: they say their
- * level when they come. Lost and fenced ones do: they may come back as they were.
+ * Returns the highest feature level that every node supports (S14). New nodes and those that left do not count, because
+ * they state their level when they join. Lost and fenced nodes count, because they may return unchanged.
  */
 export function commonFeatureLevel(members: Iterable<MemberRecord>): number {
   let level = Number.POSITIVE_INFINITY;
@@ -76,24 +75,24 @@ export function commonFeatureLevel(members: Iterable<MemberRecord>): number {
 
 /** An invitation, with which one machine may join once. Stored and sent as a `ticket` (docs/formats.md). */
 export interface Invitation {
-  /** Identity that the joiner shows; its key is in the token. */
+  /** The peer id that the joining node presents. Its key is in the join token. */
   readonly peerId: string;
-  /** The only name that it is for; null: any. */
+  /** The only node name that may use the invitation; null for any. */
   readonly name: string | null;
   readonly voter: boolean;
   readonly witness: boolean;
   readonly expiresAtMs: number;
-  /** So many machines may use it after the next one. Absent: none. */
+  /** Number of further nodes that may use the invitation after the next. Absent: none. */
   readonly more?: number;
 }
 
-/** The newest proof per target. */
+/** The newest fencing confirmation of a node. */
 export interface ProofRecord {
   readonly target: string;
   readonly targetIncarnation: number;
   readonly method: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator';
   readonly device: string;
   readonly atMs: number;
-  /** Milliseconds that the device took, this time or the last time that it is known of. */
+  /** Duration of this fencing, or of the last one that was measured, in milliseconds. */
   readonly tookMs?: number;
 }

@@ -2,9 +2,8 @@ import type { Configuration, Resource } from '@holdfast/model';
 import { ConfigurationFacts, HOLDS_SINGLE_INSTANCES } from './configuration-facts.ts';
 
 /**
- * Instances, or promoted roles, that may be active once only by the second configuration and were not kept in the log's
- * record of holders by the first: an anonymous clone became a primitive, or is limited to one instance or one
- * promoted instance.
+ * Returns the instances and promoted roles that are exclusive in `after` but had no ownership records under `before`:
+ * an anonymous clone became a primitive, or was limited to one instance or one promoted instance.
  */
 export function newlyExclusive(before: Configuration, after: Configuration, featureLevel: number): string[] {
   if (!changedContainer(before.resources, after.resources)) return [];
@@ -22,8 +21,8 @@ export function newlyExclusive(before: Configuration, after: Configuration, feat
 }
 
 /**
- * Anonymous clone instances that the second configuration does not have, because the clone was deleted or became
- * globally unique. They have no holdings, yet they may be active.
+ * Returns the anonymous clone instances that `after` lacks, because the clone was deleted or became globally unique.
+ * They have no ownership records, yet they may be active.
  */
 export function formerlyAnonymous(before: Configuration, after: Configuration): string[] {
   if (!changedContainer(before.resources, after.resources)) return [];
@@ -36,7 +35,7 @@ export function formerlyAnonymous(before: Configuration, after: Configuration): 
   return found;
 }
 
-/** Most changes leave every container as it is; then nothing has to be read. */
+/** Returns true if a clone or bundle changed. Most changes touch none, and need no further analysis. */
 function changedContainer(before: readonly Resource[], after: readonly Resource[]): boolean {
   if (before === after) return false;
   const changed = before.filter((each, at) => isContainer(each) && after[at] !== each);

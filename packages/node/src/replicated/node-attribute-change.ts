@@ -1,6 +1,6 @@
 import type { Configuration, ConfigurationChange, ConfiguredNode } from '@holdfast/model';
 
-/** The change that sets (or with null removes) one permanent attribute of a node, creating the node entry if needed. */
+/** Returns the change that sets a permanent node attribute (null removes it), creating the node entry if needed. */
 export function nodeAttributeChange(
   configuration: Configuration,
   node: string,

@@ -2,7 +2,7 @@ import type { PageAuthority, PageToken } from '@holdfast/protocol';
 import type { ReplicatedCommand } from './command.ts';
 import type { SnapshotData } from './snapshot-data.ts';
 
-/** More are not kept. */
+/** Maximum number of dashboard tokens. */
 export const MOST_TOKENS = 200;
 
 type PageCommand = Extract<
@@ -10,32 +10,32 @@ type PageCommand = Extract<
   { readonly kind: 'pageToken' | 'pageTokenEnd' | 'pageAuthority' | 'pageAuthorityEnd' }
 >;
 
-/** Tokens and the authority of the page, on every member: one that is lost takes nothing along. */
+/** The dashboard's access tokens and CA. They are replicated, so that they survive the loss of any node. */
 export class PageTokens {
   #tokens: readonly PageToken[] = [];
 
-  /** Authority that signs the certificates of pages; undefined: there is none yet. */
+  /** The CA that signs dashboard certificates; undefined if there is none yet. */
   authority: PageAuthority | undefined;
 
   get list(): readonly PageToken[] {
     return this.#tokens;
   }
 
-  /** True if another one would push out one that is in use. */
+  /** Returns true if another token would evict an unexpired one. */
   isFull(atMs: number): boolean {
     return this.#tokens.filter(({ expiresAtMs }) => expiresAtMs > atMs).length >= MOST_TOKENS;
   }
 
-  /** The authority, as long as it may sign. */
+  /** Returns the CA if it may still sign at the given time. */
   authorityAt(atMs: number): PageAuthority | undefined {
     const { authority } = this;
     return authority && authority.signsUntilMs > atMs ? authority : undefined;
   }
 
-  /** Returns what the client is told. */
+  /** Applies a command and returns the result for the client. */
   apply(command: PageCommand): PageAuthority | 'void' | null {
     if (command.kind === 'pageAuthority') {
-      // Two members may have asked at once: browsers are to trust one.
+      // Two nodes may have proposed a CA at once. Keep the first, so that browsers need to trust only one.
       this.authority = this.authorityAt(command.atMs) ?? command.authority;
       return this.authority;
     }
@@ -48,27 +48,27 @@ export class PageTokens {
     return null;
   }
 
-  /** @param atMs time of the entry, by which those that have ended are dropped */
+  /** @param atMs timestamp of the entry; tokens that have expired by then are dropped */
   add(token: PageToken, atMs: number): void {
     const left = this.#tokens.filter(({ id, expiresAtMs }) => id !== token.id && expiresAtMs > atMs);
     const sorted = [...left, token].sort((a, b) => b.expiresAtMs - a.expiresAtMs);
     this.#tokens = sorted.slice(0, MOST_TOKENS);
   }
 
-  /** Returns whether there was one. */
+  /** Removes a token and returns whether it existed. */
   remove(id: string): boolean {
     const before = this.#tokens.length;
     this.#tokens = this.#tokens.filter((each) => each.id !== id);
     return this.#tokens.length < before;
   }
 
-  /** Takes over a snapshot; older ones know nothing of it. */
+  /** Restores the tokens and CA from a snapshot. Older snapshots lack these fields. */
   restore({ pageTokens = [], pageAuthority }: Pick<SnapshotData, 'pageTokens' | 'pageAuthority'>): void {
     this.#tokens = pageTokens;
     this.authority = pageAuthority;
   }
 
-  /** Part of a snapshot; nothing while there is nothing, so that older members can read it. */
+  /** Returns the snapshot fields. They are omitted while empty, so that older versions can read the snapshot. */
   toSnapshot(): Pick<SnapshotData, 'pageTokens' | 'pageAuthority'> {
     return {
       ...(this.#tokens.length > 0 ? { pageTokens: this.#tokens } : {}),

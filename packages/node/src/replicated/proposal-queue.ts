@@ -2,14 +2,14 @@ import { NEVER } from '@holdfast/ports';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 
 /**
- * A configuration change waits at most this long for the one under way, so that what comes meanwhile shares its
- * messages and disk writes. One client never waits; with several, each pays at most this and all together gain: a
- * round costs the same for one change and for many. Milliseconds.
+ * Group commit: how long a configuration change may wait for the round in flight, so that concurrent changes share
+ * messages and disk writes. A single client never waits. With several, each waits at most this long and throughput
+ * rises, because a round costs the same for one change as for many. Milliseconds.
  */
 const GATHER_MS = 5;
 /**
- * Those whose changes were just answered together mostly come back together: the first of them waits this long for as
- * many as there were. Without it a round of one and a round of all the others would alternate. Milliseconds.
+ * How long the first change after a round waits for the rest of that round's clients, which tend to return together.
+ * Without this, a round of one would alternate with a round of all the others. Milliseconds.
  */
 const RETURN_MS = 2;
 const UNHURRIED: ReadonlySet<ReplicatedCommand['kind']> = new Set([
@@ -19,7 +19,7 @@ const UNHURRIED: ReadonlySet<ReplicatedCommand['kind']> = new Set([
   'unstage',
 ]);
 
-/** Called once a proposal is decided: its outcomes, or null when it may or may not have been applied. */
+/** Callback with a proposal's outcomes, or null if it is unknown whether it was applied. */
 export type Decided = (outcomes: readonly CommandOutcome[] | null) => void;
 
 /** Commands that are to be applied together. */
@@ -28,25 +28,23 @@ export interface Proposal {
   readonly decided: Decided | undefined;
 }
 
-/** Nothing but changes of the configuration: what may wait a little, for company or until others hear of it. */
+/** Returns true if the commands only change the configuration, so their proposal and commit notice may be delayed. */
 export function isUnhurried(commands: readonly ReplicatedCommand[]): boolean {
   return commands.every(({ kind }) => UNHURRIED.has(kind));
 }
 
-/** Proposals that wait for the log. They go at once, or together with those that come while a round is under way. */
+/** Proposals that wait to be appended. They go at once, or are batched while a commit round is in flight. */
 export class ProposalQueue {
   #waiting: Proposal[] = [];
-  /** Some of those that wait must not. */
+  /** Whether a waiting proposal must not be delayed. */
   #hurried = false;
-  /** Log index of the newest configuration change proposed here, until its round has ended. */
+  /** Log index of the newest configuration change proposed here, until it is committed. */
   #newestIndex = 0;
-  /** Changes of the newest round. */
+  /** Number of changes in the newest round. */
   #roundSize = 0;
-  /**
-   * Proposals that may be together soon after the end of the last round: those it answered, and those that waited then.
-   */
+  /** Expected size of the next batch: the changes of the last round plus those that were waiting when it finished. */
   #expected = 0;
-  /** Time since which the oldest waits; at least since the end of the last round. */
+  /** Since when the oldest proposal has waited, counted from no earlier than the end of the last round. */
   #sinceMs = NEVER;
   #untilMs = NEVER;
 
@@ -55,22 +53,22 @@ export class ProposalQueue {
     this.#waiting.push(proposal);
   }
 
-  /** True if something is to be proposed now, as of the last `gather`. */
+  /** Whether a batch is ready to be proposed, as of the last `gather`. */
   get ready(): boolean {
     return this.#waiting.length > 0 && this.#untilMs === NEVER;
   }
 
-  /** Nothing waits and nothing is under way: `gather` has nothing to decide. */
+  /** Whether nothing is waiting or in flight, so that `gather` has nothing to decide. */
   get isIdle(): boolean {
     return this.#waiting.length === 0 && this.#newestIndex === 0;
   }
 
-  /** Latest time at which the gathered proposals are made. */
+  /** Returns the latest time at which the waiting proposals are submitted. */
   nextDeadlineMs(): number {
     return this.#untilMs;
   }
 
-  /** Decides whether what waits goes on waiting. */
+  /** Decides whether the waiting proposals keep waiting for a larger batch. */
   gather(nowMs: number, commitIndex: number): void {
     const waiting = this.#waiting;
     const underWay = this.#newestIndex > commitIndex;
@@ -96,14 +94,14 @@ export class ProposalQueue {
     return waiting;
   }
 
-  /** A proposal got its place in the log. */
+  /** Records the log index at which a proposal was appended. */
   placed({ commands }: Proposal, index: number): void {
     if (!isUnhurried(commands)) return;
     this.#newestIndex = index;
     this.#roundSize++;
   }
 
-  /** Leadership ended: whatever is under way is nobody's to wait for. */
+  /** Stops waiting for the round in flight, because this node is no longer the leader. */
   forgetPlaced(): void {
     this.#newestIndex = 0;
     this.#expected = 0;

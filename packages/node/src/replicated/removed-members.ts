@@ -1,6 +1,6 @@
 /**
- * Members that were taken off the list, with their last lives: a machine that gets such a name later begins its lives
- * above those (rule 16), and the log's voter list is cleared of them.
+ * The names of removed nodes, with their last incarnations. A node that later reuses a name starts above that
+ * incarnation (rule 16). The leader also removes these names from the voter list.
  */
 export class RemovedMembers {
   readonly #lives = new Map<string, number>();
@@ -9,7 +9,7 @@ export class RemovedMembers {
     this.#lives.set(name, Math.max(incarnation, this.lastLife(name)));
   }
 
-  /** The newest life that the name had; 0 when it is not known from before. */
+  /** Returns the last incarnation of a removed name, or 0 if there is none. */
   lastLife(name: string): number {
     return this.#lives.get(name) ?? 0;
   }
@@ -18,7 +18,7 @@ export class RemovedMembers {
     return this.#lives.keys();
   }
 
-  /** For a snapshot; undefined while nobody was removed, as in format 1. */
+  /** Returns the snapshot form; undefined while no node has been removed, as in format 1. */
   toJson(): readonly (readonly [string, number])[] | undefined {
     return this.#lives.size > 0 ? [...this.#lives] : undefined;
   }

@@ -1,19 +1,19 @@
-/** An identity of the past: its name was given to another machine, or it was taken off the list. */
+/** A former identity, whose node was removed or whose name was given to another node. */
 export interface ReplacedIdentity {
   readonly peerId: string;
   readonly name: string;
   /** Epoch milliseconds. */
   readonly atMs: number;
-  /** Person who took it off the list; absent when another machine took its place. */
+  /** The operator who removed the node; absent if another node replaced it. */
   readonly removedBy?: string;
 }
 
-/** So many are told that they were replaced; older ones are strangers. */
+/** Maximum number of former identities kept. Older ones are treated as unknown peers. */
 const MOST = 64;
 
 /**
- * Identities that were members once, the newest last: a machine that was replaced and left
- * running, or removed and started again, can be told so.
+ * The identities of former nodes, newest last. They let the cluster inform a node that was replaced and left running,
+ * or removed and started again.
  */
 export class ReplacedIdentities {
   list: readonly ReplacedIdentity[] = [];

@@ -28,14 +28,13 @@ import { MAX_STAGED_TOGETHER_CHARS } from './staged-changes.ts';
 import { putSnapshot, readConsensus, snapshotRecords, VOTE_KEY } from './stored-consensus.ts';
 
 /**
- * The log is replaced by a snapshot when what was applied since the last one is as large as the state, at least this
- * large, or so many entries. A start applies what came after the snapshot: this bounds it, and what snapshots cost to
- * write is never more than the log itself did.
+ * A snapshot is taken once the entries applied since the last one are as large as the state and at least this large, or
+ * number `SNAPSHOT_EVERY`. This bounds the replay at startup, and snapshots never cost more to write than the log did.
  */
 const SNAPSHOT_EVERY_BYTES = 8 * 1024;
 const SNAPSHOT_EVERY = 5000;
 const RETAIN_ENTRIES = 1000;
-/** Hashes of past states kept for comparison with others (S5). */
+/** Number of past state hashes kept for comparison with other nodes (S5). */
 const KEPT_HASHES = 512;
 
 interface Pending {
@@ -51,16 +50,16 @@ export interface ReplicaOptions {
   readonly nowMs: number;
   readonly stored: StoredState;
   readonly first: FirstRecord;
-  /** The snapshot of `stored`, if it was read before. */
+  /** The snapshot in `stored`, if it has already been parsed. */
   readonly snapshot: ReadSnapshot | undefined;
   readonly outbox: Outbox;
-  /** Newest feature level this member speaks. */
+  /** Highest feature level that this node supports. */
   readonly featureLevel: number;
-  /** Numbers the next persist output; `done` is called once it is on disk. */
+  /** Emits a `persist` output, and calls `done` once the batch is on disk. */
   readonly persist: (batch: readonly StoreOperation[], done: (nowMs: number) => void) => void;
 }
 
-/** This member's copy of the replicated state: consensus, its durable records, and the applied commands. */
+/** This node's replica of the state machine: the Raft instance, its durable records, and the applied state. */
 export class Replica {
   readonly consensus: Consensus;
   readonly state = new ReplicatedState();
@@ -73,21 +72,21 @@ export class Replica {
   readonly #pending = new Map<number, Pending>();
   readonly #reads = new Map<number, (index: number | undefined) => void>();
   readonly #committed = new ApplyQueue(this.state);
-  /** Reads that are confirmed, but ask for more than is applied here. */
+  /** Reads whose read index is confirmed but not applied yet. */
   #confirmed: ReadState[] = [];
   /** Time at which the next slice of a large change is due. */
   #sliceDueMs = Number.POSITIVE_INFINITY;
   #nextRead = 1;
   #snapshotIndex = 0;
   #snapshotChars = 0;
-  /** Records of the text of the stored one. */
+  /** Number of store records that hold the text of the stored snapshot. */
   #snapshotRecords: number;
   /** Size of the entries applied since the last snapshot. */
   #appliedBytes = 0;
-  /** Term and vote as last handed to the disk. */
+  /** The term and vote last submitted for writing. */
   #vote: { readonly term: number; readonly votedFor: string | null };
   readonly #hashes = new Map<number, string>();
-  /** Last entry of the log that was in the store at the start. */
+  /** Index of the last log entry that was in the store at startup. */
   readonly #knownIndex: number;
   events: ConsensusEvent[] = [];
 
@@ -101,7 +100,8 @@ export class Replica {
     const timeouts = {
       electionTimeoutMinMs: detectionMs,
       electionTimeoutMaxMs: 2 * detectionMs,
-      // Turns are taken by LeaderSuspicion; a little chance remains for equal views of different lists.
+      // `LeaderSuspicion` staggers campaigns. A little jitter remains for nodes that get the same rank from different
+      // lists.
       suspicionSpreadMs: 8,
     };
     this.consensus = new Consensus(
@@ -115,7 +115,7 @@ export class Replica {
     }
   }
 
-  /** Newest feature level this member speaks. */
+  /** Highest feature level that this node supports. */
   get featureLevel(): number {
     return this.#options.featureLevel;
   }
@@ -124,29 +124,29 @@ export class Replica {
     return this.consensus.role === 'leader';
   }
 
-  /** True if `flush` would do anything. */
+  /** Whether `flush` has work to do. */
   get busy(): boolean {
     return this.#proposals.ready || this.consensus.hasOutputs();
   }
 
-  /** Latest time at which gathered configuration changes are proposed. */
+  /** Returns when batched configuration changes must be proposed, or the next slice is due. */
   nextDeadlineMs(): number {
     return Math.min(this.#proposals.nextDeadlineMs(), this.#sliceDueMs);
   }
 
-  /** Something is committed that the state does not show yet: whoever acts on the state has to wait. */
+  /** Whether committed entries are not applied yet. Components that act on the state must then wait. */
   get isBehind(): boolean {
     return this.#committed.isBehind;
   }
 
-  /** A slice more of a large change; with each tick, so that messages come between. */
+  /** Processes one slice of a large change per tick, so that messages are handled in between. */
   advance(nowMs: number): void {
     if (nowMs < this.#sliceDueMs) return;
     this.#committed.prepare();
     this.#sliceDueMs = nowMs;
   }
 
-  /** Puts commands into the log with one of the next flushes; they are applied together, in order. */
+  /** Queues commands as one log entry for an upcoming flush. They are applied together, in order. */
   propose(commands: readonly ReplicatedCommand[], decided?: Decided): void {
     this.#proposals.add({ commands, decided });
   }
@@ -156,7 +156,9 @@ export class Replica {
     return answer.ok ? undefined : answer;
   }
 
-  /** Calls back with the index from which on the state here is fit to read, or undefined when this leader ended. */
+  /**
+   * Raft ReadIndex: calls back with the read index once it is applied here, or with undefined if leadership is lost.
+   */
   read(done: (index: number | undefined) => void, nowMs: number): void {
     const token = this.#nextRead++;
     const answer = this.consensus.requestRead(token, nowMs);
@@ -164,16 +166,16 @@ export class Replica {
     else done(undefined);
   }
 
-  /** S5: the hash this member had at an index, if it still knows. */
+  /** Returns this node's state hash at a log index, if it is still kept (S5). */
   hashAt(index: number): string | undefined {
     return this.#hashes.get(index);
   }
 
-  /** Carries out what consensus wants done. Returns whether entries were applied. */
+  /** Processes the outputs of Raft and applies committed entries. Returns whether any were applied. */
   flush(nowMs: number): boolean {
     const proposals = this.#proposals;
     const { consensus } = this;
-    // Most messages are heartbeats, and ask for nothing here.
+    // Fast path: most messages are heartbeats, which leave nothing to do here.
     if (!this.#committed.isBehind && proposals.isIdle && !consensus.hasOutputs()) return false;
     const gather = () => proposals.gather(nowMs, consensus.commitIndex);
     let applied = this.#applyCommitted();
@@ -204,7 +206,7 @@ export class Replica {
     return applied;
   }
 
-  /** Leadership ended: nobody can tell any more what becomes of what was proposed. */
+  /** Completes all pending proposals with an unknown outcome, because this node is no longer the leader. */
   giveUpPending(): void {
     this.#options.outbox.dropAlong();
     const proposals = this.#proposals.take();
@@ -264,7 +266,7 @@ export class Replica {
       const { audits, configuration } = this.state;
       const { count } = audits;
       outcomes = this.state.apply(entry.index, commands, prepared);
-      // Each is told once: what was in the store at the start was told by the life before.
+      // Log each entry only once. The previous incarnation logged those that were in the store at startup.
       if (entry.index > this.#knownIndex) {
         const records = audits.records.slice(audits.records.length - (audits.count - count));
         this.#tell(entry.index, commands, records);
@@ -311,7 +313,7 @@ export class Replica {
 
   #afterApply(): void {
     this.#refreshFacts();
-    // The parts of a large change would be written again with each snapshot, and are gone soon.
+    // Defer the snapshot, because staged parts would be rewritten with each one and will soon be gone.
     if (this.state.staged.size > 0 && this.#appliedBytes < MAX_STAGED_TOGETHER_CHARS) return;
     const mostBytes = Math.max(SNAPSHOT_EVERY_BYTES, this.#snapshotChars);
     if (this.appliedIndex - this.#snapshotIndex < SNAPSHOT_EVERY && this.#appliedBytes < mostBytes) return;
@@ -336,7 +338,7 @@ export class Replica {
     this.#rememberHash();
   }
 
-  /** S14: what follows in the log may be of a kind this code cannot read. It must not guess. */
+  /** Throws if the feature level is too high (S14): later entries may be unreadable, and the node must not guess. */
   #refuseNewer(): void {
     const { featureLevel, self } = this.#options;
     const needed = this.state.featureLevel;
@@ -399,8 +401,8 @@ export class Replica {
 }
 
 /**
- * That such an entry is committed the others learn with the next message, at the latest with the heartbeat: nobody
- * waits for it there, and under a stream of changes a message of its own would be a third of all.
+ * Returns true if followers may learn of the entry's commit with the next message or heartbeat. Nothing waits for it
+ * there, and under a stream of changes separate commit messages would be a third of all traffic.
  */
 function isUnhurriedEntry(entry: Entry): boolean {
   if (entry.kind !== 'command') return false;

@@ -26,12 +26,12 @@ import { StagedChanges } from './staged-changes.ts';
 import { EMPTY_HASH, rollHash } from './state-hash.ts';
 import { ToldAttributes } from './told-attributes.ts';
 
-/** The state that every member builds from the replicated log (DESIGN section 5). Equal index, equal state (S5). */
+/** The state that every node builds from the log (DESIGN section 5). Equal index implies equal state (S5). */
 export class ReplicatedState {
   readonly members = new Map<string, MemberRecord>();
   readonly invitations = new Map<string, Invitation>();
   readonly holdings = new Holdings();
-  /** Exclusive instance -> lives that may hold it. No entry: nobody. */
+  /** Per exclusive instance, the incarnations that may be running it. An instance without owners has no entry. */
   readonly holders: ReadonlyMap<string, readonly Holder[]> = this.holdings.holders;
   readonly proofs = new Map<string, ProofRecord>();
   readonly removed = new RemovedMembers();
@@ -44,25 +44,25 @@ export class ReplicatedState {
   configuration: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
   /** Resources that were deleted and may still be active. */
   readonly retired = new RetiredResources();
-  /** Large changes that are not whole yet. */
+  /** Large changes whose parts have not all arrived yet. */
   readonly staged = new StagedChanges();
   /** Log index of the last change of the configuration. */
   configIndex = 0;
-  /** The whole cluster is being stopped; the voter list is frozen (rule 13). */
+  /** Whether the whole cluster is being stopped, which freezes the voter list (rule 13). */
   stopAll = false;
   /** The last forced recovery (rule 10). */
   recovery: RecoveryReport | null = null;
-  /** S14: the level the cluster works at. Never goes down. */
+  /** The cluster's feature level, which never decreases (S14). */
   featureLevel = 1;
-  /** Log index since which members that are cut off have to do what they do now, where others go on without proof. */
+  /** Log index of the last change to the `unsafe-recovery` settings, which an isolated node must obey. */
   unsafeSince = 0;
-  /** Every member has said that it knows. */
+  /** Whether every node has reported applying the change at `unsafeSince`. */
   unsafeKnown = true;
   hash = EMPTY_HASH;
-  /** Raised whenever members, invitations, addresses or tickets change. */
+  /** Incremented whenever nodes, invitations, addresses or tickets change. */
   memberVersion = 0;
 
-  /** Applies one entry. The hash covers the commands and their outcomes. `prepared`: its change, if it was read before. */
+  /** Applies one entry, and hashes its commands and outcomes. `prepared` is its change, if that was precomputed. */
   apply(index: number, commands: readonly ReplicatedCommand[], prepared?: PreparedChange): CommandOutcome[] {
     const outcomes = commands.map((command) => {
       const before = this.configuration;
@@ -77,7 +77,7 @@ export class ReplicatedState {
     return outcomes;
   }
 
-  /** All of it as JSON; of a large configuration nothing is written again that was written before. */
+  /** Serializes the state as JSON. Unchanged parts of a large configuration are not serialized again. */
   snapshotText(): string {
     const lives = this.removed.toJson();
     const removed = lives ? { removed: lives } : {};
@@ -107,10 +107,10 @@ export class ReplicatedState {
     return `${JSON.stringify(data).slice(0, -1)}${staged},"configuration":${revisionedConfigurationText(this.configuration)}}`;
   }
 
-  /** Replaces everything. */
+  /** Replaces the whole state with a snapshot. */
   restore(data: ReadSnapshot): void {
     this.members.clear();
-    // Members written before these fields existed lack them.
+    // Node records written by older versions lack these fields.
     for (const member of data.members)
       this.members.set(member.name, {
         ...member,
@@ -210,7 +210,7 @@ export class ReplicatedState {
     }
   }
 
-  /** Changes what is known of a member. */
+  /** Updates a node's record, and drops its transient attributes if it is no longer admitted. */
   updateMember(member: MemberRecord, changes: Partial<MemberRecord>): void {
     this.members.set(member.name, { ...member, ...changes });
     if (changes.status !== undefined && changes.status !== 'admitted') this.attributes.forget(member.name);

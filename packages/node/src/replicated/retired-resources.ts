@@ -6,12 +6,12 @@ import { entriesOf, narrowed, type Retired, type Retirement, retire } from './re
 import { bundleOfPart, type Definition, definitionsOf, serviceKeys } from './service-identity.ts';
 
 /**
- * A definition that nobody holds is kept only within these limits. Anonymous clone instances have no holdings, and a
- * grant may be committed just after the deletion. A definition that somebody holds is always kept.
+ * Limits on the retained definitions that have no owner. They are kept because anonymous clone instances have no
+ * ownership records, and a grant may be committed just after the deletion. An owned definition is always kept.
  */
 const UNHELD = { retirements: 32, definitions: 500 } as const;
 
-/** The parts of the replicated state that say who may still run a definition. */
+/** The parts of the replicated state that show which nodes may still run a definition. */
 export interface Ownership {
   readonly holdings: Holdings;
   readonly members: ReadonlyMap<string, MemberRecord>;
@@ -32,7 +32,9 @@ export class RetiredResources {
     return this.#deleted.size;
   }
 
-  /** The deleted definition of a primitive or a bundle, or of the bundle to which a container or address belonged. */
+  /**
+   * Returns the deleted definition of a primitive or bundle, or of the bundle that had this container or virtual IP.
+   */
   get(resource: string): Retired | undefined {
     const own = this.#deleted.get(resource);
     if (own || this.#deleted.size === 0) return own;
@@ -44,7 +46,7 @@ export class RetiredResources {
     return this.#deleted.entries();
   }
 
-  /** Every removed definition that may still be active, with its holdings. */
+  /** Yields every removed definition that may still be active, with its ownership records. */
   *held(holdings: Holdings): Generator<readonly [Retired, readonly Holding[]]> {
     for (const retirement of this.#retirements)
       for (const retired of entriesOf(retirement)) {
@@ -53,7 +55,7 @@ export class RetiredResources {
       }
   }
 
-  /** Takes a configuration change into account. */
+  /** Updates the retired definitions for a configuration change. */
   follow(before: Configuration, after: Configuration, ownership: Ownership): void {
     if (before.resources === after.resources) return;
     const [old, present] = [new Set(before.resources), new Set(after.resources)];
@@ -75,7 +77,7 @@ export class RetiredResources {
     if (kept.length !== known.length || kept.some((each, at) => each !== known[at])) this.restore(kept);
   }
 
-  /** The result of a change that is only previewed. */
+  /** Returns a copy as it would be after a change, for a preview. */
   after(before: Configuration, after: Configuration, ownership: Ownership): RetiredResources {
     const next = new RetiredResources();
     next.restore(this.#retirements);
@@ -122,7 +124,7 @@ function superseded(retirement: Retirement, ownership: Ownership): Retirement {
   return { ...retirement, holders };
 }
 
-/** Splits off the deleted definitions whose ids are configured again: only absent holders can still run those. */
+/** Splits off the deleted definitions whose ids are configured again. Only absent owners can still run those. */
 function withoutReusedIds(
   retirement: Retirement,
   named: ReadonlyMap<string, unknown>,
@@ -134,7 +136,7 @@ function withoutReusedIds(
   return [superseded(narrowed(retirement, reused), ownership), narrowed(retirement, rest)];
 }
 
-/** Drops the definitions that nobody holds, except for the most recently deleted ones. */
+/** Drops the definitions that have no owner, except for the most recently deleted ones. */
 function pruned(retirements: readonly Retirement[], holdings: Holdings): Retirement[] {
   const kept: Retirement[] = [];
   let room: number = UNHELD.definitions;

@@ -9,16 +9,16 @@ import { type Definition, definitionsOf, enabledDefinitions, serviceKeys } from 
 export interface Retirement {
   /** The removed primitives and bundles. */
   readonly ids: readonly string[];
-  /** The top-level resources that contained them. */
+  /** The top-level resources that contained the removed definitions. */
   readonly resources: readonly Resource[];
-  /** The ordering constraints that named those resources or their parts. */
+  /** The order constraints that named the top-level resources or their parts. */
   readonly orders: readonly OrderConstraint[];
   readonly templates: Configuration['templates'];
-  /** Service key -> the resources that had this key too and were meant to run, and so are different services. */
+  /** Per service key, the enabled resources that also had it, and that are therefore different services. */
   readonly peers: readonly (readonly [key: string, ids: readonly string[]])[];
   /**
-   * Present if the ids are configured with another definition now. Only these holders, which were absent at that
-   * change, can still run the old one.
+   * Present if the ids have since been given another definition. Only these owners, which were absent at that change,
+   * can still run the old one.
    */
   readonly holders?: readonly Holding[];
 }
@@ -54,7 +54,7 @@ export function retire(before: Configuration, removed: readonly Omit<Retired, 'r
   };
 }
 
-/** The same retirement for some of its definitions. */
+/** Returns the retirement restricted to some of its definitions. */
 export function narrowed(retirement: Retirement, ids: readonly string[]): Retirement {
   if (ids.length === retirement.ids.length) return retirement;
   const kept = new Set(ids);
@@ -64,7 +64,7 @@ export function narrowed(retirement: Retirement, ids: readonly string[]): Retire
 
 const entriesByRetirement = new WeakMap<Retirement, readonly Retired[]>();
 
-/** The definitions of a retirement. */
+/** Returns the definitions of a retirement. */
 export function entriesOf(retirement: Retirement): readonly Retired[] {
   const known = entriesByRetirement.get(retirement);
   if (known) return known;
@@ -88,8 +88,8 @@ export function wasPeer({ peers }: Retirement, key: string, id: string): boolean
 }
 
 /**
- * True if a definition may be the removed service under another name. What the two already had in common while both
- * were meant to run, such as a network interface, is no evidence.
+ * Returns true if `other` may be the removed service under a new name. A key that the two already shared while both
+ * were enabled, such as a network interface, is no evidence.
  */
 export function isHeir({ definition, retirement }: Retired, other: Definition): boolean {
   if (other.id === definition.id) return false;
@@ -97,14 +97,14 @@ export function isHeir({ definition, retirement }: Retired, other: Definition): 
   return serviceKeys(other).some((key) => keys.includes(key) && !wasPeer(retirement, key, other.id));
 }
 
-/** The ids of a resource and of everything in it. */
+/** Returns the ids of a resource and of everything in it. */
 export function idsOf(resource: Resource): string[] {
   if (resource.kind === 'primitive') return [resource.id];
   if (resource.kind === 'group') return [resource.id, ...resource.members.map(({ id }) => id)];
   return [resource.id, ...(resource.child ? idsOf(resource.child) : [])];
 }
 
-/** The resources that an ordering constraint names. */
+/** Returns the resources that an order constraint names. */
 export function namesIn({ first, then, sets }: OrderConstraint): string[] {
   return [first, then, ...sets.flatMap(({ members }) => members)].filter((name) => name !== undefined);
 }

@@ -6,17 +6,17 @@ import {
   type Resource,
 } from '@holdfast/model';
 
-/** A resource that a node can hold: a primitive, or a bundle with its containers and addresses. */
+/** A resource that a node can own: a primitive, or a bundle with its containers and virtual IPs. */
 export type Definition = Primitive | Bundle;
 
-/** The primitives and bundles of a resource, including the resource itself. */
+/** Returns the primitives and bundles of a resource, including the resource itself. */
 export function definitionsOf(resource: Resource): readonly Definition[] {
   return resource.kind === 'bundle' ? [resource, ...primitivesOf(resource)] : primitivesOf(resource);
 }
 
 const BUNDLE_PART = /^(.+)-(?:(?:docker|podman|rkt)-\d+|ip-[\d.]+)$/;
 
-/** The bundle to which a container or an address with this id would belong. */
+/** Returns the bundle to which a container or virtual IP with this id would belong. */
 export function bundleOfPart(resource: string): string | undefined {
   return BUNDLE_PART.exec(resource)?.[1];
 }
@@ -24,9 +24,9 @@ export function bundleOfPart(resource: string): string | undefined {
 const keysByDefinition = new WeakMap<Definition, readonly string[]>();
 
 /**
- * Two definitions may describe the same service if they share one of these keys. A key is the agent with one parameter
- * that is more than a number or a switch, such as an address, a device or a directory. A definition without such a
- * parameter has a single key, made of the agent and all its parameters.
+ * Returns a definition's service keys. Two definitions that share one may describe the same service. A key is the agent
+ * plus one parameter that is not just a number or boolean, such as an address, device or directory. A definition
+ * without such a parameter has a single key, made of the agent and all its parameters.
  */
 export function serviceKeys(definition: Definition): readonly string[] {
   const keys = keysByDefinition.get(definition) ?? readKeys(definition);
@@ -67,7 +67,7 @@ function isDistinctive(value: string): boolean {
   return !/^(\d+(\.\d+)?[a-z%]*|true|false|yes|no|on|off|)$/i.test(value);
 }
 
-/** The definitions that a configuration wants running. A stopped one may be waiting to replace another. */
+/** Returns the definitions that are configured to run. A stopped one may be waiting to replace another. */
 export function enabledDefinitions(configuration: Configuration): Definition[] {
   const found: Definition[] = [];
   const stopped = new Set(configuration.templates.filter(mayBeStopped).map(({ id }) => id));
@@ -82,7 +82,7 @@ export function enabledDefinitions(configuration: Configuration): Definition[] {
   return found;
 }
 
-/** A block or pair that refers to another one may also set the target role. */
+/** Returns true if the target role may be Stopped, which includes any block or pair that is an id-ref. */
 function mayBeStopped({ meta }: Pick<Primitive, 'meta'>): boolean {
   const says = (name?: string, value?: string) =>
     name === undefined || (name === 'target-role' && value?.toLowerCase() === 'stopped');

@@ -2,8 +2,8 @@ import { changeTicket, type TicketState } from '@holdfast/model';
 import type { ReplicatedCommand } from './command.ts';
 
 /**
- * Tickets of this site: leave to run what `rsc_ticket` binds to them. They are no part of the configuration, so that an
- * older version of it that is restored grants nothing.
+ * This site's tickets, which permit running the resources that `rsc_ticket` binds to them. They are not part of the
+ * configuration, so that restoring an older configuration grants nothing.
  */
 export class SiteTickets {
   #tickets: readonly TicketState[] = [];
@@ -12,7 +12,7 @@ export class SiteTickets {
     return this.#tickets;
   }
 
-  /** Returns whether anything has changed. */
+  /** Applies a ticket change and returns whether anything changed. */
   change({ id, change, atMs }: Extract<ReplicatedCommand, { kind: 'siteTicket' }>): boolean {
     const before = this.#tickets.find((each) => each.id === id);
     if (change === null) {
@@ -26,12 +26,12 @@ export class SiteTickets {
     return true;
   }
 
-  /** @param tickets of a snapshot; absent in older ones */
+  /** @param tickets from a snapshot; absent in older snapshots */
   restore(tickets: readonly TicketState[] = []): void {
     this.#tickets = tickets;
   }
 
-  /** Part of a snapshot; none while there are none, so that older members can read it. */
+  /** Returns the snapshot field. It is omitted while empty, so that older versions can read the snapshot. */
   toSnapshot(): { readonly siteTickets?: readonly TicketState[] } {
     return this.#tickets.length > 0 ? { siteTickets: this.#tickets } : {};
   }

@@ -15,7 +15,7 @@ import type { OwnAttributes } from './told-attributes.ts';
 /** Content of a snapshot of the replicated state, as JSON. */
 export interface SnapshotData<C = unknown> extends ClaimsSnapshot {
   readonly members: readonly MemberRecord[];
-  /** Invitations that are not used yet. */
+  /** Invitations that have not been used yet. */
   readonly tickets: readonly Invitation[];
   readonly holders: readonly (readonly [string, readonly Holder[]])[];
   readonly proofs: readonly ProofRecord[];
@@ -35,22 +35,22 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot {
   readonly stopAll: boolean;
   readonly recovery: RecoveryReport | null;
   readonly featureLevel: number;
-  /** Absent in snapshots from before there was such a thing: 0, and known. */
+  /** Absent in older snapshots, which are read as 0 with `unsafeKnown` true. */
   readonly unsafeSince?: number;
   readonly unsafeKnown?: boolean;
-  /** Names that were taken off the list, with their last lives. Absent when there are none. From level 2. */
+  /** Removed node names with their last incarnations. Absent when there are none. From level 2. */
   readonly removed?: readonly (readonly [string, number])[];
-  /** Absent when there is none. */
+  /** Staged changes. Absent when there are none. */
   readonly staged?: unknown;
-  /** Absent when no member says anything of itself, as below level 2. */
+  /** Transient attributes by node. Absent when there are none, as below level 2. */
   readonly attributes?: readonly (readonly [string, OwnAttributes])[];
   readonly hash: string;
 }
 
-/** A snapshot that was read. */
+/** A parsed snapshot. */
 export type ReadSnapshot = SnapshotData<RevisionedConfiguration>;
 
-/** Reads what `snapshotText` gave in slices, so that `restore` costs next to nothing. */
+/** Parses the output of `snapshotText` in slices, so that `restore` takes almost no time. */
 export function* readSnapshot(text: string): Generator<void, ReadSnapshot> {
   const data = (yield* parseInSlices(text)) as SnapshotData;
   yield;

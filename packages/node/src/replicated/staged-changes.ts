@@ -1,23 +1,22 @@
 import { HoldfastError, LIMITS } from '@holdfast/model';
 
-/** A change says more than what it makes of the configuration: revisions expected, positions. Characters. */
+/** Maximum characters of a staged change. Exceeds the configuration limit to allow for revisions and positions. */
 export const MAX_STAGED_CHARS = LIMITS.configurationBytes + 8 * 1024 * 1024;
-/** All changes under way together: two of the largest. Characters. */
+/** Maximum total characters of all staged changes: two of the largest. */
 export const MAX_STAGED_TOGETHER_CHARS = 2 * MAX_STAGED_CHARS;
-/** Changes under way together. */
+/** Maximum number of concurrent staged changes. */
 export const MAX_STAGED = 16;
 
 interface StagedChange {
-  /** JSON of a list of operations each, in order. */
+  /** The parts in order, each a JSON list of operations. */
   readonly parts: string[];
   chars: number;
 }
 
 /**
- * Changes of the configuration that are too large for one log entry. Their parts are entries of their own, kept here
- * until an entry says that the change is whole: then it is applied like every change, in its place in the log. So
- * neither a frame, nor a write to the disk, nor a piece of work is ever as large as the change. Part of the replicated
- * state, and bounded: what is refused here is refused on every member.
+ * Configuration changes that are too large for one log entry. Each part is its own entry, and is kept here until a
+ * final entry applies the whole change at its position in the log. No frame, disk write or unit of work is therefore as
+ * large as the change. This is replicated state with fixed limits, so a part refused here is refused on every node.
  */
 export class StagedChanges {
   readonly #changes = new Map<string, StagedChange>();
@@ -27,20 +26,20 @@ export class StagedChanges {
     return this.#changes.size;
   }
 
-  /** Parts of a change that are there. */
+  /** Returns the number of parts received for a change. */
   count(id: string): number {
     return this.#changes.get(id)?.parts.length ?? 0;
   }
 
-  /** The changes under way, with the number of parts each has. */
+  /** Yields each staged change with its number of parts. */
   *progress(): Generator<readonly [id: string, parts: number]> {
     for (const [id, { parts }] of this.#changes) yield [id, parts.length];
   }
 
   /**
-   * Takes the next part. One that is there already is no error: its sender did not get the answer.
+   * Adds the next part. A duplicate is not an error, because its sender may have missed the response.
    *
-   * @returns the number of parts that are there now, or why the part is refused; then the whole change is forgotten
+   * @returns the number of parts received, or the error, in which case the whole change is discarded
    */
   add(id: string, part: number, text: string): number | HoldfastError {
     const known = this.#changes.get(id);
@@ -60,9 +59,9 @@ export class StagedChanges {
   }
 
   /**
-   * The JSON of a whole change, read part by part.
+   * Parses a complete change, one part per slice.
    *
-   * @throws HoldfastError STAGED_INCOMPLETE when there are not as many parts
+   * @throws HoldfastError STAGED_INCOMPLETE if the number of parts differs
    */
   *read(id: string, parts: number): Generator<void, { readonly operations: readonly unknown[] }> {
     const known = this.#changes.get(id);
@@ -80,13 +79,13 @@ export class StagedChanges {
     this.#changes.delete(id);
   }
 
-  /** All of it as JSON. */
+  /** Serializes all staged changes as JSON. */
   text(): string {
     const changes = [...this.#changes].map(([id, { parts }]) => `[${JSON.stringify(id)},[${parts.join()}]]`);
     return `[${changes.join()}]`;
   }
 
-  /** Replaces everything by what `text` gave, read; undefined: nothing. */
+  /** Replaces all staged changes with the parsed output of `text`, or with none if undefined. */
   restore(json: unknown): void {
     this.#changes.clear();
     this.#chars = 0;

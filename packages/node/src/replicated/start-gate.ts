@@ -4,10 +4,10 @@ import type { ReplicatedState } from './replicated-state.ts';
 import { isHeir } from './retirement.ts';
 
 /**
- * The start gate (S2): the holdings that forbid a start or promotion, because another incarnation may have the same
- * service. It reads the replicated state only, and is independent of the policy engine.
+ * The start gate (S2): returns the ownership records that forbid a start or promotion, because another incarnation may
+ * be running the same service. It reads only the replicated state, and is independent of the policy engine.
  *
- * @param source the node from which a live migration comes; it shares the instance with the target
+ * @param source the source node of a live migration, which co-owns the instance with the target
  */
 export function rivalsOf(
   state: Pick<ReplicatedState, 'holdings' | 'members' | 'retired'>,

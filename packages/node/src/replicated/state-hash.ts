@@ -1,11 +1,11 @@
 /**
- * A 64-bit rolling hash in two 32-bit halves (FNV-1a and a multiplicative mix), as text. It compares states between
- * members (S5); it is no protection against forgery.
+ * Extends a 64-bit rolling hash, in two 32-bit halves (FNV-1a and a multiplicative mix), as a hex string. It is used to
+ * compare state between nodes (S5) and is not cryptographic.
  */
 export function rollHash(previous: string, ...texts: readonly string[]): string {
   let a = Number.parseInt(previous.slice(0, 8), 16) | 0;
   let b = Number.parseInt(previous.slice(8), 16) | 0;
-  // Piece by piece: to put them together would copy the longest.
+  // Hash the strings one by one, because concatenating them would copy the longest.
   for (const text of texts) {
     for (let at = 0; at < text.length; at++) {
       const code = text.charCodeAt(at);

@@ -2,14 +2,14 @@ import type { PersistentState, Snapshot } from '@holdfast/consensus';
 import type { StoredState, StoreOperation } from '@holdfast/ports';
 import { assert } from '@holdfast/ports';
 
-/** Record of term, vote and commit index. */
+/** Key of the record that holds the term, vote and commit index. */
 export const VOTE_KEY = 'consensus/vote';
-/** Record of the newest snapshot; of a large one without its text. */
+/** Key of the record that holds the newest snapshot, or only its metadata if it is large. */
 const SNAPSHOT_KEY = 'consensus/snapshot';
-/** Characters of a snapshot's text in one record. A larger text has several, so that none is a large piece of work. */
+/** Maximum characters of snapshot text per record. Larger snapshots are split, so that no record is slow to handle. */
 const RECORD_CHARS = 256 * 1024;
 
-/** The record of a snapshot whose text is in records of its own. */
+/** The metadata record of a snapshot whose text is stored in separate records. */
 interface SnapshotOutline extends Omit<Snapshot, 'data'> {
   readonly records: number;
 }
@@ -18,7 +18,7 @@ function textKey(at: number): string {
   return `${SNAPSHOT_KEY}/${at}`;
 }
 
-/** Reads the state of consensus from a store; undefined when it never had any. */
+/** Reads the persistent Raft state from a store. Returns undefined if there is none. */
 export function readConsensus(stored: StoredState): PersistentState | undefined {
   const vote = stored.records.get(VOTE_KEY) as
     | { term: number; votedFor: string | null; commitIndex: number }
@@ -43,16 +43,16 @@ function readSnapshotRecords(stored: StoredState): Snapshot | null {
   return { ...position, data: texts.join('') };
 }
 
-/** Number of records that hold the text of the stored snapshot; 0 when it is in the record of the snapshot itself. */
+/** Returns the number of records that hold the stored snapshot's text; 0 if it is inline. */
 export function snapshotRecords(stored: StoredState): number {
   const record = stored.records.get(SNAPSHOT_KEY) as Partial<SnapshotOutline> | undefined;
   return record?.records ?? 0;
 }
 
 /**
- * Operations that put a snapshot in the place of the one before, and the number of records that its text has.
+ * Returns the store operations that replace the previous snapshot, and the new number of text records.
  *
- * @param before number of records of that one
+ * @param before the number of text records of the previous snapshot
  */
 export function putSnapshot(
   snapshot: Snapshot,

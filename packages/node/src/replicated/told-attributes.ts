@@ -1,14 +1,14 @@
-/** Attributes that one member has until its next boot: values by name. */
+/** A node's transient attributes by name. */
 export type OwnAttributes = Readonly<Record<string, string>>;
 
-/** Names with their new values; null: the name is gone. */
+/** Changed attributes with their new values; null for a deletion. */
 export type AttributeChanges = Readonly<Record<string, string | null>>;
 
 const NOTHING: OwnAttributes = {};
 
 /**
- * Attributes that members in contact have until their next boot, as every member can tell them to agents. The truth is
- * with each member (TransientAttributes); this is what the log has heard of it.
+ * The replicated transient attributes of the admitted nodes, which let agents on any node read them. Each node's own
+ * `TransientAttributes` are authoritative; these are the values last committed to the log.
  */
 export class ToldAttributes {
   readonly #byNode = new Map<string, OwnAttributes>();
@@ -27,12 +27,12 @@ export class ToldAttributes {
     else this.#byNode.set(node, values);
   }
 
-  /** That life of the member is over, or out of reach. */
+  /** Drops a node's attributes because its incarnation has ended or is unreachable. */
   forget(node: string): void {
     this.#byNode.delete(node);
   }
 
-  /** For a snapshot; undefined when there is nothing, as in clusters of level 1. */
+  /** Returns the snapshot form; undefined if empty, as in clusters at level 1. */
   entries(): readonly (readonly [string, OwnAttributes])[] | undefined {
     return this.#byNode.size === 0 ? undefined : [...this.#byNode];
   }
@@ -43,7 +43,7 @@ export class ToldAttributes {
   }
 }
 
-/** Changes that make `after` of `before`; undefined: none. */
+/** Returns the changes that turn `before` into `after`, or undefined if there are none. */
 export function attributeChanges(before: OwnAttributes, after: OwnAttributes): AttributeChanges | undefined {
   const changes: Record<string, string | null> = {};
   for (const [name, value] of Object.entries(after)) if (before[name] !== value) changes[name] = value;

@@ -21,11 +21,11 @@ import {
 import type { MemberBoard } from '../leader/members/member-board.ts';
 import type { StatusView } from './status-view.ts';
 
-/** The state of the replicated databases, as far as the policy engine cannot see it in promotion scores. */
+/** The state of replicated databases that the policy engine cannot see in their promotion scores. */
 export interface DatabaseOutlook {
   /** One warning for each broken, paused or unproven instance. */
   readonly warnings: readonly StatusWarning[];
-  /** By node: the databases that could not fail over if that node were lost. */
+  /** Per node, the databases that could not fail over if that node were lost. */
   readonly losses: ReadonlyMap<string, readonly LostService[]>;
   /** The databases that elect their own primary and have none. */
   readonly withoutPrimary: ReadonlySet<string>;
@@ -33,7 +33,7 @@ export interface DatabaseOutlook {
 
 const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
 
-/** Reads the records and reports of the database agents (rule 23). */
+/** Derives the state of the databases from their agents' replication records and reports (rule 23). */
 export function databaseOutlook(
   { replica, handsOff, wallMs }: StatusView,
   board: Pick<MemberBoard, 'current'>,
@@ -62,7 +62,7 @@ export function databaseOutlook(
         return report ? [report] : [];
       },
     );
-    // In maintenance no monitor runs, so the reports grow old without any fault, and the last ones count.
+    // No monitor runs in maintenance, so reports age without any fault, and the last ones are still used.
     const replicaSet = replicaSetState(reports, maintenance ? 0 : wallMs);
     for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
     const text = facts.option(name);
@@ -94,7 +94,7 @@ export function databaseOutlook(
   return { warnings, losses, withoutPrimary };
 }
 
-/** A resource's report, marked if it is a replica set without a primary, which the policy engine cannot see. */
+/** Flags a resource report if it is a replica set without a primary, which the policy engine cannot see. */
 export function withMissingPrimary(
   report: ResourceReport,
   outlook: DatabaseOutlook | undefined,
@@ -102,7 +102,7 @@ export function withMissingPrimary(
   return outlook?.withoutPrimary.has(report.id) ? { ...report, lacksPromoted: true } : report;
 }
 
-/** The policy engine's forecast, with the failovers that the database agents would refuse. */
+/** Adds to the policy engine's forecast the failovers that the database agents would refuse. */
 export function withDatabaseLosses(
   forecast: readonly LossForecast[],
   { losses }: DatabaseOutlook,

@@ -5,11 +5,11 @@ import { isFailedMigration } from '../member/operation-history.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { StatusView } from './status-view.ts';
 
-/** Failures on each member with their number: from the records, and from counts that outlived their record. */
+/** Returns each node's failures with their fail counts, including counts that have outlived their record. */
 export function failureReports({ replica }: StatusView, { board, planner }: LeaderView): FailureReport[] {
   const failures: FailureReport[] = [];
   for (const { name, incarnation, status } of replica.state.members.values()) {
-    // A node may still report after it was declared lost. No cleanup reaches it once it is off.
+    // Skip a node that reported after it was declared lost, because no cleanup can reach it once it is off.
     const entry = status === 'admitted' ? board.current(name, incarnation) : undefined;
     if (entry) failures.push(...recorded(name, entry), ...onlyCounted(name, entry));
   }
@@ -20,7 +20,7 @@ export function failureReports({ replica }: StatusView, { board, planner }: Lead
   });
 }
 
-/** A failed half of a live migration has a record of its own until the next start or stop. */
+/** Returns the last failure. A failed migration step has its own record until the next start or stop. */
 function lastFailure(history: ResourceHistory | undefined): OperationRecord | undefined {
   return history?.operations.findLast(
     (each) => each.id.endsWith('_last_failure_0') || isFailedMigration(each),
@@ -46,7 +46,7 @@ function recorded(node: string, { histories, attributes }: BoardEntry): FailureR
   return failures;
 }
 
-/** The daemon that saw it fail was another life, or another failure of the resource came later. */
+/** Returns the fail counts that have no record, because the daemon restarted or a later failure replaced it. */
 function onlyCounted(node: string, { histories, attributes }: BoardEntry): FailureReport[] {
   const failures: FailureReport[] = [];
   for (const [name, value] of Object.entries(attributes)) {

@@ -18,12 +18,12 @@ import {
   type VoteOutlook,
 } from './vote-outlook.ts';
 
-/** The state has to be the same for so long before anything is foreseen for it. Milliseconds. */
+/** How long the cluster state must be stable before a forecast starts, in milliseconds. */
 const QUIET_MS = 500;
-/** Between two rounds it rests so many times as long as one took: at most a fifth of a processor in a large cluster. */
+/** Idle time between rounds as a multiple of a round's duration. Limits forecasts to a fifth of one CPU. */
 const REST = 4;
 
-/** Parts of the leader that the forecast needs. */
+/** The leader components that the forecast uses. */
 export interface ForecastSources {
   readonly board: Pick<MemberBoard, 'planVersion'>;
   readonly fencing: Pick<FenceCoordinator, 'levelsAgainst'>;
@@ -33,21 +33,21 @@ export interface ForecastSources {
   readonly foresee: (query: Omit<Extract<NodeOutput, { kind: 'foresee' }>, 'kind'>) => void;
 }
 
-/** One question after the other: first about the cluster as it is, then about the loss of each member. */
+/** A sequence of simulations: first of the current cluster, then of the loss of each node. */
 interface Round {
   readonly about: string;
   readonly beganAtMs: number;
   readonly members: readonly string[];
-  /** Resources that run nowhere even without a loss; undefined until the engine has named them. */
+  /** Resources that run nowhere even without a loss; undefined until the first simulation has finished. */
   baseline: ReadonlySet<string> | undefined;
   readonly losses: LossForecast[];
-  /** Token of the question that has no answer yet; one that gets none is left at that, until something changes. */
+  /** Token of the simulation in flight. If it never returns, it is not retried until something changes. */
   asked: number | undefined;
 }
 
 /**
- * "What can I lose now?": asks the policy engine what would become of the cluster without each member, whenever nothing
- * else is to be done. Kept until something changes.
+ * Forecasts the effect of losing each node by simulating it in the policy engine while the leader is idle. The result
+ * is cached until something changes.
  */
 export class LossForecaster {
   readonly #context: StatusView;
@@ -63,7 +63,7 @@ export class LossForecaster {
     this.#sources = sources;
   }
 
-  /** The forecast for what is so now; undefined while it is not complete. */
+  /** Returns the forecast for the current state, or undefined while it is incomplete. */
   latest(): readonly LossForecast[] | undefined {
     const round = this.#round;
     if (round === undefined || round.about !== this.#present()) return undefined;
@@ -100,7 +100,7 @@ export class LossForecaster {
     return this.#round?.about === this.#seen || dueMs <= this.#context.nowMs ? NEVER : dueMs;
   }
 
-  /** @param idle what would run nowhere, or without a promoted copy */
+  /** @param idle the resources that would run nowhere, or without a promoted instance */
   foreseen(token: number, idle: readonly LostService[]): void {
     const round = this.#round;
     if (round?.asked !== token) return;
@@ -127,7 +127,7 @@ export class LossForecaster {
     this.#sources.foresee({ token, input, lost });
   }
 
-  /** Votes and proof without the member that is next. */
+  /** Returns whether quorum and fencing would be available after the loss of the round's next node. */
   #terms({ members, losses }: Round): Omit<LossForecast, 'stops'> {
     const member = members[losses.length] ?? '';
     const { replica } = this.#context;
@@ -160,7 +160,7 @@ export class LossForecaster {
     };
   }
 
-  /** True if some of these members reach every device of at least one of its fencing levels. */
+  /** Returns true if the nodes in `by` reach every device of at least one of the node's fencing levels. */
   #isFenceable(member: string, by: ReadonlySet<string>): boolean {
     const { fencing, hosts } = this.#sources;
     return fencing.levelsAgainst(member).some((level) => {
@@ -180,7 +180,7 @@ export class LossForecaster {
       .map(({ name }) => name);
   }
 
-  /** Everything that the answers depend on, as a text to compare. */
+  /** Returns a fingerprint of everything that the forecast depends on. */
   #present(): string {
     const { state } = this.#context.replica;
     const { board, hosts } = this.#sources;
@@ -188,7 +188,7 @@ export class LossForecaster {
     return [...versions, ...this.#inContact(), ...this.#reachingStore()].join(' ');
   }
 
-  /** Voters that could create the witness object. */
+  /** Returns the voters that could create the witness object. */
   #reachingStore(): string[] {
     const { voters, object } = this.#context.replica.consensus.members.members;
     if (object === undefined) return [];

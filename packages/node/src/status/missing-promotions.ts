@@ -5,7 +5,7 @@ import { plainValue } from '../replicated/configuration-facts.ts';
 import type { InstancesByResource } from './resource-reading.ts';
 import type { StatusView } from './status-view.ts';
 
-/** Transient attributes of a member, by name. */
+/** Returns the transient attributes of a node. */
 type ToldBy = (node: string) => Readonly<Record<string, string>>;
 
 /**
@@ -40,7 +40,7 @@ export function missingPromotions(
   });
 }
 
-/** Neither promoted, nor on its way to something else. */
+/** Returns true if the instance is unpromoted, enabled, and has no pending operation. */
 function isAtRest({ role, pending, disabled }: InstanceState): boolean {
   return role === 'Unpromoted' && pending === null && !disabled;
 }

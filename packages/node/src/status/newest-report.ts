@@ -1,6 +1,8 @@
 import type { StatusReport } from '@holdfast/protocol';
 
-/** The newest status that a leader made, told here or heard: also what the next leader here begins with. */
+/**
+ * The newest status report that a leader has published, here or by gossip. A new leader on this node starts from it.
+ */
 export class NewestReport {
   report: StatusReport | undefined;
   #atMs = 0;
@@ -10,7 +12,7 @@ export class NewestReport {
     this.#atMs = nowMs;
   }
 
-  /** Milliseconds since it was told; null without one. */
+  /** Returns the milliseconds since the report was stored, or null if there is none. */
   ageMs(nowMs: number): number | null {
     return this.report ? nowMs - this.#atMs : null;
   }

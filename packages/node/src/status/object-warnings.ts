@@ -3,7 +3,7 @@ import { storeTroubleOf } from '../authority/store-watch.ts';
 import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
 import type { StatusView } from './status-view.ts';
 
-/** Words for a tie that a witness object decides; undefined: there is none, or this member has not asked yet. */
+/** Describes a tie that a witness object decides. Returns undefined if there is none or no claim was made yet. */
 export function claimText({ tie: { claim }, options }: StatusView, other: string): string | undefined {
   if (claim?.problem !== undefined)
     return `The witness object cannot be created: ${asSentence(claim.problem)}`;
@@ -11,7 +11,7 @@ export function claimText({ tie: { claim }, options }: StatusView, other: string
   return `${claim.owner} has created the witness object and goes on alone: ${options.name} waits for ${other}.`;
 }
 
-/** Warnings about a witness object that the configuration asks for and that would decide nothing. */
+/** Returns warnings about a configured witness object that could not decide a tie. */
 export function objectWarnings(context: StatusView): StatusWarning[] {
   const { replica, witnessObjects, wonObjects } = context;
   if (wonObjects.vanishedAgainst !== undefined)

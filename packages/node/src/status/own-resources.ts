@@ -16,8 +16,8 @@ import type { StatusView } from './status-view.ts';
 export type OwnRecords = Pick<OperationDesk, 'slots' | 'attributes'>;
 
 /**
- * Resources as a member knows them by itself: those that its own records say are here, read as a leader would read
- * them. Of all others it cannot say where they run.
+ * Returns resource reports from this node's own histories, interpreted as a leader would. The location of resources
+ * that are not active here is reported as unknown.
  */
 export function ownResources(context: StatusView, desk: OwnRecords): ResourceReport[] {
   const { facts } = context.replica;
@@ -42,7 +42,7 @@ export function ownResources(context: StatusView, desk: OwnRecords): ResourceRep
   );
 }
 
-/** The nodes that location constraints keep each fence device from, as a leader's policy engine would find them. */
+/** Returns the nodes from which location constraints ban each fence device, as a leader would compute them. */
 export function ownFenceBans(context: StatusView, desk: OwnRecords): FenceBans {
   const view = ownView(context, desk);
   const part = partOf(view, new Set(context.fenceSetup.devices.map(({ id }) => id)));
@@ -51,7 +51,7 @@ export function ownFenceBans(context: StatusView, desk: OwnRecords): FenceBans {
   return fenceBans(computeTransition(input, { scores: false, definitions: view.configuration }).state);
 }
 
-/** Input that a leader would give the policy engine if only this member had told it about itself. */
+/** Returns the policy engine input that a leader would build if only this node had reported. */
 export function ownView(context: StatusView, desk: OwnRecords): ClusterInformation {
   const { replica, options, incarnation, wallMs } = context;
   const { state } = replica;
@@ -79,7 +79,7 @@ export function ownView(context: StatusView, desk: OwnRecords): ClusterInformati
     board,
     leader: options.name,
     wallMs,
-    // Its devices are no resources that run here, and nobody is fenced by what is read.
+    // Assuming fencing is harmless: its devices are not resources that run here, and this view fences no node.
     fencing: true,
     haveWatchdog: false,
     liveMigration: true,

@@ -11,40 +11,40 @@ import type { KeptTransition, TransitionPlanner } from '../leader/transitions/tr
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { StatusView } from './status-view.ts';
 
-/** Up to so many primitives all are read for each report; of more, what changed since the last plan. */
+/** Up to this many primitives, all are read for each report. Above it, only changes since the last transition are. */
 const READ_WHOLE = 200;
-/** Age at which a reading is made anew: rules and expiring failures change with time. Milliseconds. */
+/** Maximum age of the cached state, as rules and failure expiry depend on time. Milliseconds. */
 const FRESH_MS = 1000;
-/** Age at which all that has changed since the last plan is read again in a large cluster. Milliseconds. */
+/** In a large cluster, the age at which all changes since the last transition are read again. Milliseconds. */
 const FRESH_LARGE_MS = 60_000;
-/** Without a plan all of a large cluster has to be read, which takes a while: at most so often. Milliseconds. */
+/** Minimum interval between the slow full reads of a large cluster that has no transition yet. Milliseconds. */
 const WITHOUT_PLAN_MS = 5000;
 
 export type InstancesByResource = ReadonlyMap<string, readonly InstanceState[]>;
 
-/** State that the engine finds in the histories, as reports ask for it. */
+/** The instance and node states that the policy engine derives from the histories, indexed for reports. */
 export interface FoundNow {
   readonly instances: InstancesByResource;
   readonly nodes: ReadonlyMap<string, NodeStanding>;
 }
 
-/** News that members have told of a large cluster since a plan. */
+/** The changes that the nodes of a large cluster have reported since a transition. */
 interface NewsSincePlan {
   readonly plan: string;
-  /** Configuration and members that it was read with. */
+  /** Fingerprint of the configuration and node states that the changes were read with. */
   readonly basis: string;
   readonly atMs: number;
   readonly planned: FoundNow;
   readonly told: Map<string, readonly InstanceState[]>;
-  /** Version of the board up to which it was read. */
+  /** Version of the report registry up to which changes have been read. */
   boardVersion: number;
 }
 
 type Planner = Pick<TransitionPlanner, 'problem' | 'kept' | 'view'>;
 
 /**
- * Meaning of the members' histories now, by primitive. The policy engine reads them, as it does for its decisions, so
- * that what people are told is what the cluster acts upon.
+ * Derives the current state of each primitive from the nodes' histories. The policy engine interprets them, as it does
+ * for its decisions, so that operators see the same state that the cluster acts on.
  */
 export class ResourceReading {
   readonly #context: StatusView;
@@ -62,8 +62,8 @@ export class ResourceReading {
   }
 
   /**
-   * True while a new leader of a large cluster has no plan yet. Read without one, it takes as long as a plan, and
-   * the leader has nobody else do it: on a busy machine it would be replaced for that, and the next one after it.
+   * Whether a new leader of a large cluster has no transition yet. A full read would then block its main thread for as
+   * long as a transition takes to compute. On a busy host it would be deposed for that, and so would its successor.
    */
   get isBlind(): boolean {
     const { problem, kept } = this.#planner;
@@ -88,8 +88,8 @@ export class ResourceReading {
   }
 
   /**
-   * The state that the plan was made for, with what members have told since. Each time only what is new is read: while
-   * a plan with thousands of actions goes on, all of it takes longer than a heartbeat may wait.
+   * Returns the state that a transition was computed from, updated with later reports. Each call reads only new
+   * changes, because during a transition with thousands of actions a full read would delay heartbeats.
    */
   #since(plan: KeptTransition): FoundNow {
     const { state } = this.#context.replica;
@@ -127,7 +127,7 @@ function foundBy({ instances, nodes }: ClusterReading): FoundNow {
   return { instances: byResource(instances), nodes: new Map(nodes.map((node) => [node.name, node])) };
 }
 
-/** Instances by their primitive. */
+/** Groups instances by their primitive. */
 export function byResource(instances: readonly InstanceState[]): Map<string, InstanceState[]> {
   const found = new Map<string, InstanceState[]>();
   for (const instance of instances) {
@@ -138,7 +138,7 @@ export function byResource(instances: readonly InstanceState[]): Map<string, Ins
   return found;
 }
 
-/** The view with these primitives and what contains them only. */
+/** Returns the view restricted to these primitives and the resources that contain them. */
 export function partOf(view: ClusterInformation, ids: ReadonlySet<string>): ClusterInformation {
   const { configuration, status } = view;
   const resources = configuration.resources.filter((each) =>

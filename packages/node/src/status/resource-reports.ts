@@ -15,39 +15,39 @@ import type { LeaderView } from './leader-view.ts';
 import type { InstancesByResource } from './resource-reading.ts';
 import type { StatusView } from './status-view.ts';
 
-/** Everything that is known of the resources, each by the id of its primitive. */
+/** The inputs for the resource reports, keyed by primitive id. */
 export interface ResourceFacts {
   readonly primitives: ReadonlyMap<string, { readonly parents: readonly string[] }>;
-  /** Ids of bundles: their containers are no primitives of the configuration. */
+  /** Ids of the bundles, whose containers are not primitives in the configuration. */
   readonly bundles: readonly string[];
   readonly found: InstancesByResource;
-  /** Resources that a lost member may still have. */
+  /** Resources that may still be running on a lost node. */
   readonly held: ReadonlySet<string>;
-  /** Resources that go on at a member that left in maintenance. */
+  /** Resources that keep running on a node that left in maintenance. */
   readonly away: ReadonlySet<string>;
-  /** Starts that the release gate refused, with the reason. */
+  /** Starts that the start gate refused, with the reason. */
   readonly refused: ReadonlyMap<string, string>;
   /** Resources that an absent node may run under another name. @default none */
   readonly renamed?: ReadonlySet<string>;
-  /** Instances whose live migration has begun and is not complete. @default none */
+  /** Instances whose live migration has started and is not complete. @default none */
   readonly migrating?: ReadonlySet<string>;
-  /** Resources that never ran and cannot, with the words of their agent. */
+  /** Resources that never ran and cannot run, with the agent's reason. */
   readonly unusable: ReadonlyMap<string, string>;
-  /** Starts that wait for something else, by primitive: for what. */
+  /** Per primitive whose start is waiting, a description of what it waits for. */
   readonly waits: ReadonlyMap<string, string>;
-  /** The next automatic retry of a resource; undefined if there is none. */
+  /** Returns the next automatic retry of a resource, or undefined if there is none. */
   readonly nextRetry: (resource: string) => PlannedRetry | undefined;
-  /** Why something is stopped or blocked, by the last plan. */
+  /** Why each resource is stopped or blocked, according to the last transition. */
   readonly reasons: Readonly<Record<string, string>>;
   /** The parts of those reasons that list every node. @default none */
   readonly unplaced?: PolicyAnswer['unplaced'];
   /** Instances of globally-unique clones. @default none */
   readonly uniqueInstances?: readonly string[];
-  /** Moves and restarts of resources that run, with what they wait for. */
+  /** Postponed moves and restarts of running resources, with what they wait for. */
   readonly postponed: ReadonlyMap<string, string>;
 }
 
-/** This leader's report on each resource. */
+/** Returns the leader's report on each resource. */
 export function resourceReports({ replica }: StatusView, leadership: LeaderView): ResourceReport[] {
   const { kept, retries } = leadership.planner;
   const { resources } = replica.state.configuration.configuration;
@@ -73,7 +73,7 @@ export function resourceReports({ replica }: StatusView, leadership: LeaderView)
   });
 }
 
-/** Starts that wait, by resource, with what they wait for in words. */
+/** Returns, per resource whose start is waiting, a description of what it waits for. */
 function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<string, string> {
   const found = new Map<string, string>();
   for (const [action, awaited] of waits) {
@@ -83,7 +83,7 @@ function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<strin
   return found;
 }
 
-/** Moves and restarts that the last plan puts off until members are fenced that are not yet. */
+/** Describes the moves and restarts that the last transition postpones until pending fencing has finished. */
 function postponedMoves({ members }: ReplicatedState, answer: PolicyAnswer | undefined): Map<string, string> {
   const found = new Map<string, string>();
   for (const [resource, { plan, fencing }] of Object.entries(answer?.postponed ?? {})) {
@@ -124,9 +124,7 @@ function unusableResources(state: ReplicatedState, board: LeaderView['board']): 
   return found;
 }
 
-/**
- * Reports on the resources for people: the state that the policy engine found, and what keeps a resource from running.
- */
+/** Builds the resource reports: the state that the policy engine found, and why a resource is not running. */
 export function reportResources(facts: ResourceFacts): ResourceReport[] {
   const { primitives, found } = facts;
   const unique = new Set(facts.uniqueInstances);
@@ -149,7 +147,7 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
   return reports;
 }
 
-/** Instances that are to run and do not, of those whose work no other copy does. */
+/** Returns the unique clone instances that should run but do not. No other instance does their work. */
 function missingOf(
   instances: readonly InstanceState[],
   unique: ReadonlySet<string>,
@@ -165,7 +163,7 @@ function whyStillThere({ managed }: ResourceReport): string {
   return 'it was deleted, and is stopped once the cluster manages it again';
 }
 
-/** The report with what keeps the resource from running, if anything does. */
+/** Adds to a report the reason why the resource is not running, if there is one. */
 function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport {
   const { id, role } = report;
   const { held, away, refused } = facts;
@@ -188,7 +186,7 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
   };
   return {
     ...report,
-    // To leave alone what a lost member may have is the cluster's decision, nobody's wish.
+    // Report the resource as managed if the cluster, not an operator, unmanaged it because of an absent node.
     managed: report.managed || isHeld || isRenamed,
     failed: report.failed || unusable !== undefined,
     blocked,

@@ -7,21 +7,21 @@ import { type OwnRecords, ownResources } from './own-resources.ts';
 import { statusReport } from './status-report.ts';
 import type { StatusView } from './status-view.ts';
 
-/** Gossip topic on which the leader tells everybody the status. */
+/** Gossip topic on which the leader publishes the status. */
 export const STATUS_TOPIC = 'status';
-/** Changes are collected this long, and reports are at least this far apart. Milliseconds. */
+/** Debounce interval for changes, in milliseconds. Reports are also at least `APART_MS` apart. */
 const COLLECT_MS = 50;
 const APART_MS = 250;
 /**
- * A report of a large cluster takes long to make, and on a busy machine much longer: it takes a twentieth of the
- * leader's time at most, as long as that keeps it no older than so long for each resource. Milliseconds.
+ * Reports of a large cluster are slow to build, especially on a busy host. They take at most this share of the leader's
+ * time, unless that makes them older than `OLDEST_PER_RESOURCE_MS` per resource.
  */
 const PART_OF_TIME = 1 / 20;
 const OLDEST_PER_RESOURCE_MS = 5;
-/** An unchanged status is repeated this often, so that its age stays small. Milliseconds. */
+/** Interval at which an unchanged status is published again, so that its age stays small. Milliseconds. */
 const REPEAT_MS = 5000;
 
-/** Parts of a member that its status is made of. */
+/** The components from which a node's status is built. */
 export interface StatusSources {
   readonly seat: { readonly leadership: LeaderView | undefined };
   readonly own: OwnRecords;
@@ -31,20 +31,20 @@ export interface StatusSources {
   readonly publish: (report: StatusReport) => void;
 }
 
-/** The status as the leader spreads it and as the others know it. */
+/** Publishes the status on the leader, and serves the newest received status on the other nodes. */
 export class StatusBoard {
   readonly #context: StatusView;
   readonly #sources: StatusSources;
   #dueMs = NEVER;
   #lastMs = Number.NEGATIVE_INFINITY;
   #apartMs = APART_MS;
-  /** The step in which the last report was made, until the next one tells how long that took. */
+  /** The step in which the last report was built, until the next step shows how long that took. */
   #madeIn: number | undefined;
-  /** The step in which a report was put off for what else that had to send. */
+  /** The step in which a report was deferred in favour of other outgoing messages. */
   #gaveWayIn: number | undefined;
   #index = -1;
   #resources = 0;
-  /** The leader had applied the log up to here when it last answered a request made through this member. */
+  /** The leader's applied index when it last responded to a request from this node. */
   #answeredIndex = 0;
 
   constructor(context: StatusView, sources: StatusSources) {
@@ -60,12 +60,12 @@ export class StatusBoard {
     this.#sources.newest.keep(report, this.#context.nowMs);
   }
 
-  /** The leader has answered a request made through this member, with the log applied up to this index. */
+  /** Records the leader's applied index from its response to a request from this node. */
   answered(appliedIndex: number): void {
     this.#answeredIndex = Math.max(this.#answeredIndex, appliedIndex);
   }
 
-  /** Something worth telling happened. */
+  /** Schedules a status report because something has changed. */
   news(): void {
     this.#dueMs = Math.min(
       this.#dueMs,
@@ -73,7 +73,7 @@ export class StatusBoard {
     );
   }
 
-  /** Status of the cluster: made now by the leader, elsewhere the newest that is known. */
+  /** Returns the cluster status: freshly built on the leader, and the newest known one on other nodes. */
   now(): StatusReport {
     const { leadership } = this.#sources.seat;
     return leadership && !leadership.reading.isBlind
@@ -81,16 +81,16 @@ export class StatusBoard {
       : this.latest();
   }
 
-  /** The same for questions about this machine: while no leader tells the resources, its own records do. */
+  /** Like `now`, for queries about this node. Without a complete leader report, resources come from local histories. */
   ofSelf(): StatusReport {
     const status = this.now();
-    // Until its first transition, a new leader may lack this member's report and then knows of no resource here.
+    // Until its first transition, a new leader may lack this node's report and so know of no resources here.
     const isIncomplete = status.transition?.id === `${status.term}.0`;
     if (status.leader !== null && status.ageMs !== null && !isIncomplete) return status;
     return { ...status, resources: ownResources(this.#context, this.#sources.own) };
   }
 
-  /** The newest status known here, with its age. Without a majority: what this member knows by itself. */
+  /** Returns the newest received status with its age or, without a majority, this node's local knowledge. */
   latest(): StatusReport {
     const context = this.#context;
     const newest = this.#sources.newest;
@@ -117,7 +117,9 @@ export class StatusBoard {
     };
   }
 
-  /** Whoever has just changed something here must not read that nothing is under way, from before the change. */
+  /**
+   * Shows `computing` if the report predates a change made through this node, so the client does not see it as done.
+   */
   #transitionOf({ transition, appliedIndex }: StatusReport): StatusReport['transition'] {
     const isOlder = appliedIndex < this.#answeredIndex;
     return transition && isOlder ? { ...transition, state: 'computing' } : transition;
@@ -126,7 +128,7 @@ export class StatusBoard {
   advance(): void {
     const { leadership } = this.#sources.seat;
     if (!leadership) {
-      // What the last report took nobody can tell any more, and the next one is due once this member leads again.
+      // The last report's duration can no longer be measured, and the next is due when this node leads again.
       this.#madeIn = undefined;
       this.#dueMs = NEVER;
       this.#index = -1;
@@ -141,7 +143,7 @@ export class StatusBoard {
     const { step } = outbox;
     if (this.#madeIn !== undefined && this.#madeIn !== step) this.#measure();
     if (nowMs < this.#dueMs) return;
-    // Heartbeats and leases do not wait for it: they leave before the next step, which comes at once.
+    // Let heartbeats and leases go out first. The report is built in the next step, which follows at once.
     if (outbox.hasMessages && (this.#gaveWayIn ?? step) === step) {
       this.#gaveWayIn = step;
       return;

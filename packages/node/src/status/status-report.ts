@@ -24,14 +24,14 @@ import { fencingWarnings, isStoppingAll, isVotePresent, tieFencings, voteWarning
 
 const WARNING_DETAILS_LEVEL = 7;
 
-/** Status of the cluster as this member can tell it: as leader everything, else what the log and its own ears tell. */
+/** Builds the cluster status: in full on the leader, on a follower only from the replicated state and heartbeats. */
 export function statusReport(context: StatusView, leadership: LeaderView | undefined): StatusReport {
   const { options, replica } = context;
   const { consensus, state } = replica;
   const { voters, object } = consensus.members.members;
   const standings = leadership?.reading.latest().nodes ?? new Map<string, NodeStanding>();
   const isHere = (name: string) => isVotePresent(context, name);
-  // Without plans nothing would be recovered, whatever was foreseen.
+  // If the policy engine is failing, nothing would be recovered, whatever the forecast says.
   const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
   const unreached = leadership?.hosts.answers.unreached() ?? [];
   const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances) : [];
@@ -126,7 +126,10 @@ function nodeReport(context: StatusView, name: string, standing: NodeStanding | 
   };
 }
 
-/** Without a leader the log may be old: only what is heard here counts, and of oneself only what was admitted. */
+/**
+ * Overrides a node's state while there is no leader and the log may be stale. A peer then counts as online only if it
+ * is reachable, and this node only if its current incarnation was admitted.
+ */
 function stateWithoutLeader(context: StatusView, name: string): 'unknown' | 'pending' | undefined {
   const { replica, membership, options, incarnation } = context;
   if (replica.consensus.leader !== undefined) return undefined;
@@ -136,9 +139,9 @@ function stateWithoutLeader(context: StatusView, name: string): 'unknown' | 'pen
   return isAdmitted && membership.stateOf(name) !== 'alive' ? 'unknown' : undefined;
 }
 
-/** A disk that confirms nothing for so long hangs, in detection times. */
+/** Time without a completed write after which a disk counts as hung, in detection timeouts. */
 const HUNG_DETECTIONS = 5;
-/** Somebody should see it the next morning. */
+/** How long a multiply-active incident stays in the status, so that an operator sees it the next morning. */
 const TWICE_SHOWN_MS = 24 * 3_600_000;
 
 function warnings(context: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
@@ -234,7 +237,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   return found;
 }
 
-/** Advice about what would be better otherwise, though nothing is wrong now. */
+/** Returns recommendations for a cluster that has no current fault. */
 function adviceOf({ replica }: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
   const found: StatusWarning[] = [];
   const { voters, object } = replica.consensus.members.members;

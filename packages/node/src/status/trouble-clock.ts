@@ -6,13 +6,13 @@ import {
 } from '@holdfast/protocol';
 
 /**
- * Since when something is not as it should be. Reports carry it, so that the next leader goes on with the times of the
- * one before.
+ * Tracks since when each node and resource has been degraded. Status reports carry the times, so that a new leader
+ * continues with those of its predecessor.
  */
 export class TroubleClock {
   #since = new Map<string, number>();
 
-  /** @param earlier newest report known here from before this term */
+  /** @param earlier the newest status report that this node has from before this term */
   constructor(earlier: StatusReport | undefined) {
     for (const { id, sinceMs } of earlier?.resources ?? [])
       if (sinceMs !== undefined) this.#since.set(`resource ${id}`, sinceMs);
@@ -20,7 +20,7 @@ export class TroubleClock {
       if (sinceMs !== undefined) this.#since.set(`node ${name}`, sinceMs);
   }
 
-  /** The report with the times of what is in trouble; what is well again is forgotten. Epoch milliseconds. */
+  /** Adds `sinceMs` (epoch milliseconds) to the degraded entries of a report, and forgets those that have recovered. */
   stamp(report: StatusReport, wallMs: number): StatusReport {
     const next = new Map<string, number>();
     const stamped = <Each extends object>(each: Each, key: string, troubled: boolean): Each => {
@@ -39,8 +39,8 @@ export class TroubleClock {
 }
 
 /**
- * True if a resource does not run as it should. One that is about to start, or to be promoted, counts: trouble is not
- * over until it has been.
+ * Returns true if a resource is not running as it should. One that is being started or promoted still counts as
+ * degraded until that has finished.
  */
 function isTroubled(report: ResourceReport): boolean {
   const { role, nodes, failed, blocked, lacksPromoted = false, missing = [], copies = [] } = report;

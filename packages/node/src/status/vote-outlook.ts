@@ -1,27 +1,29 @@
 import { isMajority, type Voter } from '@holdfast/consensus';
 import { leansOnWitness } from '../leader/members/voter-list.ts';
 
-/** Facts by which members can go on without others, or not. */
+/** The facts that determine whether the cluster keeps quorum when a node is lost. */
 export interface VoteOutlook {
   readonly voters: readonly Voter[];
-  /** Members in contact. */
+  /** The reachable nodes. */
   readonly present: ReadonlySet<string>;
-  /** Voters that could create the witness object (rule 19); undefined: none, so that a tie needs a proof (rule 9). */
+  /**
+   * Voters that could create the witness object (rule 19); undefined without one, when a tie needs fencing (rule 9).
+   */
   readonly claimants: ReadonlySet<string> | undefined;
-  /** Those that the list would have if it had two voters. */
+  /** The claimants that there would be if the voter list shrank to two. */
   readonly nextClaimants: ReadonlySet<string> | undefined;
-  /** True if one of these members can have another one powered off. */
+  /** Returns true if a node in `by` can power off the given node. */
   readonly isFenceable: (member: string, by: ReadonlySet<string>) => boolean;
 }
 
-/** True if the others can decide once a member is lost. */
+/** Returns true if the remaining nodes can continue after the loss of a node. */
 export function goesOnWithout(outlook: VoteOutlook, member: string): boolean {
   const { claimants, isFenceable } = outlook;
   if (decidesWithout(outlook, member)) return true;
   return claimants === undefined && isTie(outlook) && isFenceable(member, without(outlook.present, member));
 }
 
-/** The same without a proof that the member is off: by votes, or by the witness object. */
+/** Returns true if the remaining nodes can continue without fencing the lost one: by majority or witness object. */
 export function decidesWithout(outlook: VoteOutlook, member: string): boolean {
   const { voters, claimants = new Set() } = outlook;
   const present = without(outlook.present, member);
@@ -33,7 +35,7 @@ function isTie({ voters, present }: VoteOutlook): boolean {
   return voters.length === 2 && voters.every(({ name }) => present.has(name));
 }
 
-/** Outlook once a member has left by itself: its vote goes with it, if the others can decide without (rule 13). */
+/** Returns the scenario after a clean leave. The node gives up its vote if the rest keep a majority (rule 13). */
 export function afterLeave(outlook: VoteOutlook, member: string): VoteOutlook {
   const present = without(outlook.present, member);
   const rest = outlook.voters.filter(({ name }) => name !== member);
@@ -41,7 +43,7 @@ export function afterLeave(outlook: VoteOutlook, member: string): VoteOutlook {
   return isKept ? { ...outlook, present } : { ...outlook, present, ...shrunk(outlook, rest) };
 }
 
-/** Outlook once a member was fenced: only a list of more than three gets shorter. */
+/** Returns the scenario after a node was fenced. Only a list of more than three voters shrinks. */
 export function afterFencing(outlook: VoteOutlook, member: string): VoteOutlook {
   const present = without(outlook.present, member);
   const rest = outlook.voters.filter(({ name }) => name !== member);
@@ -50,11 +52,11 @@ export function afterFencing(outlook: VoteOutlook, member: string): VoteOutlook 
     : { ...outlook, present };
 }
 
-/** Voters that can be lost now, and could not after a step that leaves the others able to decide. */
+/** Returns the voters that can be lost now but not in the scenario `after`, provided that it still has quorum. */
 export function boundAfter(now: VoteOutlook, after: VoteOutlook): string[] {
   const isAble = isMajority(after.voters, (name) => after.present.has(name));
   const left = now.voters.map(({ name }) => name).filter((name) => after.present.has(name));
-  // Whoever is alone then cannot be lost in any case.
+  // A single remaining node can never be lost anyway.
   if (!isAble || left.length < 2) return [];
   return left.filter((name) => goesOnWithout(now, name) && !goesOnWithout(after, name));
 }

@@ -3,12 +3,12 @@ import { type FenceReport, type StatusWarning, statusWarning } from '@holdfast/p
 import { claimText } from './object-warnings.ts';
 import type { StatusView } from './status-view.ts';
 
-/** No election takes so long where all is well, in detection times. */
+/** Time without a leader after which an election counts as stuck, in detection timeouts. */
 const LEADERLESS_DETECTIONS = 10;
 
 /**
- * The whole cluster is being stopped, and this life of the member with it. One that was started again since then waits
- * for the others.
+ * Returns true if the whole cluster is stopping and this incarnation with it. A node that was restarted since then
+ * waits for the others instead.
  */
 export function isStoppingAll({ replica, options, incarnation }: StatusView): boolean {
   const { stopAll, members } = replica.state;
@@ -32,7 +32,7 @@ export function isVotePresent(
   return heardMs !== undefined && nowMs - heardMs < timing.leaseMs;
 }
 
-/** Warnings about missing votes: what they mean now, and what a person can do about it. */
+/** Returns warnings about missing votes, with their effect and what the operator can do. */
 export function voteWarnings(context: StatusView): StatusWarning[] {
   const { options, replica } = context;
   const { consensus, state } = replica;
@@ -86,7 +86,7 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
       ];
 }
 
-/** A forced recovery leaves one survivor, so it is refused while any other node is heard, voter or not. */
+/** Returns the advice for a forced recovery, which leaves one survivor and is refused while any node is reachable. */
 function recoveryAdvice({ options, replica, membership }: StatusView, flags: string): string {
   const running = [...replica.state.members.keys()].filter(
     (name) => name === options.name || membership.peer(name)?.links.some(({ up }) => up),
@@ -96,7 +96,7 @@ function recoveryAdvice({ options, replica, membership }: StatusView, flags: str
     : `, stop the daemon on all but one of ${running.join(' and ')}, then: holdfast cluster recover --help`;
 }
 
-/** An election that comes to nothing for long has a cause that a person can do something about. */
+/** Returns a warning if elections have failed for so long that an operator should look for the cause. */
 function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[] {
   const { replica, timing, nowMs, wallMs } = context;
   const lastsMs = nowMs - (replica.consensus.leaderlessSinceMs ?? nowMs);
@@ -111,7 +111,7 @@ function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[]
   ];
 }
 
-/** Warnings about fencing: what would not work after a loss, as the cluster is configured. */
+/** Returns warnings about what the fencing configuration could not recover after a node loss. */
 export function fencingWarnings(context: StatusView, isConfigured: boolean): StatusWarning[] {
   const { replica } = context;
   const { consensus, state, facts } = replica;
@@ -133,7 +133,7 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
         ];
   }
   if (voters.length !== 2 || object !== undefined || consensus.leader === undefined) return [];
-  // Until power control has been used on it, one of two voters counts on the longest time that may take (rule 14).
+  // Until a node has been fenced once, a tie of two voters assumes the longest fencing time for it (rule 14).
   const untimed = voters.filter(({ name }) => state.proofs.get(name)?.tookMs === undefined);
   return untimed.map(({ name }) =>
     statusWarning(
@@ -145,7 +145,10 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
   );
 }
 
-/** Without fencing only armed watchdogs prove an end (rule 11), in a tie with a witness object (rule 19). */
+/**
+ * Returns warnings for a cluster without fence devices. Only an armed watchdog can then fence a node (rule 11), and in
+ * a tie only together with a witness object (rule 19).
+ */
 function watchdogWarnings({ replica, handsOff }: StatusView): StatusWarning[] {
   const { consensus, state, facts } = replica;
   const { voters, object } = consensus.members.members;
@@ -153,7 +156,7 @@ function watchdogWarnings({ replica, handsOff }: StatusView): StatusWarning[] {
     ({ status, witness }) => !witness && (status === 'admitted' || status === 'lost'),
   );
   const isTimed = voters.length !== 2 || object !== undefined;
-  // The status shows a maintenance by itself; a watchdog that is disarmed for it is no fault of the configuration.
+  // The status already shows maintenance, and a watchdog that is disarmed for it is not a configuration error.
   const isPaused = (name: string) => facts.value('fencing-watchdog-timeout') > 0 && handsOff.coversNode(name);
   const unarmed = hosts
     .filter(({ name, watchdogMs }) => watchdogMs === null && !isPaused(name))
@@ -176,7 +179,7 @@ function watchdogWarnings({ replica, handsOff }: StatusView): StatusWarning[] {
   ];
 }
 
-/** Failed attempts of this member to fence the other one of two voters, as a leader would report them. */
+/** Returns this node's failed attempts to fence its peer in a tie, in the form that a leader would report. */
 export function tieFencings({ tie, options, replica, fenceSetup }: StatusView): FenceReport[] {
   const target = replica.consensus.members.members.voters.find(({ name }) => name !== options.name);
   if (!tie.problem || !target) return [];
@@ -200,7 +203,7 @@ function sinceText({ tie }: StatusView): string {
   return tie.sinceMs === undefined ? '' : ` since ${new Date(tie.sinceMs).toISOString()}`;
 }
 
-/** A turn may last for a minute, in which nothing seems to happen. */
+/** Announces when the peer will be fenced, because the wait may last a minute in which nothing seems to happen. */
 function turnText({ tie: { fencesAtMs }, options, wallMs }: StatusView, name: string): string {
   if (fencesAtMs === undefined || fencesAtMs <= wallMs) return '';
   const at = new Date(fencesAtMs).toISOString();

@@ -15,7 +15,7 @@ export class OutageTracker {
     if (leaseEndMs > nowMs) this.#leaseEndMs = leaseEndMs;
   }
 
-  /** An outage still counts for a while after it, because a new leader grants leases before it checks the tickets. */
+  /** Returns true during an outage and for a while after, as a new leader grants leases before it checks tickets. */
   isRecent(nowMs: number): boolean {
     return nowMs - this.#outageSeenMs < SITE_OUTAGE_MS;
   }

@@ -19,7 +19,7 @@ export function usesTicket({ tickets = [], node, role, pending }: InstanceState,
   return node !== null && tickets.some((each) => each.id === ticket && (isPromoted || !each.promotedOnly));
 }
 
-/** The tickets of the site, including those that only a constraint names. */
+/** Returns the tickets of the site, including those that only a constraint names. */
 export function ticketReports(state: State, found: InstancesByResource): TicketReport[] {
   const tickets = new Map(state.siteTickets.list.map((each) => [each.id, each]));
   for (const each of state.configuration.configuration.constraints)
@@ -41,7 +41,7 @@ export function ticketReports(state: State, found: InstancesByResource): TicketR
   });
 }
 
-/** Primitives by ticket. A holding in the log counts: the instance may run on a lost node, or be about to start. */
+/** Returns the primitives that use each ticket. Ownership counts, as the instance may be on a lost node or starting. */
 function ticketUsers({ holders }: State, found: InstancesByResource): Map<string, Set<string>> {
   const users = new Map<string, Set<string>>();
   const add = (ticket: string, resource: string) =>
@@ -58,8 +58,8 @@ function ticketUsers({ holders }: State, found: InstancesByResource): Map<string
 }
 
 /**
- * Marks a resource that is stopped, or unpromoted, because the site deliberately lacks its ticket. A resource whose
- * ticket lapsed remains an outage until somebody grants or revokes the ticket.
+ * Marks a resource that is stopped or unpromoted because the site deliberately lacks its ticket. A resource whose
+ * ticket lapsed counts as an outage until an operator grants or revokes the ticket.
  */
 export function withAwaitedTicket(
   report: ResourceReport,
@@ -79,7 +79,7 @@ const CAUSES: Readonly<Record<TicketLapse, string>> = {
   expiry: 'has expired',
 };
 
-/** One warning for each ticket that the cluster revoked by itself. */
+/** Returns one warning for each ticket that the cluster revoked automatically. */
 export function ticketWarnings(tickets: readonly TicketReport[]): StatusWarning[] {
   return tickets.flatMap(({ id, lapsed, usedBy }) =>
     lapsed === undefined

@@ -15,7 +15,7 @@ export interface RevokerParts {
 
 /** The wall clock can be stepped, so an expiry is checked at least this often. Milliseconds. */
 const POLL_MS = 5000;
-/** How long a new leader waits for the report of a node that sends heartbeats, in detection times. */
+/** How long a new leader waits for the report of a node that sends heartbeats, in detection timeouts. */
 const REACHABLE_DETECTIONS = 3;
 
 const REASONS: Readonly<Record<TicketLapse, string>> = {
@@ -50,7 +50,7 @@ export class TicketRevoker {
     this.#electedMs = context.nowMs;
   }
 
-  /** True while the leader must neither admit nodes nor start resources, because a grant may be invalid. */
+  /** Whether the leader must neither admit nodes nor start resources, because a grant may be invalid. */
   get blocksLeader(): boolean {
     return !this.#isSettled || this.#isRevoking;
   }

@@ -1,23 +1,20 @@
 import { AssertionFailure, assert } from '../assert.ts';
 
-/**
- * One thing every implementation of a port must do. Run it inside any test runner; a rejection is a
- * failure.
- */
+/** A contract test that every implementation of a port must pass. It works in any test runner. */
 export interface ComplianceCheck {
-  /** Reads as a sentence: what the implementation does. */
+  /** A sentence that states the required behaviour. */
   readonly name: string;
   readonly run: () => Promise<void>;
 }
 
-/** Compares as JSON, with the keys of objects in any order. @throws AssertionFailure when they differ */
+/** Compares two values as JSON, ignoring key order. @throws AssertionFailure if they differ */
 export function expectSame(actual: unknown, expected: unknown, what: string): void {
   const found = canonical(actual);
   const wanted = canonical(expected);
   assert(found === wanted, `${what}: expected ${wanted}, found ${found}`);
 }
 
-/** @throws AssertionFailure when the promise resolves */
+/** Returns the reason for which a promise rejects. @throws AssertionFailure if it resolves */
 export async function expectRejection(promise: Promise<unknown>, what: string): Promise<unknown> {
   let value: unknown;
   try {

@@ -3,18 +3,18 @@ import type { StoredEntry } from '../log-entry.ts';
 import type { Store, StoreOperation } from '../store.ts';
 import { type ComplianceCheck, expectSame } from './compliance-check.ts';
 
-/** One disk on which a store is opened again and again. */
+/** A test disk on which a store can be opened repeatedly. */
 export interface StoreHarness {
-  /** Opens the store on this disk; the previous one was closed or crashed. */
+  /** Opens the store on this disk, after the previous instance was closed or crashed. */
   open(): Promise<Store>;
-  /** Ends the store as a crash of the host would: only what was acknowledged has to survive. */
+  /** Simulates a host crash, which only acknowledged writes are required to survive. */
   crash(store: Store): Promise<void>;
   dispose(): Promise<void>;
 }
 
 type Step = (harness: StoreHarness) => Promise<void>;
 
-/** The checks every Store must pass; `makeHarness` gives an empty disk for each. */
+/** Returns the checks that every `Store` must pass. `makeHarness` provides an empty disk for each. */
 export function storeComplianceChecks(makeHarness: () => Promise<StoreHarness>): readonly ComplianceCheck[] {
   return Object.entries(STEPS).map(([name, step]) => ({
     name,
@@ -37,7 +37,7 @@ function append(...indexes: readonly number[]): StoreOperation {
   return { op: 'append', entries: indexes.map((index) => entry(index)) };
 }
 
-/** Writes each batch in turn, reopens, and compares. */
+/** Writes the batches in order, reopens the store and checks its content. */
 async function writeAndExpect(
   harness: StoreHarness,
   batches: readonly (readonly StoreOperation[])[],

@@ -2,11 +2,11 @@ import { assert } from '../assert.ts';
 import type { LinkState, Transport, TransportHandlers, TransportPeer } from '../transport.ts';
 import { type ComplianceCheck, expectRejection, expectSame } from './compliance-check.ts';
 
-/** A network on which members are started. */
+/** A test network on which nodes can be started. */
 export interface TransportHarness {
-  /** Starts a member with two links that takes part in the gossip topic `compliance`. */
+  /** Starts a node that has two links and subscribes to the gossip topic `compliance`. */
   start(name: string, handlers: TransportHandlers): Promise<{ transport: Transport; peer: TransportPeer }>;
-  /** Resolves when the condition holds; rejects after a few seconds of the implementation's clock. */
+  /** Resolves when the condition holds; rejects after a few seconds on the implementation's clock. */
   until(condition: () => boolean): Promise<void>;
   dispose(): Promise<void>;
 }
@@ -21,7 +21,7 @@ interface Member {
 
 type Step = (harness: TransportHarness) => Promise<void>;
 
-/** The checks every Transport must pass; `makeHarness` gives an empty network for each. */
+/** Returns the checks that every `Transport` must pass. `makeHarness` provides an empty network for each. */
 export function transportComplianceChecks(
   makeHarness: () => Promise<TransportHarness>,
 ): readonly ComplianceCheck[] {
@@ -59,7 +59,7 @@ async function startMember(harness: TransportHarness, name: string): Promise<Mem
   return { ...started, messages, gossip, changes };
 }
 
-/** `refuse` rejects, `hang` waits for the end of the request, anything else is echoed with who asked. */
+/** Handles a test request: `refuse` rejects, `hang` waits for the abort, and all else is echoed. */
 function answer(from: string, protocol: string, text: string, signal: AbortSignal): Promise<Uint8Array> {
   if (text === 'refuse') return Promise.reject(new Error('refused by the handler'));
   if (text !== 'hang') return Promise.resolve(encode(`${from} ${protocol} ${text}`));
@@ -170,7 +170,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   'gossip reaches every other member with the name of its author': async (harness) => {
     const [a, b, c] = await connect(harness, 'a', 'b', 'c');
     assert(a && b && c, 'three members');
-    // Subscriptions spread on their own time, so the first messages may reach nobody.
+    // Subscriptions propagate asynchronously, so the first messages may not be delivered.
     let number = 0;
     await harness.until(() => {
       number += 1;

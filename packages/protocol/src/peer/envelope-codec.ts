@@ -6,24 +6,24 @@ const { accepts, count, lenient } = codec;
 const anyObject = lenient({});
 
 /**
- * Largest frame in bytes: above the largest explanation of a large cluster, which a member that is not the leader
- * passes on to its client in one frame. Snapshots and large changes travel in small parts, configurations not at all.
+ * Maximum frame size in bytes. It must fit the `explain` response of a large cluster, which a follower receives in one
+ * frame and relays to its client. Snapshots and large changes are sent in parts, and whole configurations never.
  */
 export const MAX_FRAME_BYTES = 48 * 1024 * 1024;
 const ENCODER = new TextEncoder();
 /**
- * Small frames are written into pieces of one array: memory of its own for each heartbeat costs more than all the rest
- * of encoding it. Nothing of an array is written twice, so a frame stays as it is for as long as somebody holds it.
+ * Size of the shared buffer for small frames, since allocating memory for each heartbeat costs more than encoding it.
+ * No region is written twice, so a frame stays valid for as long as it is referenced.
  */
 const POOL_BYTES = 64 * 1024;
 const MAX_POOLED_CHARS = 2 * 1024;
 let pool = new Uint8Array(0);
 let pooled = 0;
 const DECODER = new TextDecoder('utf-8', { fatal: true });
-/** Messages in one envelope. */
+/** Maximum number of messages in one envelope. */
 export const MAX_PARTS = 10_000;
 
-/** One envelope as bytes. @throws HoldfastError FRAME_TOO_LARGE */
+/** Encodes an envelope. @throws HoldfastError FRAME_TOO_LARGE */
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
   const text = JSON.stringify(envelope);
   if (text.length <= MAX_POOLED_CHARS) return encodeSmall(text);
@@ -35,7 +35,7 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
 }
 
 function encodeSmall(text: string): Uint8Array {
-  // At most three bytes for each unit of UTF-16.
+  // UTF-8 needs at most three bytes per UTF-16 code unit.
   if (pooled + 3 * text.length > pool.length) {
     pool = new Uint8Array(POOL_BYTES);
     pooled = 0;
@@ -46,9 +46,9 @@ function encodeSmall(text: string): Uint8Array {
 }
 
 /**
- * Reads and checks a frame. Nothing of a refused frame is used (S13).
+ * Decodes and validates a frame. An invalid frame is rejected as a whole (S13).
  *
- * @param cluster this member's cluster UUID
+ * @param cluster this node's cluster UUID
  * @throws HoldfastError FRAME_TOO_LARGE, FRAME_MALFORMED or WRONG_CLUSTER
  */
 export function decodeEnvelope(bytes: Uint8Array, cluster: string): Envelope {
@@ -58,7 +58,7 @@ export function decodeEnvelope(bytes: Uint8Array, cluster: string): Envelope {
   return checkEnvelope(parse(bytes), cluster);
 }
 
-/** The same checks on a value that is decoded already. @throws HoldfastError FRAME_MALFORMED or WRONG_CLUSTER */
+/** Validates an envelope that is already parsed. @throws HoldfastError FRAME_MALFORMED or WRONG_CLUSTER */
 export function checkEnvelope(value: unknown, cluster: string): Envelope {
   if (!accepts(anyObject, value)) throw malformed('it is no object');
   const { cluster: theirs, incarnation, life, parts } = value as Record<string, unknown>;

@@ -2,99 +2,99 @@ import type { GraphAction, ResourceHistory } from '@holdfast/model';
 import type { ApiRequest, ApiResponse, ReadIndexRequest } from '../control.ts';
 import type { MemberContact } from '../membership-answers.ts';
 
-/** A message of the consensus cores; checked and typed by `consensus`. */
+/** A Raft message. The `consensus` package defines and validates the body. */
 export interface ConsensusPart {
   readonly kind: 'consensus';
   readonly body: unknown;
 }
 
-/** A message of the membership cores (heartbeats, probes); checked and typed by `membership`. */
+/** A failure detector message. The `membership` package defines and validates the body. */
 export interface MembershipPart {
   readonly kind: 'membership';
   readonly body: unknown;
 }
 
-/** Member to leader, along with heartbeats: asks for authority from this moment of the member's own clock. */
+/** A node's request to the leader, sent with heartbeats, for a lease that starts at `sentAtMs`. */
 export interface LeaseAsk {
   readonly kind: 'leaseAsk';
-  /** The asking life of the member. Each has a clock of its own. */
+  /** The requester's incarnation. Each incarnation has its own clock. */
   readonly incarnation: number;
-  /** The asking member's clock; means nothing to anybody else. */
+  /** Send time on the requester's clock. The leader only echoes it. */
   readonly sentAtMs: number;
 }
 
 /**
- * The leader's answer to the newest ask: it had a majority `quorumOffsetMs` after (negative: before) the ask came in.
- * Rule 5: the member counts its lease from its own send time plus this offset, whichever is earlier.
+ * The leader's reply to the latest `LeaseAsk`: it had a majority `quorumOffsetMs` after (if negative, before) the
+ * request arrived. The node's lease starts at its own send time, or earlier if the offset is negative (rule 5).
  */
 export interface LeaseGrant {
   readonly kind: 'lease';
   readonly term: number;
-  /** Echo of the ask: its life, and when it was sent by that life's clock. Void for any other life. */
+  /** Echoed from the request, as is `sentAtMs`. The grant is void for any other incarnation. */
   readonly incarnation: number;
   readonly sentAtMs: number;
   readonly quorumOffsetMs: number;
 }
 
-/** A member introduces its present life to the leader (rule 6). Repeated until the leader has admitted it. */
+/** Announces a node's incarnation to the leader (rule 6). Repeated until the leader admits it. */
 export interface Hello {
   readonly kind: 'hello';
   readonly incarnation: number;
-  /** Random name of that life. */
+  /** A random id of the incarnation. */
   readonly life: string;
-  /** Newest feature level this daemon speaks. */
+  /** The highest feature level that this daemon supports. */
   readonly featureLevel: number;
-  /** Armed watchdog timeout; null without one (rule 11). */
+  /** The timeout of the armed watchdog; null if there is none (rule 11). */
   readonly watchdogMs: number | null;
-  /** Number of that word in this life: what comes late does not undo a newer one. */
+  /** Version of `watchdogMs` within this incarnation, so that a delayed hello cannot undo a newer one. */
   readonly watchdogRound: number;
 }
 
-/** Rule 7: what a command must carry beside the cluster UUID of its envelope. */
+/** The token that every command carries so that nodes can reject stale ones (rule 7). */
 export interface FencingToken {
   readonly term: number;
   /** Number of the transition within the term. */
   readonly transition: number;
-  /** Log index of the newest configuration the leader had. */
+  /** Log index of the latest configuration that the leader had. */
   readonly configIndex: number;
-  /** Incarnation of the member that is to obey. */
+  /** Incarnation of the node that is to execute the command. */
   readonly incarnation: number;
 }
 
-/** One action a member is to carry out. */
+/** Instructs a node to execute one action. */
 export interface Command {
   readonly kind: 'command';
   readonly token: FencingToken;
-  /** Not before this log index is applied: it holds the grant that allows the action. */
+  /** The log index that must be applied first, because it contains the grant that permits the action. */
   readonly afterIndex: number;
   readonly action: GraphAction;
 }
 
-/** Makes older commands void and asks for a report (rule 7). */
+/** Invalidates older commands and requests a report (rule 7). */
 export interface Barrier {
   readonly kind: 'barrier';
   readonly term: number;
   readonly transition: number;
 }
 
-/** The leader wants something small done to a member's own records. */
+/** Instructs a node to change its local operation history or transient attributes. */
 export interface RecordsOrder {
   readonly kind: 'records';
   readonly term: number;
   /**
-   * `cleanup` forgets failures, `reprobe` all history, `attribute` sets a transient attribute, `fail` takes a resource
-   * as failed (from level 4), `name` being who says so.
+   * `cleanup` clears failures, `reprobe` clears all history, `attribute` sets a transient attribute, and `fail` marks a
+   * resource as failed (from feature level 4), with the requester in `name`.
    */
   readonly order: 'cleanup' | 'reprobe' | 'attribute' | 'fail';
   readonly resource: string | null;
   readonly operation: string | null;
   readonly name: string | null;
   readonly value: string | null;
-  /** Its dampening from now on. Milliseconds; absent: as it is, or from an older version. */
+  /** The attribute's new dampening in milliseconds; absent if unchanged or sent by an older version. */
   readonly dampenMs?: number;
 }
 
-/** The member has these commands; they need not be repeated. */
+/** Acknowledges receipt of commands, so that the leader stops resending them. */
 export interface CommandsReceived {
   readonly kind: 'received';
   readonly term: number;
@@ -107,72 +107,72 @@ export interface CommandResult {
   readonly term: number;
   readonly transition: number;
   readonly action: number;
-  /** `refused`: rule 7 or lost authority; nothing was executed. */
+  /** `refused` means that nothing was executed, because the command was stale (rule 7) or authority was lost. */
   readonly outcome: 'done' | 'failed' | 'refused';
   readonly rcCode: number;
   readonly reason: string | null;
 }
 
-/** Facts that a member tells the leader of itself: all at first, then what changed. Repeated until acknowledged. */
+/** A node's state report to the leader: full at first, then incremental. Repeated until acknowledged. */
 export interface MemberReport {
   readonly kind: 'report';
-  /** The leader's term; a report for another term is void. */
+  /** The leader's term. A report for any other term is ignored. */
   readonly term: number;
   readonly incarnation: number;
-  /** First life of this member on the present boot of its machine. Absent or 0: not known. */
+  /** The node's first incarnation since its host booted; absent or 0 if unknown. */
   readonly bootSince?: number;
-  /** The node is in a long quorum outage, or has just left one, so it cannot vouch for tickets. Absent: it is not. */
+  /** Set during and just after a long loss of quorum, when the node cannot confirm that tickets are valid. */
   readonly afterOutage?: boolean;
   readonly sequence: number;
-  /** True: replaces everything the leader knew of this member. */
+  /** Whether this report replaces all of the leader's state for the node. */
   readonly full: boolean;
-  /** Something happened that no command asked for: plans made before are out of date. */
+  /** Whether the report has a change that no command caused, which makes earlier transitions stale. */
   readonly unsolicited: boolean;
-  /** Newest (term, transition) obeyed: older commands can no longer take effect here. */
+  /** The latest term and transition that the node has accepted. It rejects older commands. */
   readonly obeyed: { readonly term: number; readonly transition: number };
-  /** Changed histories. */
+  /** The operation histories that have changed. */
   readonly histories: readonly ResourceHistory[];
   /** Resources whose history was deleted. */
   readonly removed: readonly string[];
-  /** All transient attributes, fail counts included, when they changed; else null. */
+  /** All transient attributes, including fail counts; null if they are unchanged. */
   readonly attributes: Readonly<Record<string, string>> | null;
   /**
-   * Attributes whose changes wait until the name has kept still for so many milliseconds on all members. Absent: none,
-   * or not told by an older version.
+   * Dampening by attribute: the milliseconds for which it must be stable on all nodes before a change takes effect.
+   * Absent if there is none, and in older versions.
    */
   readonly dampening?: Readonly<Record<string, number>>;
   readonly results: readonly CommandResult[];
-  /** Operation keys in flight here right now. */
+  /** Keys of the operations that are in flight on the node. */
   readonly inFlight: readonly string[];
   readonly appliedIndex: number;
-  /** S5: hash of the replicated state at `appliedIndex`. */
+  /** Hash of the replicated state at `appliedIndex` (S5). */
   readonly stateHash: string;
-  /** Fencing done or tried there that the log does not know. Absent: nothing, or not told by an older version. */
+  /** Fencing run on the node but not yet in the log. Absent if there is none, and in older versions. */
   readonly fencings?: readonly FencingNote[];
 }
 
-/** One run of a fence agent on the member that reports it. */
+/** One run of a fence agent on the reporting node. */
 export interface FencingNote {
   readonly target: string;
   readonly targetIncarnation: number;
-  /** Proof that its success gives; null: a part only. */
+  /** The fencing method that success confirms; null if this run is only one of several steps. */
   readonly method: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator' | null;
   readonly device: string;
-  /** False: it is under way, for at most `remainingMs` more. */
+  /** Whether the run has finished. If not, it takes at most `remainingMs` more. */
   readonly done: boolean;
   readonly remainingMs: number;
 }
 
-/** The leader has this report; sequence 0: it has none of this member and wants everything. */
+/** Acknowledges a report. Sequence 0 means that the leader has none from this node and needs a full one. */
 export interface ReportReceived {
   readonly kind: 'reportReceived';
   readonly term: number;
-  /** Life of the member that reported, or is to report. */
+  /** The incarnation of the reporting node. */
   readonly incarnation: number;
   readonly sequence: number;
 }
 
-/** The leader has one fence agent run made by this member. */
+/** Instructs a node to run a fence agent once. */
 export interface FenceCommand {
   readonly kind: 'fence';
   readonly term: number;
@@ -185,17 +185,17 @@ export interface FenceCommand {
   readonly targetCheck: 'list' | 'status' | null;
   readonly parameters: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
-  /** The device's id. This and what follows is absent in messages of older versions. */
+  /** The device's id. Older versions omit this field and those below it. */
   readonly device?: string;
-  /** Life of the target that is meant. */
+  /** The incarnation of the target that is to be fenced. */
   readonly targetIncarnation?: number;
-  /** Proof that the log may record of the target once this run has succeeded; null: a part of a proof only. */
+  /** The fencing method that success confirms; null if this run is only one of several steps. */
   readonly proves?: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator' | null;
-  /** Action that asks the agent for the check, where it is not called like that. */
+  /** The agent's action name for `targetCheck`, if it is not the default. */
   readonly checkAction?: string;
   /**
-   * True: the device is only to answer. It is about no target, and no part of the cluster's history. Repeated with a
-   * `timeoutMs` of 0 it ends the run.
+   * Whether this run only checks that the device responds; it has no target and is not recorded in the history.
+   * Repeating the command with a `timeoutMs` of 0 cancels the run.
    */
   readonly asksOnly?: boolean;
 }
@@ -208,7 +208,7 @@ export interface FenceAnswer {
   readonly problem: string;
 }
 
-/** An API request passed on to the leader, and its answer. */
+/** An API request that a node forwards to the leader. */
 export interface ForwardedRequest {
   readonly kind: 'request';
   readonly id: number;
@@ -219,15 +219,15 @@ export interface ForwardedResponse {
   readonly kind: 'response';
   readonly id: number;
   readonly response: ApiResponse;
-  /** Log index up to which the leader had applied everything when it answered; absent from older ones. */
+  /** The leader's applied index when it responded; absent in older versions. */
   readonly appliedIndex?: number;
 }
 
-/** A member wants to leave; the leader moves its resources away and then lets it go. Repeated until `released`. */
+/** A node's request to leave. The leader first moves its resources away. Repeated until `released`. */
 export interface LeaveWish {
   readonly kind: 'leave';
   readonly incarnation: number;
-  /** False: the whole cluster stops and the voter list stays as it is (rule 13). */
+  /** Whether to give up the node's vote. False when the whole cluster stops (rule 13). */
   readonly demote: boolean;
 }
 
@@ -237,14 +237,14 @@ export interface LeaveReleased {
   readonly incarnation: number;
 }
 
-/** To a member of an older epoch, under that epoch's identity: it was left behind by a forced recovery (rule 10). */
+/** Notifies a node, under its old cluster identity, that a forced recovery has excluded it (rule 10). */
 export interface BarredNotice {
   readonly kind: 'barred';
-  /** The cluster's identity now. */
+  /** The cluster's current identity. */
   readonly cluster: string;
 }
 
-/** Everything members say to each other. */
+/** Any message between nodes. */
 export type PeerMessage =
   | ConsensusPart
   | MembershipPart
@@ -271,7 +271,7 @@ export type PeerMessage =
   | RosterAsk
   | RosterNews;
 
-/** Promises to others that are on a member's disk; see `Pledge` of consensus. */
+/** A node's durable Raft state (term, vote, acknowledged index); see `Pledge` in `consensus`. */
 export interface PledgeFacts {
   readonly term: number;
   readonly votedFor: string | null;
@@ -279,15 +279,16 @@ export interface PledgeFacts {
   readonly entryTerm: number;
 }
 
-/** Along with heartbeats, to everybody: what this life's disk vouches for (rule 16). */
+/** Announces the sender's durable Raft state to all peers, along with heartbeats (rule 16). */
 export interface PledgeNews {
   readonly kind: 'pledge';
   readonly pledge: PledgeFacts;
 }
 
 /**
- * Answer to a life of the receiver that the sender has not met: the newest life it remembers of this name and identity,
- * and what that had promised. Until the receiver says that it continues from there nothing it says is used (rule 16).
+ * The reply to an unknown incarnation: the latest incarnation that the sender remembers for that name and identity,
+ * with its pledge. The new incarnation's messages are ignored until it confirms that its store was not rolled back
+ * (rule 16).
  */
 export interface RememberedLife {
   readonly kind: 'remembered';
@@ -297,41 +298,41 @@ export interface RememberedLife {
   readonly pledge: PledgeFacts | null;
 }
 
-/** The sender's store holds the life that was remembered and what it had promised. */
+/** Confirms that the sender's store still holds the remembered incarnation and its pledge. */
 export interface ContinuedLife {
   readonly kind: 'continues';
-  /** The remembered life. */
+  /** The id of the remembered incarnation. */
   readonly after: string;
 }
 
-/** The sender's store is older than what it has promised: it ends, and its identity must not be counted again. */
+/** Announces that the sender's store was rolled back. It exits, and its identity must not count again. */
 export interface OutdatedStore {
   readonly kind: 'outdated';
   readonly peerId: string;
   readonly problem: string;
 }
 
-/** A member that has heard no leader for long asks another one whether it knows a newer member list. */
+/** Requests a newer member list from a peer. Sent by a node that has long had no contact with a leader. */
 export interface RosterAsk {
   readonly kind: 'rosterAsk';
   /** Index up to which the sender has applied its log. */
   readonly index: number;
 }
 
-/** The member list as of a log index that the receiver has not come to. */
+/** The member list as of a log index that the receiver has not reached. */
 export interface RosterNews {
   readonly kind: 'roster';
   readonly index: number;
   readonly members: readonly MemberContact[];
 }
 
-/** Messages of one step of one member for one peer on one link: one frame. */
+/** The content of one frame: all messages from one step of a node for one peer and link. */
 export interface Envelope {
-  /** Rule 1: messages of another cluster are refused. */
+  /** The cluster identity. Messages from another cluster are rejected (rule 1). */
   readonly cluster: string;
   /** Incarnation of the sender. */
   readonly incarnation: number;
-  /** Random name of that life: a restored store may come to the same number twice (rule 16). */
+  /** A random id of the incarnation, as a restored store can reuse an incarnation number (rule 16). */
   readonly life: string;
   readonly parts: readonly PeerMessage[];
 }

@@ -4,7 +4,7 @@ import type { PeerMessage } from './peer-message.ts';
 const { accepts, byField, count, flag, lenient, nullable, number, oneOf, optional, record, scalar, string } =
   codec;
 
-/** Entries of one list in a frame; far above what any cluster sends. */
+/** Maximum length of a list in a frame; far more than any cluster sends. */
 const MAX_LIST = 100_000;
 
 /** The name of a cluster, node, resource or operation in a frame. */
@@ -13,7 +13,7 @@ const text = string(0, 1024 * 1024);
 const integer = scalar<number>('must be a whole number', Number.isSafeInteger);
 const list = <T>(entry: codec.Codec<T>, limit = MAX_LIST) => codec.list(entry, limit);
 const textRecord = record(text, MAX_LIST);
-/** Operation names, each with its options. */
+/** Validates a map from operation names to their options. */
 const copyOptions = record(textRecord, MAX_LIST);
 
 const action = lenient({
@@ -158,7 +158,7 @@ const message = byField('kind', {
   outdated: lenient({ peerId: name, problem: text }),
 } satisfies Record<PeerMessage['kind'], unknown>);
 
-/** True if a decoded value is a message that a member may send. Unknown kinds are not. */
+/** Returns whether a decoded value is a valid peer message. Unknown kinds are invalid. */
 export function isPeerMessage(value: unknown): value is PeerMessage {
   return accepts(message, value);
 }

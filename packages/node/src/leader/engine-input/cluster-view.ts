@@ -25,7 +25,7 @@ import { withUnsureProbes } from './unsure-probes.ts';
 import { withUnfencing } from './with-unfencing.ts';
 import { withoutUnsupported } from './without-unsupported.ts';
 
-/** Parts of the replicated state that the policy engine gets to see. */
+/** The parts of the replicated state from which the policy engine's input is built. */
 export type ViewedState = Pick<
   ReplicatedState,
   'configuration' | 'members' | 'holders' | 'holdings' | 'stopAll' | 'retired' | 'siteTickets'
@@ -33,25 +33,25 @@ export type ViewedState = Pick<
 
 export interface ClusterViewOptions {
   readonly state: ViewedState;
-  /** The facts of the configuration in `state`. */
+  /** Facts derived from the configuration in `state`. */
   readonly facts: ConfigurationFacts;
   readonly board: MemberBoard;
   readonly leader: string;
   readonly wallMs: number;
-  /** Devices exist and fencing is not switched off. */
+  /** Whether fence devices exist and fencing is enabled. */
   readonly fencing: boolean;
   readonly haveWatchdog: boolean;
-  /** Nothing is recovered without proof: see `withoutLiveMigration`. */
+  /** Whether live migration is allowed, which requires that recovery needs fencing. See `withoutLiveMigration`. */
   readonly liveMigration: boolean;
-  /** True if members have to be let in again by this fence agent. */
+  /** Returns true if nodes must be unfenced with this fence agent. */
   readonly unfences: (agent: string) => boolean;
-  /** Gives the history that a member tells as it is to be taken. @default as it is told */
+  /** Adjusts a history that a node reported before the policy engine sees it. @default unchanged */
   readonly read?: (member: MemberRecord, entry: BoardEntry, history: ResourceHistory) => ResourceHistory;
-  /** Offset of this machine: dates in rules are in its time, as in the reference. */
+  /** UTC offset of this host. As in Pacemaker, dates in rules are in local time. */
   readonly utcOffsetSeconds: number;
 }
 
-/** The policy engine's input: the replicated configuration and what the members reported, in the CIB's terms. */
+/** Builds the policy engine's input, in CIB terms, from the replicated configuration and the nodes' reports. */
 export function clusterView(options: ClusterViewOptions): ClusterInformation {
   const { state, leader, wallMs } = options;
   const view: ClusterInformation = {
@@ -78,9 +78,9 @@ export function clusterView(options: ClusterViewOptions): ClusterInformation {
 }
 
 /**
- * The configuration as the policy engine is to see it: members without a node entry get one, witnesses host nothing
- * (rule 12), what was deleted and still runs is to be stopped, and what an absent member may still hold without a way
- * to prove the contrary is left alone (rule 17).
+ * Returns the configuration for the policy engine. Nodes without an entry get one, witnesses are omitted (rule 12),
+ * deleted resources that still run are added so that they are stopped, and resources that an absent node may still run
+ * are unmanaged if it cannot be fenced (rule 17).
  */
 function effectiveConfiguration(options: ClusterViewOptions): Configuration {
   const { state, facts, board, fencing, liveMigration, unfences } = options;
@@ -121,8 +121,8 @@ function effectiveConfiguration(options: ClusterViewOptions): Configuration {
 }
 
 /**
- * Exclusive instances that absent members may still hold: `lost` ones without proof, and those that `left` in maintenance
- * while their services went on.
+ * Returns the exclusive instances that may still run on absent nodes: `lost` nodes that are not fenced yet, and nodes
+ * that `left` in maintenance with their services running.
  */
 export function heldBy(
   state: Pick<ViewedState, 'holders' | 'members'>,
@@ -132,7 +132,7 @@ export function heldBy(
   for (const [instance, holders] of state.holders) {
     if (holders.some(({ node }) => absent.includes(state.members.get(node)?.status ?? 'new'))) {
       held.add(instance);
-      // The engine manages a clone as one: an instance or role held elsewhere leaves all of it alone.
+      // The policy engine manages a clone as a whole, so one such instance or role makes the whole clone unmanaged.
       held.add(holdingSubject(instance).resource);
     }
   }
@@ -189,8 +189,8 @@ function resourcesOf(
 }
 
 /**
- * Configured nodes that no member answers to. They host nothing: what runs in this cluster was granted to a member
- * (rule 6). So there is nothing to fence, though nothing was ever heard of them.
+ * Returns the configured nodes that have never joined. They need no fencing although their state is unknown, because
+ * only a node that has joined can be granted a resource (rule 6).
  */
 export function neverJoined(state: ViewedState): string[] {
   return state.configuration.configuration.nodes
@@ -244,14 +244,14 @@ function overrideOptions(
 }
 
 /**
- * With `unsafe-recovery` a lost member has to have stopped in time what runs there. What is sent to a member that has
- * lost its lease comes too late for that, so services are stopped and started instead.
+ * Disables live migration. With `unsafe-recovery` a lost node must have stopped its resources by a deadline, which it
+ * cannot meet for an instance that arrives after its lease has expired. Resources are stopped and started instead.
  */
 function withoutLiveMigration(primitive: Primitive): Primitive {
   return override(primitive, 'allow-migrate');
 }
 
-/** The primitive with a meta attribute that is false whatever the configuration says. */
+/** Returns the resource with a meta attribute forced to false, overriding the configuration. */
 function override<T extends Definition>(primitive: T, name: 'is-managed' | 'allow-migrate'): T {
   const id = `${primitive.id}-holdfast-${name}`;
   const block: AttributeBlock = { id, score: 'INFINITY', rules: [], pairs: [{ id, name, value: 'false' }] };

@@ -1,25 +1,25 @@
 import type { NodeContext } from '../../node-context.ts';
 
 /**
- * Exclusive instances that were in care somewhere while another member was there already. By the log that member has no
- * copy. If somebody outside the cluster started one there, it ran beside the one in care: nothing new goes wrong when
- * that one is recovered before the member has told what it has.
+ * Tracks which exclusive instances had an owner while another node was already admitted. According to the log, that
+ * other node has no such instance. If one was started there outside the cluster, it was already running alongside the
+ * managed one, so recovering the managed one before the node has reported its probes makes nothing worse.
  */
 export class CopiesInCare {
   readonly #context: NodeContext;
-  /** Instance -> the last look that found it with a member that was there. */
+  /** Per instance, the last scan in which an admitted node owned it. */
   readonly #lastSeen = new Map<string, number>();
-  /** Life of a member -> the first look that found it there. */
+  /** Per node incarnation, the first scan in which it was admitted. */
   readonly #firstSeen = new Map<string, number>();
   #looks = 0;
 
-  /** Made before anybody is judged lost: a member that ended together with the last leader still counts. */
+  /** Must be constructed before any node is declared lost, so that a node that died with the last leader counts. */
   constructor(context: NodeContext) {
     this.#context = context;
     this.look();
   }
 
-  /** Takes in what the log says now. */
+  /** Records the admitted nodes and owned instances that the log shows now. */
   look(): void {
     const { members, holders } = this.#context.replica.state;
     const look = ++this.#looks;
@@ -35,7 +35,7 @@ export class CopiesInCare {
     for (const [instance, seen] of this.#lastSeen) if (seen < oldest) this.#lastSeen.delete(instance);
   }
 
-  /** True if the instance was in care elsewhere during the present life of this member, which has none by the log. */
+  /** Returns true if the node does not own the instance, but another did during this node's current incarnation. */
   wasBeside(member: string, instance: string): boolean {
     const { members, holders } = this.#context.replica.state;
     if (holders.get(instance)?.some(({ node }) => node === member)) return false;

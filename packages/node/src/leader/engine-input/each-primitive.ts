@@ -1,6 +1,6 @@
 import type { Primitive, Resource } from '@holdfast/model';
 
-/** The resource with every primitive in it changed; bundles are left as they are. */
+/** Returns the resource with `change` applied to every primitive in it. Bundles are returned unchanged. */
 export function eachPrimitive<T extends Resource>(
   resource: T,
   change: (primitive: Primitive) => Primitive,

@@ -5,7 +5,7 @@ import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 
 type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members'>;
 
-/** True if the history of a migration's target shows that the instance was taken over, or started there. */
+/** Returns true if the history on a migration target ends with a successful `migrate_from` or `start`. */
 export function hasArrived({ operations }: ResourceHistory): boolean {
   const steps = operations.filter(({ operation }) =>
     /^(start|stop|migrate_to|migrate_from)$/.test(operation),
@@ -48,11 +48,11 @@ export function isInterrupted(
   return !isPresent || source.incarnation !== from.incarnation || !provesStopped(history);
 }
 
-/** The history of the target of an interrupted migration, with a failure that makes the policy engine stop it there. */
+/** Adds a failed `migrate_from` to the target's history, so that the policy engine stops the instance there. */
 export function withFailedMigration(history: ResourceHistory, source: string): ResourceHistory {
   const newest = newestRecord(history);
   if (newest === undefined || newest.opStatus === OP_STATUS.pending) return history;
-  // A failed stop has its own consequences.
+  // A failed stop already triggers its own recovery.
   if (newest.operation === 'stop' && !hasSucceeded(newest)) return history;
   const transitionKey = `0:0:${OCF.ok}:interrupted`;
   const id = `${history.id}_migrate_from_0`;
@@ -73,7 +73,7 @@ export function withFailedMigration(history: ResourceHistory, source: string): R
   return { ...history, operations: [...history.operations.filter((each) => each.id !== id), failure] };
 }
 
-/** The instances whose live migration is not known to be complete, each with the holder at the target. */
+/** Yields the instances whose live migration is not known to be complete, with the target's ownership record. */
 export function* openMigrations({
   holders,
   holdings,
@@ -83,7 +83,7 @@ export function* openMigrations({
       if (from) yield [instance, { ...holder, from }];
 }
 
-/** The instances that a lost node may still be sending. A stop on the target is final only after the fencing. */
+/** Returns the instances that a lost node may still be migrating. A stop on the target is final only after fencing. */
 export function sentByLostNodes(state: OwnedState): string[] {
   return [...openMigrations(state)]
     .filter(([, { from }]) => state.members.get(from.node)?.status === 'lost')

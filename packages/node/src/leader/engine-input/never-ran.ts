@@ -5,19 +5,19 @@ import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { BoardEntry } from '../members/member-board.ts';
 
-/** Members from this level on say which copies they know of. */
+/** Lowest feature level at which a node reports which instances it knows to exist. */
 const TELLS_COPIES = 2;
 
-/** Exit codes by which an agent says that it cannot work: parameters, action, rights, programs, configuration. */
+/** OCF codes of an unusable agent: bad arguments, unimplemented, no permission, not installed, not configured. */
 const UNUSABLE: ReadonlySet<number> = new Set([2, 3, 4, 5, 6]);
 
 /**
- * True if nothing of a resource was ever brought to a member on the present boot of its machine, nor found there.
+ * Returns true if a resource was neither started nor found on a node since its host last booted.
  *
- * Rule: only what may run can cost a machine. A start counts as running from the moment it is granted in the log, which
- * is before it is sent; what a probe finds the member remembers, and says so with each history, for as long as it is
- * not proven gone. So where the log has no grant and the member knows of no copy, there is none, and a stop that fails
- * says something about the agent and its parameters only.
+ * A node is fenced only for a resource that may be running. A start counts as running once it is granted in the log,
+ * which is before it is sent. An instance found by a probe is remembered by the node and reported with each history
+ * until it is confirmed stopped. So if the log has no grant and the node knows of no instance, none exists, and a
+ * failed stop indicates only a problem with the agent or its parameters.
  */
 export function neverRan(
   { holdings }: Pick<ReplicatedState, 'holdings'>,
@@ -29,7 +29,7 @@ export function neverRan(
   return !holdings.wasGranted(holdingSubject(history.id).resource, name, bootSince);
 }
 
-/** The failure by which a member says that it cannot do anything with a resource; undefined when there is none. */
+/** Returns the failed stop or probe which shows that the agent cannot manage the resource on this node, if any. */
 export function unusable(history: ResourceHistory): OperationRecord | undefined {
   const newest = newestRecord(history);
   if (!newest || newest.opStatus === OP_STATUS.pending) return undefined;
@@ -40,8 +40,8 @@ export function unusable(history: ResourceHistory): OperationRecord | undefined 
 }
 
 /**
- * The history of what never ran, for the policy engine: where the agent cannot do anything with it the resource is
- * stopped and cannot be started, as if the agent were not installed.
+ * Returns the policy engine's history for a resource that never ran. If the agent is unusable, the resource appears
+ * stopped and unable to start, as if the agent were not installed.
  */
 export function asNeverRan(history: ResourceHistory): ResourceHistory {
   const failure = unusable(history);
@@ -59,9 +59,7 @@ export function asNeverRan(history: ResourceHistory): ResourceHistory {
   return { ...history, operations: [probe], neverRan: true };
 }
 
-/**
- * The agent's own reason why a resource that never ran on a member cannot be used there; undefined if there is none.
- */
+/** Returns the agent's reason why a resource that never ran on a node is unusable there, if there is one. */
 export function whyUnusable(
   state: Pick<ReplicatedState, 'holdings'>,
   member: Pick<MemberRecord, 'name' | 'featureLevel'>,

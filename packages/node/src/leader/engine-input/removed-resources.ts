@@ -20,13 +20,14 @@ import { hasRecord } from '../ownership/holding-evidence.ts';
 const MAX_ORDERED = 500;
 
 export interface ActiveRetired extends Retired {
-  /** A node holds it according to the log and reports no history of it, so that node must probe it. */
+  /** Set if the log names an owner that reports no history of the resource, so that this node must probe it. */
   readonly needsProbe?: true;
 }
 
 /**
- * Deleted primitives of which a member that is there reports a copy that is not proven gone, or may have one by the log
- * and says nothing of it: of a start that never reached it, say, before its daemon ended. Nobody else would look there.
+ * Returns the deleted primitives that may still be active. Either an admitted node reports an instance that is not
+ * confirmed stopped, or the log names an owner that reports nothing, e.g. because its daemon exited before the start
+ * arrived. Nothing else would probe that node.
  */
 export function activeRetired(
   { retired, members, holders }: Pick<ReplicatedState, 'retired' | 'members' | 'holders'>,
@@ -54,16 +55,16 @@ export function activeRetired(
   return active;
 }
 
-/** True if the member is there and has no record that could tell of the holding. */
+/** Returns true if the node is admitted and has reported, but has no history for the owned instance. */
 function saysNothing(member: MemberRecord | undefined, board: MemberBoard, holding: string): boolean {
   const entry = member?.status === 'admitted' && board.current(member.name, member.incarnation);
   return entry ? !hasRecord(entry, holding) : false;
 }
 
 /**
- * The configuration with what was deleted and still runs: to be stopped, in its old place among others. What needed it
- * stops first and starts again afterwards by the rules of now, as if an operator had stopped the resource, waited, and
- * then deleted it. What is the same service under another name starts once the old copy has ended.
+ * Adds the deleted resources that still run back into the configuration, as stopped and with their old ordering. Their
+ * dependents stop first and then restart under the current configuration, as if an operator had stopped the resource,
+ * waited, and then deleted it. A renamed resource starts only after the old instance has stopped.
  */
 export function withRemoved(
   configuration: Configuration,
@@ -109,8 +110,8 @@ export function withRemoved(
 }
 
 /**
- * Keeps the policy engine from probing a deleted resource on a node that runs the same service under another name and
- * does not hold the old one. The probe would find the successor, and the stop after it would interrupt that.
+ * Keeps the policy engine from probing a deleted resource on a node that runs the same service under a new name and
+ * does not own the old one. The probe would find the renamed instance, and the resulting stop would interrupt it.
  *
  * @param configuration the result of `withRemoved`
  */
@@ -167,12 +168,12 @@ function retirementsOf(active: ReadonlyMap<string, Retired>): Retirement[] {
   return [...new Set([...active.values()].map(({ retirement }) => retirement))];
 }
 
-/** Copies of a member of a clone that still exists are the engine's matter: they go by the clone's instances. */
+/** Excludes clones: the policy engine handles the removed members of a surviving clone through its instances. */
 function isPlain({ kind }: Resource): boolean {
   return kind === 'primitive' || kind === 'group';
 }
 
-/** A member taken out of a group stops before those it needed, and after those that need it. */
+/** Returns order constraints that keep a removed group member between its remaining neighbours. */
 function neighbours(primitive: Primitive, top: Resource, present: ReadonlySet<string>): Constraint[] {
   if (top.kind !== 'group') return [];
   const ids = top.members.map(({ id }) => id);
@@ -202,7 +203,7 @@ function heirs(
     .flatMap(([id, retired]) => heirsOf(retired).map((heir) => order(id, heir, stopFirst)));
 }
 
-/** Finds the configured resources that are the same service as a deleted one. */
+/** Returns a lookup from a deleted resource to the configured resources that are the same service, renamed. */
 function heirFinder(
   { resources }: Configuration,
   active: ReadonlyMap<string, Retired>,
@@ -211,7 +212,7 @@ function heirFinder(
   for (const { definition } of active.values()) for (const key of serviceKeys(definition)) byKey.set(key, []);
   for (const each of resources.flatMap(definitionsOf))
     for (const key of serviceKeys(each)) byKey.get(key)?.push(each.id);
-  // Hundreds of deleted resources may share one key with hundreds of others.
+  // Cache the result, because hundreds of deleted resources may share one key with hundreds of others.
   const found = new Map<Retirement, Map<string, readonly string[]>>();
   const heirsBy = (retirement: Retirement, key: string): readonly string[] => {
     const known = found.get(retirement) ?? new Map<string, readonly string[]>();
@@ -237,7 +238,7 @@ function withTemplates(
   return added.length > 0 ? [...templates, ...added] : templates;
 }
 
-/** To be stopped whatever it says itself. */
+/** Returns the resource forced to be managed and stopped, overriding its own meta attributes. */
 function stopped<T extends Resource>(resource: T): T {
   switch (resource.kind) {
     case 'primitive':

@@ -15,8 +15,8 @@ type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members' | 're
 type Agent = Pick<ResourceHistory, 'class' | 'provider' | 'type'>;
 
 /**
- * The instances that keep running on a node whose daemon was stopped in maintenance, as histories for the policy
- * engine. They are derived from the holdings, so every leader sees the same.
+ * Returns policy engine histories for the instances that keep running on a node whose daemon was stopped in
+ * maintenance. They are derived from the ownership records, so every leader sees the same histories.
  */
 export function unattendedHistories(
   state: OwnedState,
@@ -51,7 +51,7 @@ export function unattendedHistories(
   });
 }
 
-/** An instance whose live migration was never completed is not healthy. */
+/** Builds the history of an unattended instance. It counts as failed if its live migration never completed. */
 function foundOn(
   { holders }: OwnedState,
   { id, node, promoted }: { id: string; node: string; promoted: boolean },
@@ -92,7 +92,7 @@ export function blockedByFormerNames(
   if (away.length === 0) return blocked;
   const reason = (node: string, instance: string) =>
     `it may still be active on ${node} as ${instance.replace(promotedHolding(''), '')}`;
-  // Hundreds of deleted resources may share one key. One holding stands for each change, preferably a promoted role.
+  // Hundreds of deleted resources may share one key, so keep one record per change, preferably a promoted role.
   const byKey = new Map<string, Map<Retirement, Holding>>();
   for (const [{ definition, retirement }, held] of state.retired.held(state.holdings))
     for (const holding of held.filter(({ node }) => away.some(({ name }) => name === node)))
@@ -115,7 +115,7 @@ export function blockedByFormerNames(
       const { resource, promotedRole } = holdingSubject(instance);
       const placed = facts.primitives.get(resource);
       if (placed === undefined || promotedRole || facts.runsEverywhere(resource)) continue;
-      // The policy engine takes an instance of another form for a removed resource, and would start the present one.
+      // The policy engine treats an instance of the previous form as a removed resource, and would start the new form.
       if (placed.unique ? instance === resource : placed.exclusive && instance !== resource)
         blocked.set(resource, reason(name, instance));
     }

@@ -9,25 +9,25 @@ import { neverRan, unusable } from './never-ran.ts';
 
 interface Question {
   pauseMs: number;
-  /** Time at which it is asked again; undefined while it is being asked. */
+  /** When the probe is next retried; undefined while a retry is in flight. */
   dueAtMs: number | undefined;
 }
 
-/** Pause before a probe without a clear answer is made again, which doubles. Milliseconds. */
+/** Initial delay before a failed probe is retried, in milliseconds. Doubles with each retry. */
 const PAUSE_MS = 60_000;
 const LONGEST_PAUSE_MS = 15 * 60_000;
 
 /**
- * Probes that ended with an error or not in time, of resources that were in care elsewhere. To the reference such a
- * resource is active twice, and it ends both copies: an agent that hangs on a machine that is just back would stop
- * what runs well on another one. By the log there is no second copy. So the resource counts as stopped there,
- * and the member is asked again until it has a clear answer.
+ * Handles probes that failed or timed out for a resource that another node owns. Pacemaker considers such a resource
+ * multiply active and stops both instances, so a hanging agent on a node that has just rejoined would stop a healthy
+ * service elsewhere. The log shows no second instance, so the resource counts as stopped on that node, and the probe is
+ * retried until it gives a definite result.
  */
 export class UnclearProbes {
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
   readonly #care: CopiesInCare;
-  /** By life of a member and resource. */
+  /** Pending retries, keyed by node, incarnation and resource. */
   readonly #questions = new Map<string, Question>();
 
   constructor(context: NodeContext, board: MemberBoard, care: CopiesInCare) {
@@ -36,11 +36,11 @@ export class UnclearProbes {
     this.#care = care;
   }
 
-  /** The history as it is to be taken. */
+  /** Returns the history for the policy engine, with an inconclusive probe replaced by "not running". */
   readonly read = (member: MemberRecord, entry: BoardEntry, history: ResourceHistory): ResourceHistory =>
     this.#isUnclear(member, entry, history) ? asStopped(history) : history;
 
-  /** True if the action is such a probe that is made again. */
+  /** Returns true if the action is the retry of a failed probe. */
   isAsked(action: GraphAction): boolean {
     const { resource } = action;
     const member = placeOf(action);
@@ -52,7 +52,7 @@ export class UnclearProbes {
     );
   }
 
-  /** Notes what is unclear now. */
+  /** Schedules a retry for each currently inconclusive probe, and drops the resolved ones. */
   look(): void {
     const { nowMs, replica } = this.#context;
     const unclear = new Set<string>();
@@ -73,7 +73,7 @@ export class UnclearProbes {
     }
   }
 
-  /** Has members asked again whose time has come. */
+  /** Orders the reprobes that are due. */
   advance(): void {
     const { nowMs, replica, outbox } = this.#context;
     if (this.nextDeadlineMs() > nowMs) return;
@@ -118,7 +118,7 @@ function nameOf(member: string, incarnation: number, resource: string): string {
   return `${member} ${incarnation} ${resource}`;
 }
 
-/** The history as if the probe had found nothing. */
+/** Returns the history as if the probe had found the resource not running. */
 function asStopped({ triedWith: _, ...history }: ResourceHistory): ResourceHistory {
   const newest = newestRecord(history);
   if (newest === undefined) return history;

@@ -6,9 +6,9 @@ import type { MemberBoard } from '../members/member-board.ts';
 import type { CopiesInCare } from './copies-in-care.ts';
 
 /**
- * Members that have come back empty and are still being probed, while others could do their work. A probe may take long
- * or hang, and until all have answered nothing starts there (rule 6): what is recovered or moved has to go elsewhere
- * meanwhile, or stay where it is.
+ * Returns the nodes that have rejoined without resources and are still being probed, provided that other nodes are
+ * ready. A probe may be slow or hang, and nothing starts on a node until all its probes have finished (rule 6).
+ * Meanwhile, resources being recovered or moved must go elsewhere or stay where they are.
  */
 export function notYetPlaces({ replica }: NodeContext, board: MemberBoard): readonly string[] {
   const all = [...replica.state.members.values()].filter(
@@ -26,7 +26,7 @@ export function notYetPlaces({ replica }: NodeContext, board: MemberBoard): read
     .map(({ name }) => name);
 }
 
-/** The engine's input with nothing placed on these members. They are probed all the same. */
+/** Returns the policy engine input with all resources banned from these nodes. The nodes are still probed. */
 export function withoutPlaces(input: ClusterInformation, members: readonly string[]): ClusterInformation {
   if (members.length === 0) return input;
   const { configuration } = input;
@@ -48,8 +48,8 @@ export function withoutPlaces(input: ClusterInformation, members: readonly strin
 }
 
 /**
- * True if nothing elsewhere has to wait for a probe of a member that has just come back: it looks for a copy that would
- * have run beside another one, or for one of many.
+ * Returns true if actions on other nodes need not wait for this probe of a rejoined node. That is so if any instance
+ * that it finds was already running alongside the managed one, or is one of many.
  */
 export function isAside(
   { replica }: NodeContext,
@@ -68,7 +68,7 @@ export function isAside(
   return hasBooted || replica.facts.runsEverywhere(holdingSubject(resource.id).resource);
 }
 
-/** The plan without the waits of actions elsewhere for these probes. */
+/** Returns the graph without the edges that make actions on other nodes wait for the selected probes. */
 export function withoutWaits(graph: ActionGraph, isFree: (action: GraphAction) => boolean): ActionGraph {
   const places = new Map<number, string>();
   for (const { action } of graph.synapses) if (isFree(action)) places.set(action.id, placeOf(action));

@@ -7,10 +7,11 @@ import type { BoardEntry } from '../members/member-board.ts';
 const REASON = 'not installed any more, and it may still run here';
 
 /**
- * An agent that is missing, or misses what it needs, cannot tell whether the service runs. Where nothing was ever
- * granted it does not, nor where the machine has booted since; the engine takes that for stopped. By the log a life on
- * this boot may have started it here, and what it needs may have been removed since: then the probe has failed, so that
- * the resource is to be stopped here, and the member is fenced when that fails, too.
+ * Turns "not installed" probe results into failures where the resource may still be running. An agent that is missing,
+ * or lacks a dependency, cannot determine whether the service runs. If it was never granted to the node, or the host
+ * has booted since, it does not, and the policy engine rightly treats it as stopped. But if the log shows a grant
+ * during this boot, the software may have been removed after the start. The probe then counts as failed, so the
+ * resource is stopped on the node, and the node is fenced if that fails too.
  */
 export function withUnsureProbes(
   state: Pick<ReplicatedState, 'holders'>,

@@ -2,8 +2,8 @@ import { type AttributeBlock, type Configuration, type Primitive, primitivesOf }
 import { eachPrimitive } from './each-primitive.ts';
 
 /**
- * Says of devices that they provide unfencing where their agent says so (`automatic` in its metadata) and the
- * configuration does not: without it members that such a device cuts off would never be let in.
+ * Adds `provides=unfencing` to the fence devices whose agent metadata declares `automatic`, unless `provides` is
+ * configured. Without it, a node that such a device has cut off would never be unfenced.
  */
 export function withUnfencing(
   configuration: Configuration,

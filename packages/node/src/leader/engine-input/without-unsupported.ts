@@ -31,7 +31,7 @@ export function withoutUnsupported(view: ClusterInformation, stored: Configurati
   return { ...view, configuration: supportedPart(view.configuration, members), status: { ...status, nodes } };
 }
 
-/** The primitives that never run because they are unsupported, with the reason for each. */
+/** Returns the primitives that never run because they are unsupported, with the reason for each. */
 export function inertPrimitives(configuration: Configuration): Map<string, string> {
   const inert = new Map<string, string>();
   for (const { kind, id, problem } of findUnsupported(configuration)) {
@@ -61,7 +61,7 @@ function supportedPart(configuration: Configuration, members: ReadonlySet<string
   };
   return {
     ...configuration,
-    // A machine that has joined under the name of a remote node keeps the attributes of that node.
+    // A node that has joined under the name of a remote node keeps that remote node's attributes.
     nodes: configuration.nodes.flatMap((node) => {
       if (node.type !== 'remote') return node;
       return members.has(node.name) ? { ...node, type: 'member' } : [];

@@ -1,37 +1,37 @@
 import type { UnreachedDevice } from '@holdfast/protocol';
 
-/** The last answer of one device to a member that tried it. */
+/** The latest health check result of one fence device from one node. */
 interface Answer extends UnreachedDevice {
-  /** Life of the member and form of the device that it is about. */
+  /** Fingerprint of the node incarnation and device configuration that the result applies to. */
   readonly about: string;
-  /** Undefined: it failed once, which may have been chance. */
+  /** Whether the node reaches the device. Undefined if the only result is a single, possibly transient, failure. */
   readonly reaches: boolean | undefined;
   readonly againAtMs: number;
-  /** Time of the last answer that was well. Milliseconds. */
+  /** Duration of the last successful check, in milliseconds. */
   readonly tookMs: number;
 }
 
-/** Wait before a device that answered is tried again. Milliseconds. */
+/** Interval between checks of a healthy device, in milliseconds. */
 const WELL_MS = 3_600_000;
-/** The same for one that did not: somebody may be at work on it. Milliseconds. */
+/** Interval between checks of a failed device, in milliseconds. Shorter, because it may be under repair. */
 const FAILED_MS = 600_000;
-/** Wait after a first failure: many devices speak with one at a time. Milliseconds. */
+/** Delay before the retry of a first failure, in milliseconds. Many devices allow only one session at a time. */
 const UNSURE_MS = 3000;
 
-/** A device that has not answered for so long counts as one that does not, until it does. Milliseconds. */
+/** Time without a response after which a device counts as unreachable until it responds, in milliseconds. */
 const SILENT_MS = 15_000;
 
-/** Answers of fence devices to members that tried them. A failure counts when it is the second in a row. */
+/** Results of fence device health checks, per device and node. A failure counts once it is the second in a row. */
 export class DeviceAnswers {
-  /** Raised when a member is known to reach a device, or not to, that was not before. */
+  /** Incremented whenever the reachability of a device from a node changes. */
   version = 0;
-  /** Raised when all that failed is to be tried again: a trial from before may hang where that was put right. */
+  /** Incremented when all failed checks are to be retried. An earlier check may still hang despite a repair. */
   round = 0;
   readonly #answers = new Map<string, Answer>();
-  /** Pairs that were asked about since the last `forgetOthers`. */
+  /** The device and node pairs passed to `isDue` since the last `forgetOthers`. */
   #asked = new Set<string>();
 
-  /** @param earlier what the leader before knew: it holds until there is a newer answer */
+  /** @param earlier the failures known to the previous leader, which stand until there is a newer result */
   constructor(earlier: readonly UnreachedDevice[] = []) {
     for (const { member, device, problem } of earlier)
       this.#answers.set(keyOf(device, member), {
@@ -56,7 +56,7 @@ export class DeviceAnswers {
     return known?.about !== about || known.againAtMs <= nowMs;
   }
 
-  /** @param answer its `problem` is empty: the device answered; @param tookMs after so long */
+  /** Records a check that took `tookMs`. An empty `problem` means success. */
   take(
     answer: UnreachedDevice,
     about: string,
@@ -71,12 +71,12 @@ export class DeviceAnswers {
     this.#keep({ ...answer, about, reaches, againAtMs, tookMs: isWell ? tookMs : (known?.tookMs ?? 0) });
   }
 
-  /** How long a device may take to answer before people are told. One that is slow each time is no trouble. */
+  /** Returns how long a check may run before it is reported. A device that is always slow is not degraded. */
   patienceMs(device: string, member: string): number {
     return Math.max(SILENT_MS, 2 * (this.#answers.get(keyOf(device, member))?.tookMs ?? 0));
   }
 
-  /** Notes that a device has been asked for long and says nothing. What it says in the end counts. */
+  /** Marks a device as unreachable because its check is overdue. A result that arrives later replaces this. */
   isSilent(device: string, member: string, about: string): void {
     const tookMs = this.#answers.get(keyOf(device, member))?.tookMs ?? 0;
     const problem = 'it does not answer';
@@ -89,14 +89,14 @@ export class DeviceAnswers {
     this.#answers.set(key, answer);
   }
 
-  /** Has devices that did not answer tried again at once: somebody may have put that right. */
+  /** Makes all failed checks due immediately, because the fault may have been repaired. */
   tryAgain(): void {
     this.round++;
     for (const [key, answer] of this.#answers)
       if (answer.problem !== '') this.#answers.set(key, { ...answer, againAtMs: 0 });
   }
 
-  /** Forgets devices and members that are gone, and who watches a device by now. */
+  /** Drops the results for devices and nodes that are gone, and for nodes that now monitor the device. */
   forgetOthers(): void {
     for (const key of this.#answers.keys()) if (!this.#asked.has(key)) this.#answers.delete(key);
     this.#asked = new Set();

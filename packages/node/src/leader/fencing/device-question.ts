@@ -1,29 +1,29 @@
 import type { FenceDevice } from '@holdfast/fencing';
 import type { NodeContext } from '../../node-context.ts';
 
-/** From this feature level on members know a question from fencing; older ones tell people that they were fenced. */
+/** Lowest feature level that supports device checks. Older nodes would report a check as their own fencing. */
 const KNOWS_QUESTIONS = 4;
-/** Added to the device's time before an answer counts as lost. Milliseconds. */
+/** Margin added to the device's timeout before a response counts as lost, in milliseconds. */
 export const ANSWER_GRACE_MS = 2000;
 
-/** A question to a fence device that one member asks; it hurts nobody. */
+/** A health check of a fence device, run by one node. It fences nothing. */
 export interface DeviceQuestion {
   readonly attempt: number;
   readonly member: string;
   readonly device: FenceDevice;
 }
 
-/** True if every member knows a question from fencing. */
+/** Returns true if every node can distinguish a device check from fencing. */
 export function mayAskDevices({ replica }: NodeContext): boolean {
   return replica.state.featureLevel >= KNOWS_QUESTIONS;
 }
 
-/** Has a member ask a device whether it answers. */
+/** Orders a node to check whether a fence device responds. */
 export function askDevice(context: NodeContext, question: DeviceQuestion): void {
   tell(context, question, question.device.monitor.timeoutMs);
 }
 
-/** Ends a question: many devices speak with one at a time, and fencing may need it. */
+/** Cancels a check, because many devices allow only one session at a time and fencing may need it. */
 export function endQuestion(context: NodeContext, question: DeviceQuestion): void {
   tell(context, question, 0);
 }

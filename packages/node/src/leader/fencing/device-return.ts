@@ -3,22 +3,21 @@ import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import { ANSWER_GRACE_MS, askDevice, type DeviceQuestion, endQuestion } from './device-question.ts';
 
-/** Numbers of these questions: above those that fencing comes to in one term, and below those of trials. */
+/** First attempt id of these checks: above any that fencing reaches in a term, below those of periodic checks. */
 const FIRST_ATTEMPT = 2 ** 39;
 
-/** Wait for an order about one target. */
+/** The checks that delay a fencing retry for one target. */
 interface Wait {
   questions: readonly DeviceQuestion[];
-  /** Time of the order: without an answer until then they are away, and an order does as little harm as a question. */
+  /** When to retry. A device that has not responded by then is down, so fencing is as harmless as a check. */
   orderAtMs: number;
-  /** Time that the target has to be heard once one of them answers. Milliseconds. */
+  /** Time that the target gets to reconnect once a device responds, in milliseconds. */
   readonly patienceMs: number;
 }
 
 /**
- * Devices that could not put a machine out of action are asked whether they answer before they are told to do so again.
- * Where they do, the way to them has often just come back, with a switch that had cut off the machine as well: it gets
- * time to be heard.
+ * Checks whether fence devices respond before failed fencing is retried. If they do, the network has often just come
+ * back, for example a switch that had also cut off the target, so the target gets time to reconnect.
  */
 export class DeviceReturn {
   readonly #context: NodeContext;
@@ -29,7 +28,7 @@ export class DeviceReturn {
     this.#context = context;
   }
 
-  /** @param devices with the member that is to ask each; @param patienceMs from an answer to the order */
+  /** Starts checking each device from its given node. `patienceMs` is the delay from a response to the retry. */
   ask(
     target: string,
     devices: readonly { readonly device: FenceDevice; readonly member: string }[],
@@ -41,18 +40,18 @@ export class DeviceReturn {
     for (const question of questions) askDevice(this.#context, question);
   }
 
-  /** True once the order may be given. */
+  /** Returns true once fencing may be retried. */
   isOver(target: string): boolean {
     return this.#context.nowMs >= (this.#waits.get(target)?.orderAtMs ?? 0);
   }
 
-  /** Nothing is waited for any more: many devices speak with one at a time. */
+  /** Cancels the remaining checks for a target, because many devices allow only one session at a time. */
   end(target: string): void {
     for (const question of this.#waits.get(target)?.questions ?? []) endQuestion(this.#context, question);
     this.#waits.delete(target);
   }
 
-  /** Returns whether the answer is to one of these questions. */
+  /** Handles a check result. Returns false if the attempt id belongs to a fencing attempt instead. */
   answered(attempt: number, ok: boolean): boolean {
     const { nowMs } = this.#context;
     for (const wait of this.#waits.values()) {

@@ -14,16 +14,16 @@ import {
 import type { FenceCoordinator } from './fence-coordinator.ts';
 import type { FenceHosts } from './fence-hosts.ts';
 
-/** Between two trials, and between two looks for one that is due. Milliseconds. */
+/** Minimum interval between starting two checks, and between scans for a due one. Milliseconds. */
 const PACE_MS = 1000;
-/** After a trial that gave way to fencing: a member that comes and goes must not have devices asked without end. */
+/** Pause after checks were cancelled for fencing, so that a flapping node cannot cause endless checks. Milliseconds. */
 const CALM_MS = 10_000;
-/** Trials at the same time, all but one of devices that hang. */
+/** Maximum number of concurrent checks. All but one of them are checks that hang. */
 const MOST_TRIALS = 8;
-/** Numbers of trials begin far above those that fencing comes to in one term. */
+/** First attempt id of these checks, far above any that fencing reaches in one term. */
 const FIRST_ATTEMPT = 2 ** 40;
 
-/** Parts of the leader that trials need. */
+/** The leader components that the device health checks use. */
 export interface TrialSources {
   readonly fencing: FenceCoordinator;
   readonly hosts: FenceHosts;
@@ -35,22 +35,22 @@ interface Trial extends DeviceQuestion {
   readonly beganAtMs: number;
   readonly deadlineMs: number;
   readonly round: number;
-  /** When people are told that the device does not answer; undefined: they were. */
+  /** When the device will be reported as unresponsive; undefined once it has been. */
   tellAtMs: number | undefined;
 }
 
 /**
- * Has members try the fence devices that they may have to use and do not watch: one at a time, but for those that hang,
- * and only while nothing else is to be done. Fencing neither waits for a trial nor goes by it.
+ * Periodically has nodes check the fence devices that they may need but do not monitor. Checks run one at a time, apart
+ * from those that hang, and only while the leader is idle. Fencing neither waits for a check nor depends on its result.
  */
 export class DeviceTrials implements TimedPart {
   readonly #context: NodeContext;
   readonly #sources: TrialSources;
-  /** By device. */
+  /** Checks in flight, by device id. */
   readonly #running = new Map<string, Trial>();
   #attempt = FIRST_ATTEMPT;
   #lookAtMs = 0;
-  /** Members whose fence devices are still to be looked at in this round. */
+  /** Nodes whose fence devices remain to be considered in this round. */
   #targets: string[] = [];
 
   constructor(context: NodeContext, sources: TrialSources) {
@@ -58,7 +58,7 @@ export class DeviceTrials implements TimedPart {
     this.#sources = sources;
   }
 
-  /** True if an answer is about a trial, not about fencing. */
+  /** Returns true if the attempt id belongs to a health check rather than to fencing. */
   static has(attempt: number): boolean {
     return attempt >= FIRST_ATTEMPT;
   }
@@ -75,7 +75,7 @@ export class DeviceTrials implements TimedPart {
     const isQuiet = this.#sources.planner.isAtRest && !this.#isFencingNear();
     if (!mayAskDevices(this.#context) || !isQuiet) return;
     if (this.#targets.length === 0) this.#targets = [...replica.state.members.keys()];
-    // One per look: in a large cluster each has many devices and hosts.
+    // Handle one target per scan, because in a large cluster each has many devices and candidate nodes.
     const [target = ''] = this.#targets;
     if (this.#tryAgainst(target)) return;
     this.#targets.shift();
@@ -102,8 +102,8 @@ export class DeviceTrials implements TimedPart {
   }
 
   /**
-   * Several devices may be one power switch, which speaks with one at a time; so the next one is tried once this one
-   * has answered, or said nothing for so long that it counts as hanging.
+   * Returns true if another check may start. Several devices may be one power switch that allows a single session, so
+   * the previous check must have finished or be considered hung.
    */
   #mayBegin(): boolean {
     const trials = [...this.#running.values()];
@@ -122,7 +122,7 @@ export class DeviceTrials implements TimedPart {
     }
   }
 
-  /** Somebody is being fenced, or may be about to be. */
+  /** Returns true if a node is being fenced or may be about to be. */
   #isFencingNear(): boolean {
     const { replica, membership } = this.#context;
     if (this.#sources.fencing.pendingReports().length > 0) return true;
@@ -132,13 +132,13 @@ export class DeviceTrials implements TimedPart {
     });
   }
 
-  /** Many devices speak with one at a time: a trial that is not over yet would keep fencing from it. */
+  /** Cancels a check, which could otherwise block fencing on a device that allows only one session. */
   #end(trial: Trial): void {
     this.#running.delete(trial.device.id);
     endQuestion(this.#context, trial);
   }
 
-  /** Begins the first trial that is due of a device that is used against this member. */
+  /** Starts the first due check of a device that fences this target. Returns whether it started one. */
   #tryAgainst(target: string): boolean {
     const { fencing, hosts } = this.#sources;
     const { state } = this.#context.replica;

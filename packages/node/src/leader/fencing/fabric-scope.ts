@@ -3,9 +3,9 @@ import { metaValues } from '@holdfast/model';
 import { configuresUnfencing } from '@holdfast/policy-engine';
 
 /**
- * Rule 18: which resources a cut through storage or network ends, by id. Those that need it to be open
- * (`requires=unfencing`), which is the default where the configuration says that devices provide unfencing. An address,
- * or whatever else works without that storage, says `requires=fencing`, and goes on until it is proven off.
+ * Returns a predicate for the resource ids that fabric fencing stops (rule 18): those with `requires=unfencing`, which
+ * is the default if a configured device provides unfencing. A virtual IP, or anything else that works without the
+ * fabric, has `requires=fencing` and counts as running until its node is confirmed off.
  */
 export function behindFabric(configuration: Configuration): (resource: string) => boolean {
   const byDefault = configuresUnfencing(configuration);

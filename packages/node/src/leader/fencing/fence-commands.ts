@@ -9,10 +9,10 @@ interface Sent {
   againAtMs: number;
 }
 
-/** From this feature level on members know a repeated command and do not run its agent twice. */
+/** Lowest feature level at which nodes recognize a retransmitted command and do not run its agent twice. */
 const KNOWS_REPEATS = 2;
 
-/** Commands to run fence agents that have no answer yet: repeated until then, given up when their member is lost. */
+/** Fence commands in flight. Each is retransmitted until it has a result or the executing node is lost. */
 export class FenceCommands {
   readonly #context: NodeContext;
   readonly #sent = new Map<number, Sent>();
@@ -34,7 +34,7 @@ export class FenceCommands {
     this.#sent.delete(attempt);
   }
 
-  /** Attempts whose answer cannot come any more, with the reason. Repeats the others that are due. */
+  /** Retransmits the commands that are due. Returns the attempts whose executing node is lost, with the reason. */
   advance(): { readonly attempt: number; readonly problem: string }[] {
     const lost: { attempt: number; problem: string }[] = [];
     const { outbox, replica, nowMs, timing } = this.#context;

@@ -19,10 +19,10 @@ import type { FenceHosts } from './fence-hosts.ts';
 import { FencingElsewhere } from './fencing-elsewhere.ts';
 import { ReturningMembers } from './returning-members.ts';
 
-/** Called once a request has ended: with committed proof, or without. */
+/** Called when a fencing request finishes. `proven` is true if it succeeded and any confirmation is committed. */
 export type FenceDone = (proven: boolean, reason: string) => void;
 
-/** Work on one target, with those who wait for its end. */
+/** Fencing in progress for one target, with the callbacks that wait for it. */
 interface Work {
   readonly order: FenceOrder;
   readonly done: FenceDone[];
@@ -32,10 +32,10 @@ interface Work {
 type Proof = Extract<ReplicatedCommand, { kind: 'proof' }>;
 
 const KEPT_HISTORY = 50;
-/** From this feature level on a proof may leave a part of what its target holds. */
+/** Lowest feature level at which a fencing confirmation may leave some of the target's ownership records intact. */
 const KNOWS_KEEPS = 2;
 
-/** The leader's fencing: takes orders, has agents run by members, commits proof (rule 8). */
+/** Fencing on the leader: accepts orders, has nodes run the fence agents, and commits the confirmation (rule 8). */
 export class FenceCoordinator {
   readonly desk: FenceDesk;
   readonly hosts: Pick<FenceHosts, 'of' | 'bans'>;
@@ -45,12 +45,12 @@ export class FenceCoordinator {
   readonly #returning: ReturningMembers;
   readonly #devicesBack: DeviceReturn;
   readonly #work = new Map<string, Work>();
-  /** The newest first. */
+  /** Recent fencing results, newest first. */
   readonly history: FenceReport[];
-  /** Lives that were heard of machines when their power went, and when that was. */
+  /** Per power-fenced node, the newest incarnation seen when it was fenced, and the time. */
   readonly #reset = new Map<string, { readonly life: number; readonly atMs: number }>();
 
-  /** @param earlier what the leader before had fenced */
+  /** @param earlier the fencing history of the previous leader */
   constructor(
     context: NodeContext,
     hosts: Pick<FenceHosts, 'of' | 'bans'>,
@@ -69,47 +69,47 @@ export class FenceCoordinator {
     });
   }
 
-  /** Devices exist and fencing is not switched off. */
+  /** Whether fence devices exist and fencing is enabled. */
   get enabled(): boolean {
     this.#configure();
     return this.#context.fenceSetup.enabled;
   }
 
-  /** Devices that would be used against a member, level by level; none where fencing is switched off. */
+  /** Returns the devices that would fence a node, by fencing level. Empty if fencing is disabled. */
   levelsAgainst(target: string): readonly DeviceLevel[] {
     if (!this.enabled) return [];
     return this.#context.fenceSetup.levelsOf(this.desk, target, 'reboot');
   }
 
-  /** The same, if this were the configuration. */
+  /** Returns true if fencing would be enabled under the given configuration. */
   enabledBy(configuration: Configuration): boolean {
     const isOn = new ConfigurationFacts(configuration).value('fencing-enabled');
     return isOn && fenceDevices(configuration).length > 0;
   }
 
   /**
-   * True if something is being done about this member that a newer life of it has to wait for. Fencing that it carries
-   * out on itself ends with it, and does not count.
+   * Returns true if the node is being fenced, so that its new incarnation must wait to be admitted. Self-fencing does
+   * not count, because it stops together with the node.
    */
   isFencing(target: string): boolean {
     if (this.desk.endsItself(target)) return false;
     return this.#work.has(target) || this.#elsewhere.busyUntilMs(target) > this.#context.nowMs;
   }
 
-  /** True if this life began before its machine was reset, so recently that its silence cannot be noticed yet. */
+  /** Returns true if this incarnation predates a reset so recent that the node's silence cannot be detected yet. */
   mayHaveReset(target: string, life: number): boolean {
     const { nowMs, timing } = this.#context;
     const known = this.#reset.get(target);
     return known !== undefined && life <= known.life && nowMs <= known.atMs + timing.detectionMs;
   }
 
-  /** Orders that a member be put out of action. `done` is called exactly once, unless this leader ends before. */
+  /** Orders a node to be fenced or unfenced. `done` is called exactly once, unless this leader steps down first. */
   order(target: string, action: FenceOrder['action'], who: string, reason: string, done: FenceDone): void {
     this.#configure();
     const { replica, nowMs, timing } = this.#context;
     const known = this.#work.get(target);
     if (known) {
-      // To switch it on proves nothing that an order to put it out of action would need, and the other way round.
+      // Unfencing and fencing cannot share a result, so only requests of the same kind are merged.
       if ((known.order.action === 'on') === (action === 'on')) known.done.push(done);
       else done(false, 'another request about it is under way');
       return;
@@ -130,7 +130,7 @@ export class FenceCoordinator {
       reason,
     };
     const work = { order, done: [done], lifecycle: new FenceLifecycle() };
-    // Links that come back together with the device are seen before it is used.
+    // Delay a retry, so that links that came back together with the device are noticed before it is used.
     const delayed = isRetry ? { ...work, order: { ...order, delayMs: timing.detectionMs } } : work;
     if (action !== 'on' && this.#elsewhere.busyUntilMs(target) > nowMs) {
       delayed.lifecycle.send('awaitAgent');
@@ -153,14 +153,14 @@ export class FenceCoordinator {
     return { id, target, targetIncarnation, action, delayMs: 0, requestedBy, reason };
   }
 
-  /** The cluster's own order to put out of action what it could not lately. */
+  /** Returns true if the cluster itself ordered this fencing and a recent attempt on the target has failed. */
   #isRetry(order: Pick<FenceOrder, 'target' | 'action' | 'requestedBy'>): boolean {
     const { target, action, requestedBy } = order;
     const isOwn = requestedBy === this.#context.replica.consensus.self;
     return isOwn && action !== 'on' && this.desk.backOff.failures(target) > 0;
   }
 
-  /** True while an order about this member is being carried out. */
+  /** Returns true while an order for this node is in progress. */
   isOrdered(target: string): boolean {
     return this.#work.has(target);
   }
@@ -183,7 +183,7 @@ export class FenceCoordinator {
     });
   }
 
-  /** Sends due runs, counts silent ones, commits proof. */
+  /** Sends the attempts that are due, fails those that timed out, and commits confirmations. */
   advance(): void {
     const { nowMs } = this.#context;
     this.#followTargets();
@@ -200,12 +200,12 @@ export class FenceCoordinator {
     this.desk.answer(attempt, ok, problem, this.#context.nowMs);
   }
 
-  /** Takes in what fence agents do or did on a member, also by order of an earlier leader. */
+  /** Records the fence agent runs that a node reports, including those ordered by an earlier leader. */
   heard(from: string, notes: readonly FencingNote[]): void {
     this.#elsewhere.heard(from, notes);
   }
 
-  /** Ends what is being done about a target: a person has vouched for it. */
+  /** Finishes the fencing of a target because an operator has confirmed that it is off. */
   confirmed(target: string): void {
     this.desk.cancel(target);
     this.#finish(target, true, 'an operator confirmed it');
@@ -228,7 +228,7 @@ export class FenceCoordinator {
     return soonestMs;
   }
 
-  /** Takes over what an earlier leader had begun, and lets go of lives that have ended by themselves. */
+  /** Advances waiting orders, cancels those whose target is back, and adopts the results of earlier leaders. */
   #followTargets(): void {
     const { replica, nowMs } = this.#context;
     for (const [target, work] of [...this.#work]) {
@@ -262,7 +262,10 @@ export class FenceCoordinator {
     this.#finish(order.target, false, reason);
   }
 
-  /** A device that fails once has its whims; one that goes on failing was out of reach, and others with it. */
+  /**
+   * Checks the devices before a retry. After one failure the retry follows soon. After several the network was probably
+   * down, so it waits for the links to return.
+   */
   #askFirst(work: Work): void {
     const { target } = work.order;
     const { detectionMs, linksReturnMs } = this.#context.timing;
@@ -318,14 +321,14 @@ export class FenceCoordinator {
     this.#prove(order, keeps.length === 0 ? proof : { ...proof, keeps });
   }
 
-  /** Takes over what this member had proven before it led: of two voters it could lead only with that. */
+  /** Commits a confirmation obtained before this node was the leader, which is how it won a tie of two voters. */
   record(proof: Proof): void {
     const order = this.#orderFor(proof, `proven by ${proof.device}`);
     this.#keep(this.#report(order, 'done', proof.device));
     this.#prove(order, proof);
   }
 
-  /** Has the log record a proof. Until it has, orders about the same life wait, or it would be fenced once more. */
+  /** Commits a fencing confirmation. Meanwhile further orders wait, so that the node is not fenced twice. */
   #prove(order: FenceOrder, proof: Proof): void {
     const { target } = order;
     const known = this.#work.get(target);
@@ -334,12 +337,12 @@ export class FenceCoordinator {
     this.#work.set(target, { order, done: known?.done ?? [], lifecycle: lifecycle.send('propose') });
     this.#context.replica.propose([proof], (outcomes) => {
       if (outcomes !== null) this.#finish(target, true, 'proof is committed');
-      // Nobody can tell yet whether it is recorded. Who asked for it looks into the log (`RequestDesk`).
+      // The commit outcome is unknown. The requester watches the log for the confirmation (`RequestDesk`).
       else this.#work.delete(target);
     });
   }
 
-  /** Rule 18: what the target holds and a cut through storage or network does not end. */
+  /** Returns the instances owned by the target that fabric fencing does not stop (rule 18). */
   #notBehindFabric(target: string): string[] {
     const { state } = this.#context.replica;
     if (state.featureLevel < KNOWS_KEEPS) return [];

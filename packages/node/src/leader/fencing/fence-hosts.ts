@@ -4,13 +4,13 @@ import type { NodeContext } from '../../node-context.ts';
 import type { MemberBoard } from '../members/member-board.ts';
 import type { DeviceAnswers } from './device-answers.ts';
 
-/** Devices and the members that location rules keep them from, by the last plan. */
+/** Per fence device, the nodes from which location constraints ban it, as of the last transition. */
 export type FenceBans = Readonly<Record<string, readonly string[]>>;
 
-/** Says which members can run a fence agent: everybody who reaches the device, not the leader alone. */
+/** Selects the nodes that can run a fence agent: any node that reaches the device, not only the leader. */
 export class FenceHosts {
   bans: FenceBans = {};
-  /** Answers to members that tried a device which they do not watch. */
+  /** Health check results from nodes that do not monitor the device. */
   readonly answers: DeviceAnswers;
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
@@ -21,7 +21,7 @@ export class FenceHosts {
     this.answers = answers;
   }
 
-  /** Members other than the target that can run it, and have not seen the device fail. */
+  /** Returns the nodes, other than the target, that can run the step and have not seen its device fail. */
   reaching(step: FenceStep, target: string): string[] {
     const { id } = step.device;
     return this.of(step, target).filter((name) => {
@@ -30,7 +30,7 @@ export class FenceHosts {
     });
   }
 
-  /** True if the device is monitored there now. */
+  /** Returns true if a recurring monitor of the device is active on the node. */
   watches(device: string, name: string): boolean {
     return newestOf(this.#historyOf(device, name), ['start', 'stop'])?.operation === 'monitor';
   }
@@ -40,7 +40,7 @@ export class FenceHosts {
     return this.#board.current(name, incarnation)?.histories.get(device);
   }
 
-  /** Members in contact, the best first; among equals the leader, as nothing has to travel then. */
+  /** Returns the reachable nodes that can run the step, best first. Ties go to the leader, which needs no message. */
   of({ device, action }: FenceStep, target: string): string[] {
     const { replica, membership } = this.#context;
     const { self } = replica.consensus;
@@ -58,13 +58,13 @@ export class FenceHosts {
   }
 }
 
-/** True if the device answered when it was last started or watched there; undefined if it never was. */
+/** Returns whether the device's last start or monitor on the node succeeded; undefined if there was none. */
 function hasReached(history: ResourceHistory | undefined): boolean | undefined {
   const newest = newestOf(history, ['start']);
   return newest && newest.rcCode === OCF.ok;
 }
 
-/** The last recurring monitor, or one of the other operations if that came later. */
+/** Returns the newest completed record that is a recurring monitor or one of the `others` operations. */
 function newestOf(
   history: ResourceHistory | undefined,
   others: readonly string[],

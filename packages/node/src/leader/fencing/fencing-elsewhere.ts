@@ -3,13 +3,13 @@ import type { NodeContext } from '../../node-context.ts';
 
 interface Heard {
   readonly note: FencingNote;
-  /** Time at which the agent has to have ended. */
+  /** Time by which the agent must have exited. */
   readonly untilMs: number;
 }
 
 /**
- * Runs of fence agents on the members that the log does not know: begun by order of an earlier leader, which may have
- * been the target. Whoever leads now waits for their end, and has the log say what they proved.
+ * Fence agent runs that nodes report but the log does not record. They were ordered by an earlier leader, which may
+ * itself have been the target. The current leader waits for them to finish and commits what they confirmed.
  */
 export class FencingElsewhere {
   readonly #context: NodeContext;
@@ -29,7 +29,7 @@ export class FencingElsewhere {
       );
   }
 
-  /** Time until which an agent may be at work about this target; 0: none is. Members out of reach do not count. */
+  /** Returns until when an agent may be fencing this target, or 0 if none is. Only admitted nodes' runs count. */
   busyUntilMs(target: string): number {
     let untilMs = 0;
     for (const [from, heard] of this.#heardFrom) {
@@ -45,7 +45,7 @@ export class FencingElsewhere {
     return this.proofs().find((note) => note.target === target && note.targetIncarnation === incarnation);
   }
 
-  /** Ends of present lives that the log does not know. */
+  /** Returns the successful fencing runs against current incarnations that the log does not record yet. */
   proofs(): FencingNote[] {
     if (this.#heardFrom.size === 0) return [];
     const { members } = this.#context.replica.state;

@@ -7,26 +7,24 @@ import type { PlanSchedule } from '../transitions/plan-schedule.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 
 /**
- * Most times in one life that a leader which is to be fenced hands over first. After that it orders its own fencing. An
- * heir that is to be fenced as well hands back at once, so the count outlives each term.
+ * How often per incarnation a leader that is to be fenced transfers leadership before it orders its own fencing. The
+ * count spans terms, because a successor that is also to be fenced transfers it straight back.
  */
 const HAND_OVERS = 3;
-/**
- * Attribute of a member that says when it was let in again. The engine asks for no second unfencing where it is set.
- */
+/** Node attribute with the time of the last unfencing. If it is set, the policy engine schedules no other. */
 const UNFENCED = '#node-unfenced';
 
 /**
- * Carries out the fencing that plans ask for, without waiting for the rest of a plan. When news have overtaken a plan
- * that still has slow operations under way, the next plan can only begin after those; but a member that it would fence
- * first is fenced at once. Nothing under way can make that wrong: a member stays lost, and a failed stop failed.
+ * Executes the fencing actions of transitions without waiting for their other actions. When an aborted transition still
+ * has slow operations in flight, the next one cannot start until they finish, but a node that it would fence first is
+ * fenced at once. No operation in flight can invalidate that: a lost node stays lost, and a failed stop stays failed.
  */
 export class PlannedFencing {
   readonly #context: NodeContext;
   readonly #fencing: FenceCoordinator;
   readonly #board: MemberBoard;
   readonly #schedule: PlanSchedule;
-  /** Status and life of each member when the engine was asked for the answer that is being computed. */
+  /** Status and incarnation of each node when the current policy engine run was started. */
   #seen: ReadonlyMap<string, string> = new Map();
   #reasons: Readonly<Record<string, string>> = {};
 
@@ -40,7 +38,7 @@ export class PlannedFencing {
     this.#schedule = parts.schedule;
   }
 
-  /** Carries out the action of a plan. `complete` is called once, unless this leader ends before. */
+  /** Executes a fencing action. `complete` is called once, unless this leader steps down first. */
   carryOut(action: GraphAction, complete: (success: boolean) => void): void {
     const target = action.onNode ?? '';
     const { replica, deafPeers, outbox, nowMs } = this.#context;
@@ -77,21 +75,21 @@ export class PlannedFencing {
     });
   }
 
-  /** Takes over what a plan says beside its actions: who may not run fence devices, and why nodes are to be fenced. */
+  /** Stores the fence device bans and the fencing reasons from a policy result. */
   learn({ fenceBans = {}, fenceReasons = {} }: PolicyAnswer): void {
     this.#fencing.hosts.bans = fenceBans;
     this.#reasons = fenceReasons;
   }
 
   /**
-   * Hands leadership over before this leader is fenced, and tells whether it did. The knowledge of its fencing would
-   * end with it, so that its successor would fence it again.
+   * Transfers leadership before this leader is fenced, and returns whether it did. Otherwise the result of the fencing
+   * would be lost with it, and its successor would fence it again.
    */
   #handsOver(): boolean {
     const { replica, fenceNotes, nowMs } = this.#context;
     const { consensus } = replica;
     if (fenceNotes.handOvers >= HAND_OVERS) return false;
-    // A witness would hand back at once. It remembers what its fence agents did, and tells the next leader.
+    // Skip witnesses, which would transfer back at once. A witness reports its fence agent runs to the next leader.
     const heir = consensus.members.members.voters.find(
       ({ name, witness }) => !witness && name !== consensus.self && isPresent(this.#context, name),
     );
@@ -100,7 +98,7 @@ export class PlannedFencing {
     return consensus.transferLeadership(heir.name, nowMs).ok;
   }
 
-  /** Sets the attributes by which the engine sees that a member needs no second unfencing. */
+  /** Sets the node attributes from which the policy engine sees that the node is already unfenced. */
   #noteUnfenced(target: string, { attributes }: GraphAction): void {
     const { outbox, replica, wallMs } = this.#context;
     const values: Readonly<Record<string, string | undefined>> = {
@@ -114,19 +112,19 @@ export class PlannedFencing {
     }
   }
 
-  /** Notes the present lives: the engine is being asked for what need not wait for the plans under way. */
+  /** Snapshots the node states before a policy engine run that looks ahead of the transitions in progress. */
   looking(): void {
     this.#seen = this.#lives();
   }
 
-  /** Fences those whom the next plan would fence before anything else. Returns whether there were any. */
+  /** Fences the nodes that the next transition would fence first. Returns whether there were any. */
   answered(answer: PolicyAnswer): boolean {
     let any = false;
     const lives = this.#lives();
     for (const { action, inputs } of answer.graph.synapses) {
       const target = action.onNode ?? '';
       if (!putsOut(action) || inputs.length > 0 || this.#fencing.isOrdered(target)) continue;
-      // News about this very member have come meanwhile: they are looked at first.
+      // The node's state changed during the computation, so compute again before fencing it.
       if (this.#seen.get(target) !== lives.get(target)) this.#schedule.lookLater();
       else {
         any = true;
@@ -147,7 +145,7 @@ function wantedOf({ attributes }: GraphAction): 'off' | 'on' | 'reboot' {
   return text === 'off' || text === 'poweroff' ? 'off' : text === 'on' ? 'on' : 'reboot';
 }
 
-/** True if a machine of its own is to be put out of action: neither unfencing, nor a guest that ends with its host. */
+/** Returns true if the action fences a cluster node, as opposed to unfencing it or fencing a guest with its host. */
 function putsOut(action: GraphAction): boolean {
   return action.operation === 'stonith' && action.kind === 'cluster' && wantedOf(action) !== 'on';
 }

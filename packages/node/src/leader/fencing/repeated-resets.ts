@@ -1,20 +1,20 @@
 import type { NodeContext } from '../../node-context.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 
-/** So many resets of one machine in that time are no accident: its network comes and goes, or the machine does. */
+/** Number of resets within `RECENT_MS` from which a node, or its network, counts as flapping. */
 const MANY = 15;
 const RECENT_MS = 600_000;
-/** Then it has to be heard without a break for so long before it is let in again. Milliseconds. */
+/** How long a flapping node must stay reachable before it is admitted again, in milliseconds. */
 const WELL_MS = 45_000;
 
 /**
- * A machine whose link fails every few seconds would be reset as often, and its services moved there and back each
- * time. While it is not let in it holds nothing, and so there is no reason to reset it.
+ * Delays the admission of a flapping node. If its link failed every few seconds, it would be reset and its services
+ * moved away and back each time. While it is not admitted it owns nothing, so it need not be fenced.
  */
 export class RepeatedResets {
   readonly #context: NodeContext;
   readonly #fencing: FenceCoordinator;
-  /** Machines that wait, and since when they have been heard; undefined: they are not. */
+  /** Flapping nodes that await admission, with the time since which each is reachable (undefined if it is not). */
   readonly #waiting = new Map<string, number | undefined>();
 
   constructor(context: NodeContext, fencing: FenceCoordinator) {
@@ -22,7 +22,7 @@ export class RepeatedResets {
     this.#fencing = fencing;
   }
 
-  /** Takes in whether a machine that wants to be let in is heard. Returns whether it has to wait. */
+  /** Records whether a node that requests admission is reachable. Returns true if it must keep waiting. */
   mustWait(name: string, isAlive: boolean): boolean {
     const { nowMs } = this.#context;
     if (!this.isOften(name)) return false;
@@ -33,7 +33,7 @@ export class RepeatedResets {
     return false;
   }
 
-  /** True if this machine was reset many times of late, and has not been heard for long enough since. */
+  /** Returns true if the node was reset many times recently and has not been stable for long enough since. */
   isOften(name: string): boolean {
     if (this.#waiting.has(name)) return true;
     const { wallMs } = this.#context;

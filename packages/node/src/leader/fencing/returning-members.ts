@@ -1,22 +1,22 @@
 import type { NodeContext } from '../../node-context.ts';
 
-/** So long a lost member that is heard again has time to be admitted, in detection times. */
+/** Time that a lost node gets to be admitted once it is reachable again, in detection timeouts. */
 const PATIENCE = 10;
 
 /**
- * Lost members that are heard again. Power control that was out of reach often comes back together with the links, and
- * would then reset a healthy machine that is about to be let in.
+ * Tracks lost nodes that are reachable again. An unreachable fence device often comes back together with the links, and
+ * would then reset a healthy node that is about to be admitted.
  */
 export class ReturningMembers {
   readonly #context: NodeContext;
-  /** Time since which each is heard again. */
+  /** Per node, the time since which it is reachable again. */
   readonly #sinceMs = new Map<string, number>();
 
   constructor(context: NodeContext) {
     this.#context = context;
   }
 
-  /** True while a member that counts as lost is heard again, and not yet for so long that this leads to nothing. */
+  /** Returns true while a lost node is reachable again and still within its grace period for admission. */
   isReturning(name: string): boolean {
     const { replica, membership, nowMs, timing } = this.#context;
     const heardMs = membership.peer(name)?.lastHeardMs;

@@ -12,7 +12,7 @@ import { LossJudge } from './loss-judge.ts';
 import type { MemberBoard } from './member-board.ts';
 import { isPresent, leansOnWitness, VoterList } from './voter-list.ts';
 
-/** Parts of the leader that the care for the member list takes into account. */
+/** The leader components that `Admissions` uses. */
 export interface AdmissionParts extends RemainsParts {
   readonly leases: LeaseDesk;
   readonly fencing: FenceCoordinator;
@@ -25,7 +25,7 @@ interface Leaver {
   readonly keeps: readonly string[];
 }
 
-/** The leader's care for the member list: who is admitted, lost or leaving (rules 6, 11, 13, 17). */
+/** Decides on the leader which nodes are admitted, declared lost or released (rules 6, 11, 13, 17). */
 export class Admissions {
   readonly losses: LossJudge;
   readonly voters: VoterList;
@@ -35,15 +35,15 @@ export class Admissions {
   readonly #fencing: FenceCoordinator;
   readonly #schedule: PlanSchedule;
   readonly #parts: RemainsParts;
-  /** With the identity that the name had when it was said. */
+  /** The latest hello per node, with the peer id that the name had when it arrived. */
   readonly #hellos = new Map<string, { readonly hello: Hello; readonly peerId: string | undefined }>();
-  /** Members about which a command is on its way into the log. */
+  /** Nodes for which a log entry is in flight. */
   readonly #busy = new Set<string>();
-  /** Identities about whose store a command is on its way into the log. */
+  /** Peer ids for which an `outdated` log entry is in flight. */
   readonly #marking = new Set<string>();
-  /** Time since which this leader has seen the log call a member lost. */
+  /** Per node, when this leader first saw it recorded as lost. */
   readonly #lostHereSinceMs = new Map<string, number>();
-  /** Members that have not reported yet -> when to ask them. */
+  /** Per node that has not reported yet, when to request its report. */
   readonly #askAtMs = new Map<string, number>();
   #againAtMs = NEVER;
 
@@ -62,7 +62,7 @@ export class Admissions {
     this.#hellos.set(from, { hello, peerId: this.#context.replica.state.members.get(from)?.peerId });
   }
 
-  /** Rule 16: the store of a member is older than what it has promised. */
+  /** Records that a node's store is older than state that it has acknowledged (rule 16). */
   outdated(name: string, peerId: string, problem: string): void {
     const { replica, wallMs, outbox } = this.#context;
     const record = replica.state.members.get(name);
@@ -114,7 +114,7 @@ export class Admissions {
   #considerHello(record: MemberRecord): void {
     const said = this.#hellos.get(record.name);
     if (!said) return;
-    // Another machine has the name now: lives of the one before are none of its own.
+    // The name now belongs to another identity, and this hello came from the previous one.
     if (said.peerId !== record.peerId) {
       this.#hellos.delete(record.name);
       return;
@@ -132,14 +132,14 @@ export class Admissions {
       );
       return;
     }
-    // A new machine under an old name has to learn first how many lives came before its own.
+    // A new node that reuses a name must first raise its incarnation above that of its predecessor.
     const dead = known && record.status !== 'lost' && record.status !== 'admitted';
     if (incarnation < record.incarnation || dead || (known && record.status === 'admitted')) {
       this.#hellos.delete(record.name);
       return;
     }
-    // Fencing under way ends first, and a machine that came back in the middle of it has to show that it was not hit; a
-    // life that was lost is readmitted only when it is heard well again.
+    // Fencing in progress finishes first, and a node that came back during it must show that it was not hit. A lost
+    // incarnation is readmitted only once its links are healthy again.
     if (this.#fencing.isFencing(record.name) || this.#fencing.mayHaveReset(record.name, incarnation)) {
       this.#again(this.#context.timing.heartbeatMs);
       return;
@@ -165,7 +165,7 @@ export class Admissions {
     });
   }
 
-  /** A member that came back without a restart believes that this leader knows it already. */
+  /** Requests a full report. A node that returned without a restart assumes that this leader still has its state. */
   #askForReport({ name, incarnation }: MemberRecord): void {
     if (this.#board.current(name, incarnation)) {
       this.#askAtMs.delete(name);
@@ -206,14 +206,14 @@ export class Admissions {
     });
   }
 
-  /** True if a node that was shutting down has said goodbye, which it does only once nothing is active on it. */
+  /** Returns true if a leaving node has announced its exit, which it does only once nothing is active on it. */
   #hasExitedCleanly({ name, incarnation, leaving }: MemberRecord): boolean {
     const { membership, replica } = this.#context;
     if (!leaving || membership.stateOf(name) !== 'left') return false;
     return membership.peer(name)?.incarnation === incarnation && !replica.state.holdings.mayHold(name);
   }
 
-  /** Rule 18: cut off from storage or network, with something left that does not need it. */
+  /** Returns true if the node was fabric-fenced but still owns instances that do not need the fabric (rule 18). */
   #isHalfProven({ name, status, watchdogMs }: MemberRecord): boolean {
     if (status !== 'fenced' || watchdogMs === null) return false;
     const all = [...this.#context.replica.state.holders.values()];
@@ -221,8 +221,9 @@ export class Admissions {
   }
 
   /**
-   * Rule 11: this leader has a majority, the lost member had committed an armed watchdog, and feeds it only while its
-   * own lease holds. After lease and twice the timeout it has ended; the factor covers errors of its clock's rate.
+   * Commits fencing by watchdog (rule 11). This leader has a majority, and the lost node had committed an armed
+   * watchdog that it feeds only while its lease holds. After the lease plus twice the timeout, the node has been reset.
+   * The factor of two covers clock drift.
    */
   #considerWatchdog({ name, incarnation, watchdogMs }: MemberRecord): void {
     if (watchdogMs === null) return;
@@ -263,7 +264,7 @@ export class Admissions {
       return;
     }
     const votes = findVoter(members, name) !== undefined;
-    // This includes a node that began to leave in a cluster-wide stop, which the admission of another node has ended.
+    // This also covers a node that started to leave in a cluster-wide stop that a later admission cancelled.
     if (votes && !isSelf && !leansOnWitness(rest)) {
       const refused = replica.proposeMembershipChange(
         { type: 'demote', member: name, details: 'leave' },
@@ -302,7 +303,7 @@ export class Admissions {
       return { kind: 'left', node, incarnation, ...(keeps.length > 0 ? { keeps } : {}) } as const;
     });
     for (const { node } of commands) this.#busy.add(node);
-    // Anonymous instances and shared roles get their holdings here.
+    // Anonymous clone instances and shared roles have no ownership records yet, and get them here.
     const holdings = leavers.flatMap(({ record: { name: node, incarnation }, keeps }) =>
       keeps.map((instance) => ({ instance, node, incarnation })),
     );
@@ -323,8 +324,9 @@ export class Admissions {
   }
 
   /**
-   * The leader goes last. For a witness alone it need not wait: that has nothing to be led for. It does wait for a
-   * voter that is merely suspected or has only just reconnected, which would be left without a majority.
+   * Returns true if the leader, which leaves last, must still wait for another node. A witness does not count, as it
+   * runs no resources. A voter that is merely suspected or has just reconnected does, as it would be left without a
+   * majority.
    */
   #anyoneElsePresent(self: string): boolean {
     const { state, consensus } = this.#context.replica;

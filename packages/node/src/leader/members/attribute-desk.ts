@@ -5,21 +5,21 @@ import { mattersForPlacement } from '../transitions/placement-attributes.ts';
 import type { PlanSchedule } from '../transitions/plan-schedule.ts';
 import type { MemberBoard } from './member-board.ts';
 
-/** Feature level from which on the log holds the attributes that members have until their next boot. */
+/** Lowest feature level at which transient node attributes are replicated in the log. */
 const LEVEL = 2;
-/** Counts of failures are the leader's business; a storm of them is none of the log's. */
+/** Attributes that stay out of the log: only the leader needs fail counts, and a burst of them would flood it. */
 const OWN_BUSINESS = /^(fail-count|last-failure)-/;
 
-/** A name whose new values wait, since others may change theirs for the same reason (dampening). */
+/** Pending values of a dampened attribute. They wait because other nodes may change theirs for the same reason. */
 interface Waiting {
   dueMs: number;
-  /** By member; null: it is gone. */
+  /** The pending value per node; null for a deletion. */
   readonly values: Map<string, string | null>;
 }
 
 /**
- * The leader's work on what members say of themselves until their next boot: when it counts, whether a plan is needed
- * for it, and that the log knows, so that every member can tell it to agents.
+ * Manages transient node attributes on the leader: applies dampening, triggers a transition if placement is affected,
+ * and replicates the values so that agents on every node can read them.
  */
 export class AttributeDesk {
   readonly #context: NodeContext;
@@ -36,11 +36,11 @@ export class AttributeDesk {
   }
 
   /**
-   * A member has told its attributes anew. Values to be dampened wait until the name has kept still for that long on
-   * all members. Returns whether anything else changed that placement depends on.
+   * Handles a node's updated attributes. A dampened value takes effect once the attribute has been stable on all nodes
+   * for its delay. Returns whether any other change affects placement.
    *
-   * @param before what the same life had told; undefined: nothing yet, then all of it counts at once
-   * @param dampening names with their time in milliseconds
+   * @param before the previous attributes of this incarnation; if undefined, all values take effect at once
+   * @param dampening the delay per attribute name, in milliseconds
    */
   told(
     node: string,
@@ -58,7 +58,7 @@ export class AttributeDesk {
     for (const [name, value] of Object.entries(changes)) {
       const forMs = before === undefined ? 0 : (dampening[name] ?? 0);
       if (forMs === 0) {
-        // Else it would go back to a value that waited.
+        // Drop any pending value, which would otherwise overwrite this one later.
         this.#waiting.get(name)?.values.delete(node);
         matters ||= mattersForPlacement(configuration, name);
         continue;
@@ -87,7 +87,7 @@ export class AttributeDesk {
   #hold(node: string, name: string, value: string | null, forMs: number): void {
     const waiting = this.#waiting.get(name) ?? { dueMs: 0, values: new Map() };
     this.#waiting.set(name, waiting);
-    // Told once more with something else: it waits already.
+    // The same value was repeated with another update, so keep the existing deadline.
     if (waiting.values.get(node) === value) return;
     waiting.values.set(node, value);
     waiting.dueMs = this.#context.nowMs + forMs;
@@ -114,7 +114,7 @@ export class AttributeDesk {
     entry.attributes = value === null ? others : { ...others, [name]: value };
   }
 
-  /** Has the log learn what is new. One entry at a time: what changes meanwhile comes with the next. */
+  /** Proposes the changed attributes to the log. One proposal is in flight at a time; later changes go in the next. */
   #publish(): void {
     const { replica } = this.#context;
     const { state } = replica;

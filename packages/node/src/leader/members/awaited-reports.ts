@@ -2,14 +2,14 @@ import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberBoard } from './member-board.ts';
 
-/** So long a plan waits for the report of a member that can have nothing, in detection times. */
+/** How long a transition waits for the report of a node that owns nothing, in detection timeouts. */
 const PATIENCE = 3;
 
-/** First reports of acknowledged members to this leader, for which plans wait. */
+/** Tracks the admitted nodes that have not yet reported to this leader. Transitions wait for their reports. */
 export class AwaitedReports {
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
-  /** Time since which each life is waited for. */
+  /** Per node incarnation, when the wait started. */
   readonly #sinceMs = new Map<string, number>();
 
   constructor(context: NodeContext, board: MemberBoard) {
@@ -17,11 +17,11 @@ export class AwaitedReports {
     this.#board = board;
   }
 
-  /** True if every acknowledged member has told this leader about itself that may have something. */
+  /** Returns true if every admitted node has reported, except those that own nothing and have timed out. */
   areHere(): boolean {
     const { replica, nowMs } = this.#context;
     const { members } = replica.state;
-    // A leader that is not acknowledged itself, or counts as lost, must not plan as if it were somebody else.
+    // A leader that is not admitted itself, or counts as lost, must not schedule as if it were another node.
     if (members.get(replica.consensus.self)?.status !== 'admitted') return false;
     const before = new Map(this.#sinceMs);
     this.#sinceMs.clear();
@@ -34,14 +34,14 @@ export class AwaitedReports {
     return this.nextDeadlineMs() === NEVER && !this.#mayHaveSomething();
   }
 
-  /** Time at which the next one is waited for no longer. */
+  /** Returns when the next wait times out. */
   nextDeadlineMs(): number {
     const { nowMs, timing } = this.#context;
     const dueMs = [...this.#sinceMs.values()].map((sinceMs) => sinceMs + PATIENCE * timing.detectionMs);
     return Math.min(...dueMs.filter((each) => each > nowMs));
   }
 
-  /** Without its word nobody knows whether what a member had by the log still runs. */
+  /** Returns true if an awaited node owns an instance. Only its report can show whether that still runs. */
   #mayHaveSomething(): boolean {
     const awaited = new Set([...this.#sinceMs.keys()].map((life) => life.slice(0, life.lastIndexOf('#'))));
     return [...this.#context.replica.state.holders.values()].some((all) =>

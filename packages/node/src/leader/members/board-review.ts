@@ -3,12 +3,12 @@ import type { TimedPart } from '../../timed-part.ts';
 import type { TransitionsUnderWay } from '../transitions/transitions-under-way.ts';
 import type { MemberBoard } from './member-board.ts';
 
-/** Within this time each member is asked once. Longer leaves what was missed unseen for longer. Milliseconds. */
+/** Each node is resynchronized once per round. A longer round hides a missed update for longer. Milliseconds. */
 const ROUND_MS = 5 * 60_000;
 
 /**
- * Has one member after the other tell everything that it has, while it has nothing to do. Reports tell changes only: a
- * change that was not told would leave a service that nobody watches, and a status that says all is well.
+ * Requests a full report from each idle node in turn (anti-entropy). Normal reports carry only changes, so a missed one
+ * would leave a service unmonitored while the status shows it as healthy.
  */
 export class BoardReview implements TimedPart {
   readonly #context: NodeContext;
@@ -33,7 +33,7 @@ export class BoardReview implements TimedPart {
     if (member?.status !== 'admitted' || this.#current.isBusy(member.name)) return;
     const { name, incarnation } = member;
     if (!this.#board.current(name, incarnation)) return;
-    // As to one of which this leader knows nothing.
+    // Acknowledging sequence 0 signals that the leader has no state, so the node sends a full report.
     outbox.send(name, { kind: 'reportReceived', term: replica.consensus.term, incarnation, sequence: 0 });
   }
 

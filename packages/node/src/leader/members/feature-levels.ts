@@ -2,19 +2,19 @@ import type { Hello } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
 import { commonFeatureLevel } from '../../replicated/member-record.ts';
 
-/** The leader's care for the level the cluster works at (S14): raised once every member speaks a newer one. */
+/** Raises the cluster's feature level once every node supports a newer one (S14). */
 export class FeatureLevels {
   readonly #context: NodeContext;
-  /** Is on its way into the log. */
+  /** The level whose log entry is in flight, or 0. */
   #proposed = 0;
-  /** Lives that were refused, each told once. */
+  /** Incarnations that were refused, so that each is logged only once. */
   readonly #refused = new Set<string>();
 
   constructor(context: NodeContext) {
     this.#context = context;
   }
 
-  /** True if a member is too old to be admitted. The log tells it so, as soon as it reads that far. */
+  /** Returns true if a node's version is too old for admission. The node finds out when it reads the log. */
   refuses(node: string, { featureLevel, incarnation }: Hello): boolean {
     const { replica, outbox } = this.#context;
     const needed = replica.state.featureLevel;
@@ -36,9 +36,9 @@ export class FeatureLevels {
     const { replica, outbox } = this.#context;
     const { state, featureLevel } = replica;
     const members = [...state.members.values()];
-    // One that left may come back as it was, restarted before its turn to be upgraded: only its removal ends that.
+    // A node that left may restart before it is upgraded, so it holds the level back until it is removed.
     const ofLeft = members.filter(({ status }) => status === 'left').map((each) => each.featureLevel);
-    // A leader produces nothing it does not speak itself.
+    // A leader never proposes a level that it does not support itself.
     const level = Math.min(commonFeatureLevel(members), featureLevel, ...ofLeft);
     if (level <= Math.max(state.featureLevel, this.#proposed)) return;
     this.#proposed = level;
@@ -49,7 +49,7 @@ export class FeatureLevels {
     });
   }
 
-  /** Members that keep the cluster from a level that its leader speaks, for the status. */
+  /** Returns the nodes that keep the cluster below the level that the leader supports, for the status. */
   static laggards({ state, featureLevel }: Pick<NodeContext['replica'], 'state' | 'featureLevel'>): string[] {
     if (state.featureLevel >= featureLevel) return [];
     return [...state.members.values()]

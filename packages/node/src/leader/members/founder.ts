@@ -1,9 +1,9 @@
 import type { NodeContext } from '../../node-context.ts';
 
-/** The founder of a cluster puts itself on the member list. */
+/** Adds the node that bootstrapped the cluster to the member list. */
 export class Founder {
   readonly #context: NodeContext;
-  /** The term in which it has proposed that. */
+  /** The term in which the entry was last proposed. */
   #proposedIn = 0;
 
   constructor(context: NodeContext) {

@@ -5,44 +5,44 @@ import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 
-/** Detection times that a member has to be heard again while others are still in contact with it. */
+/** Grace period, in detection timeouts, for a node that the leader cannot reach but other nodes can. */
 const UNREACHABLE_FACTOR = 5;
 /**
- * The same for one that answers this leader in the log: it is back, and its links have to prove themselves, which takes
- * up to 12 detection times after several losses.
+ * Grace period, in detection timeouts, for a node that responds to log replication. Such a node is back, but its links
+ * must be confirmed healthy, which takes up to 12 detection timeouts after repeated losses.
  */
 const FOLLOWING_FACTOR = 20;
-/** So long after it came a machine may still be busy with its boot, probes and first starts, in detection times. */
+/** How long after admission a node may be busy with boot, probes and first starts, in detection timeouts. */
 const SETTLING_FACTOR = 10;
 
-/** A member's time out of reach, as it was when it began. */
+/** A period in which a node is unreachable, with the facts as of its start. */
 interface Silence {
   readonly sinceMs: number;
-  /** The member had come only a short time before. */
+  /** Whether the node had been admitted only shortly before. */
   readonly isEarly: boolean;
-  /** It is busy rather than dead, or nothing is lost by waiting. */
+  /** Whether the node gets a grace period, because it is probably just busy or because waiting costs nothing. */
   readonly isForgiven: boolean;
-  /** Until when it has time to be heard, for the links of all were cut; -Infinity: its own alone. */
+  /** End of the grace period after a network-wide outage; -Infinity if only this node's links failed. */
   readonly returnsUntilMs: number;
-  /** The log is about to call the member lost. */
+  /** Whether a `lost` entry for the node has been proposed. */
   isDeclared: boolean;
 }
 
-/** Judges when a member out of reach may be declared lost, and whether its lease may be extended (rules 11 and 17). */
+/** Decides when an unreachable node may be declared lost, and whether its lease may be extended (rules 11, 17). */
 export class LossJudge {
   readonly #context: NodeContext;
   readonly #fencing: FenceCoordinator;
   readonly #leases: LeaseDesk;
   readonly #silences = new Map<string, Silence>();
   readonly #looked = new Set<string>();
-  /** Not heard well since before this leader could decide anything. */
+  /** Nodes that have not had healthy links since before this leader was able to decide. */
   readonly #inherited = new Set<string>();
   readonly #sinceMs: number;
-  /** Since when this leader could have heard everybody. */
+  /** Since when this node has been listening for all of its peers. */
   readonly #listensSinceMs: number;
-  /** The power of all had failed: who was not heard yet is no more lost than those who are here. */
+  /** Whether the whole cluster has just booted. A node not seen yet is then probably still booting, not lost. */
   readonly #haveAllBooted: boolean;
-  /** Members whose last life was lost while it settled. */
+  /** Nodes whose previous incarnation was lost shortly after its admission. */
   readonly #lostEarly = new Set<string>();
 
   constructor(context: NodeContext, fencing: FenceCoordinator, leases: LeaseDesk) {
@@ -54,7 +54,7 @@ export class LossJudge {
     this.#haveAllBooted = haveAllBooted(context);
   }
 
-  /** Time from which this member may be declared lost. */
+  /** Returns the time from which the node may be declared lost. */
   lossDueMs(record: MemberRecord, state: string | undefined): number {
     const { name } = record;
     const { nowMs, timing } = this.#context;
@@ -68,7 +68,7 @@ export class LossJudge {
       return NEVER;
     }
     if (!this.#hasMajority()) {
-      // It is this leader that is cut off. What it put into its log now would count once it is elected again.
+      // The leader itself is cut off. A `lost` entry appended now would be committed if it were elected again.
       this.#inherited.add(name);
       return nowMs + timing.heartbeatMs;
     }
@@ -78,14 +78,14 @@ export class LossJudge {
     const silence = this.#silences.get(name) ?? this.#silenceOf(record);
     this.#silences.set(name, silence);
     if (this.#inherited.has(name) && this.#isBack(name, silence)) {
-      // Once it has answered, the next silence is another one.
+      // Once the node has responded, any further silence counts as a new one.
       const { consensus } = this.#context.replica;
       if (!silence.isDeclared && consensus.follows(name)) this.#silences.delete(name);
       return nowMs + timing.heartbeatMs;
     }
     if (this.#hasNothing(record) && this.#isHeard(name)) {
-      // It is heard, and does not hear: its machine would be reset again and again, and nothing would be won by it.
-      // Once it hears it gets the time that others get to be heard well.
+      // The node's messages arrive, but it receives none. Fencing would reset it repeatedly and gain nothing. Once it
+      // receives again, it gets the usual grace period for its links to become healthy.
       this.#silences.set(name, { ...silence, sinceMs: nowMs, isForgiven: true });
       return nowMs + timing.heartbeatMs;
     }
@@ -96,13 +96,13 @@ export class LossJudge {
     return this.isUnsafe() ? Math.max(dueMs, this.#unsafeDueMs(name)) : dueMs;
   }
 
-  /** A majority has answered this leader lately: the time that its own authority lasts. */
+  /** Returns true if a majority has responded to this leader within the duration of its lease. */
   #hasMajority(): boolean {
     const { replica, nowMs, timing } = this.#context;
     return nowMs - (replica.consensus.quorumContactMs() ?? Number.NEGATIVE_INFINITY) < timing.leaseMs;
   }
 
-  /** Notes that the log is about to call this member lost. */
+  /** Records that a `lost` entry for the node is being proposed. */
   declared(name: string): void {
     const silence = this.#silences.get(name);
     if (silence) silence.isDeclared = true;
@@ -111,9 +111,9 @@ export class LossJudge {
   }
 
   /**
-   * A busy machine that has just booted would be reset again and again. It gets time while its loss leaves nothing to
-   * recover: it may start nothing yet (rule 6), and nothing is left of its lives before. With services it gets time
-   * when its last life was lost as early.
+   * Starts tracking a silence. A busy node that has just booted could be reset over and over, so it gets a grace period
+   * while its loss leaves nothing to recover: it may not start resources yet (rule 6) and owns none from earlier
+   * incarnations. A node with resources gets one if its previous incarnation was also lost this early.
    */
   #silenceOf(record: MemberRecord): Silence {
     const { name, sinceMs } = record;
@@ -127,8 +127,9 @@ export class LossJudge {
   }
 
   /**
-   * Links that were cut together do not come back together. Whoever has just found a majority again cannot tell who is
-   * dead of those whom it has not heard since; who was in contact with a majority all the time can.
+   * Returns the end of the grace period after a network-wide outage. Links that fail together do not return together,
+   * so a leader that has just regained a majority cannot know which of the silent nodes are dead. A leader that never
+   * lost its majority can, and does not wait.
    */
   #returnsUntilMs(name: string): number {
     const { membership, nowMs, timing } = this.#context;
@@ -137,7 +138,7 @@ export class LossJudge {
     return isCut ? sinceMs + timing.linksReturnMs : Number.NEGATIVE_INFINITY;
   }
 
-  /** It may start nothing yet, and nothing is left of its lives before. */
+  /** Returns true if the node may not start resources yet and owns none from earlier incarnations. */
   #hasNothing({ name, probed }: MemberRecord): boolean {
     return !probed && !this.#context.replica.state.holdings.mayHold(name);
   }
@@ -149,9 +150,9 @@ export class LossJudge {
   }
 
   /**
-   * A member that was out of reach before this leader was elected, and perhaps for this very reason: if it answers
-   * now it is not lost, though its links have not proved themselves yet. One that is merely heard gets one
-   * detection time to follow.
+   * Returns true if a node is back that was unreachable before this leader's election, which it may have caused. If it
+   * responds to replication it is not lost, even though its links are not confirmed healthy yet. If only its heartbeats
+   * arrive, it gets one detection timeout to respond.
    */
   #isBack(name: string, { returnsUntilMs = this.#sinceMs }: Partial<Silence> = {}): boolean {
     const { replica, nowMs, timing } = this.#context;
@@ -159,14 +160,14 @@ export class LossJudge {
     return nowMs < Math.max(this.#sinceMs, returnsUntilMs) + timing.detectionMs && this.#isHeard(name);
   }
 
-  /** Rule 17's opt-out; never while fencing works. */
+  /** Returns true if `unsafe-recovery` (rule 17) applies. It never does while fencing is enabled. */
   isUnsafe(): boolean {
     return !this.#fencing.enabled && this.#context.replica.facts.value('unsafe-recovery');
   }
 
   /**
-   * True if what this member holds ends with its loss. Only one that knows what is expected of it stops in time; one
-   * that has been probed since has followed the log up to there.
+   * Returns true if declaring the node lost also releases its instances. A node stops them in time only if it knows the
+   * `unsafe-recovery` settings, and a node that has been probed since they changed has applied that entry.
    */
   releasesWithoutProof({ probed }: MemberRecord): boolean {
     const { state, facts } = this.#context.replica;
@@ -174,23 +175,24 @@ export class LossJudge {
   }
 
   /**
-   * Without proof the losing side's lease must have run out and its services must have had time to stop. Leases of an
-   * earlier leader count too; this one's own are not extended once a member is out of reach.
+   * Returns when a node may be declared lost without fencing: after its lease has expired and its services have had
+   * time to stop. Leases from an earlier leader count too. This leader stops extending its own once the node is
+   * unreachable.
    */
   #unsafeDueMs(name: string): number {
     const { timing, replica } = this.#context;
     const delayMs = replica.facts.value('no-quorum-delay') ?? 0;
     const allowanceMs = delayMs + replica.facts.value('unsafe-stop-allowance');
-    // Nobody votes for another before the detection time after the contact on which the old leases rest has passed.
-    // With the lease instead of the detection time there is room for clocks that run 10 % apart.
+    // No node votes for a new leader until one detection timeout after the contact that the old leases are based on.
+    // Subtracting the lease instead of the detection timeout leaves room for 10% clock drift.
     const earlierMs = replica.consensus.electedEarly ? this.#sinceMs : this.#sinceMs - timing.leaseMs;
     return Math.max(earlierMs, this.#leases.newestGrantMs(name)) + timing.leaseMs + allowanceMs;
   }
 
   /**
-   * True if this member's lease may be extended. Where time will count as proof of its end (rules 11 and 17), a member
-   * that is out of reach or counts as lost must not be helped to live on, even if it is heard again meanwhile. One that
-   * is given time to be heard well again needs its lease for that.
+   * Returns true if the node's lease may be extended. Where a timeout will count as fencing (rules 11 and 17), a node
+   * that is unreachable or lost must not get an extension, even if it becomes reachable again meanwhile. A node in a
+   * grace period does need its lease.
    */
   mayExtendLease(name: string): boolean {
     const record = this.#context.replica.state.members.get(name);
@@ -202,7 +204,7 @@ export class LossJudge {
   }
 }
 
-/** True if everybody who is here has begun a life that the log does not know yet: nobody was here before. */
+/** Returns true if every reachable node has an incarnation that the log does not record yet, so all have restarted. */
 function haveAllBooted({ replica, membership, options, incarnation: own }: NodeContext): boolean {
   return [...replica.state.members.values()].every(({ name, incarnation }) => {
     if (name === options.name) return own !== incarnation;

@@ -1,40 +1,40 @@
 import type { ResourceHistory } from '@holdfast/model';
 import type { MemberReport } from '@holdfast/protocol';
 
-/** Reports of one member to this leader about its present life, taken together. */
+/** The accumulated reports of a node's current incarnation to this leader. */
 export interface BoardEntry {
   readonly incarnation: number;
-  /** First life on the present boot of its machine: nothing of those before goes on. 0: not known. */
+  /** The first incarnation since the host booted; no instance of an earlier one survives. 0 if unknown. */
   readonly bootSince: number;
   sequence: number;
   readonly histories: Map<string, ResourceHistory>;
   attributes: Readonly<Record<string, string>>;
   inFlight: readonly string[];
   obeyed: { readonly term: number; readonly transition: number };
-  /** Index up to which its state had followed the log. */
+  /** The log index that the node had applied. */
   appliedIndex: number;
 }
 
-/** Verdict on a report that was taken in. `known`: it tells everything, and that is what was known. */
+/** The result of processing a report. `known` is a full report that matches the existing state. */
 export type ReportVerdict = 'new' | 'known' | 'repeated' | 'void';
 
-/** The leader's collection of member reports. It begins empty with each term: nothing old is trusted. */
+/** The leader's registry of node reports. It starts empty in each term, so that no stale state is trusted. */
 export class MemberBoard {
-  /** Members of which a new life is about to be acknowledged: what is known of the one before is out of date. */
+  /** Nodes whose new incarnation is being admitted. The reports of the previous one are stale. */
   readonly admitting = new Set<string>();
   readonly #entries = new Map<string, BoardEntry>();
-  /** Raised with everything that is new. */
+  /** Incremented on every change. */
   version = 0;
-  /** Raised with everything that a plan may depend on. */
+  /** Incremented on every change that may affect a transition. */
   planVersion = 0;
-  /** Histories by the version in which they changed last. */
+  /** Per history id, the version in which it last changed. */
   readonly #changes = new Map<string, number>();
 
   get(name: string): BoardEntry | undefined {
     return this.#entries.get(name);
   }
 
-  /** The entry, if it is about this very life. */
+  /** Returns the node's entry only if it belongs to the given incarnation. */
   current(name: string, incarnation: number): BoardEntry | undefined {
     const entry = this.#entries.get(name);
     return entry?.incarnation === incarnation ? entry : undefined;
@@ -77,12 +77,12 @@ export class MemberBoard {
     return isKnown ? 'known' : 'new';
   }
 
-  /** Ids of the histories that changed after a version. */
+  /** Returns the ids of the histories that changed after the given version. */
   changedSince(version: number): string[] {
     return [...this.#changes].filter(([, changedIn]) => changedIn > version).map(([id]) => id);
   }
 
-  /** The board with the histories that are asked for only. */
+  /** Returns a copy that contains only the selected histories. */
   about(isAsked: (id: string) => boolean): MemberBoard {
     const board = new MemberBoard();
     for (const [name, entry] of this.#entries) {
@@ -92,14 +92,14 @@ export class MemberBoard {
     return board;
   }
 
-  /** The board as it would be if a member were gone. */
+  /** Returns a copy without the given node. */
   without(name: string): MemberBoard {
     const board = new MemberBoard();
     for (const [each, entry] of this.#entries) if (each !== name) board.#entries.set(each, entry);
     return board;
   }
 
-  /** Records of a resource on a member are not to be relied on any more: no plan does before it tells anew. */
+  /** Discards a resource's history on a node, so that no transition relies on it until it is reported again. */
   forget(name: string, resource: string): void {
     if (!this.#entries.get(name)?.histories.delete(resource)) return;
     this.version++;
@@ -107,7 +107,7 @@ export class MemberBoard {
     this.#changes.set(resource, this.version);
   }
 
-  /** The member is gone. */
+  /** Discards all reports of a node that was lost or has left. */
   drop(name: string): void {
     this.version++;
     this.planVersion++;
@@ -116,7 +116,7 @@ export class MemberBoard {
   }
 }
 
-/** Members tell a history in the same words each time. */
+/** Compares histories as JSON, which works because a node always serializes a history the same way. */
 function isSame(known: BoardEntry['histories'], told: readonly ResourceHistory[]): boolean {
   const isTold = (history: ResourceHistory) =>
     JSON.stringify(known.get(history.id)) === JSON.stringify(history);

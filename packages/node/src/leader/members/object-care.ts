@@ -4,13 +4,13 @@ import { LOOK_MS, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '../../autho
 import type { NodeContext } from '../../node-context.ts';
 import type { TimedPart } from '../../timed-part.ts';
 
-/** How long the result of a store's trial stays valid. Milliseconds. */
+/** How long the result of an `If-None-Match` test of the object store stays valid, in milliseconds. */
 const TRIED_MS = 3_600_000;
 const AGAIN_MS = 1000;
 
 /**
- * The leader's care for the witness object of two voters (rule 19): their list names one as long as the configuration
- * asks for it, and another one once it has been created, which would let only its owner go on alone.
+ * Maintains the witness object of two voters (rule 19). The voter list names one for as long as the configuration asks
+ * for it. A claimed object is replaced, because it would let only its owner win the next tie.
  */
 export class ObjectCare implements TimedPart {
   readonly #context: NodeContext;
@@ -44,7 +44,7 @@ export class ObjectCare implements TimedPart {
     return this.#againAtMs;
   }
 
-  /** True if the object cannot decide a tie for both nodes: it is claimed, deleted, or has no markers. */
+  /** Returns true if the object can no longer decide a tie fairly: it is claimed, deleted, or has no markers. */
   #isSpent(object: WitnessObject | undefined): boolean {
     if (object === undefined) return false;
     const { replica, witnessObjects, outbox, nowMs } = this.#context;
@@ -59,7 +59,7 @@ export class ObjectCare implements TimedPart {
     return answer?.owner !== undefined || answer?.vanished === true;
   }
 
-  /** Undefined until the store has passed its trial and holds the markers; null if it has failed the trial. */
+  /** Returns a new object once the store has passed its test and has the markers; null if it failed, else undefined. */
   #newObject(store: string): WitnessObject | null | undefined {
     const { options, replica, witnessObjects, nowMs } = this.#context;
     const { term, lastIndex, members } = replica.consensus;
@@ -67,7 +67,7 @@ export class ObjectCare implements TimedPart {
     const trial = witnessObjects.ask('try', { store, name: `${options.clusterUuid}/try` }, nowMs, TRIED_MS);
     if (trial?.unsafe) return null;
     if (trial === undefined || trial.problem !== undefined) return undefined;
-    // A leader proposes at most one object for each term and position of its log.
+    // The name is unique, because a leader proposes at most one object per term and log index.
     const name = `${options.clusterUuid}/${term}-${lastIndex + 1}`;
     if (replica.state.featureLevel < WITNESS_MARKER_LEVEL) return { store, name };
     const voters = members.members.voters.map((voter) => voter.name);

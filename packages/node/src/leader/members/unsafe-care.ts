@@ -2,9 +2,9 @@ import type { NodeContext } from '../../node-context.ts';
 import type { MemberBoard } from './member-board.ts';
 
 /**
- * Rule 17's opt-out counts on what members do by themselves once they are cut off, so it may only count on those that
- * know. Whenever `unsafe-recovery`, or the delay that goes with it, has changed, the log is told once every member has
- * said that it follows; one that comes later, or again, knows as soon as its probes are recorded.
+ * `unsafe-recovery` (rule 17) relies on a node stopping its own resources when it is cut off, so it is valid only for
+ * nodes that know the setting. After the option or its delay changes, this commits an entry once every admitted node
+ * has applied the change. A node that joins or rejoins later knows it by the time its probes are recorded.
  */
 export class UnsafeCare {
   readonly #context: NodeContext;

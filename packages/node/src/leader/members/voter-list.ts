@@ -3,24 +3,24 @@ import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 
-/** Longest wait for the old identity of a name to be removed. Milliseconds. */
+/** Timeout for removing the previous identity of a node name, in milliseconds. */
 const REPLACE_MS = 10_000;
 
-/** True if a member is admitted and heard. */
+/** Returns true if a node is admitted and reachable. */
 export function isPresent({ replica, membership }: NodeContext, name: string): boolean {
   return replica.state.members.get(name)?.status === 'admitted' && membership.stateOf(name) === 'alive';
 }
 
 /**
- * True if a witness would have a veto among these voters. Then one that leaves keeps its vote (rule 13): of two and a
- * witness any two can go on, so it does not matter who of them comes back first.
+ * Returns true if a witness would have a veto among these voters. A leaving node then keeps its vote (rule 13): any two
+ * of two nodes and a witness have quorum, so it does not matter which comes back first.
  */
 export function leansOnWitness(voters: readonly Voter[]): boolean {
   const witnesses = voters.filter(({ witness }) => witness).length;
   return witnesses > 0 && witnesses * 2 >= voters.length;
 }
 
-/** The leader's care for who votes: one small step at a time towards what the records ask for (rules 4, 12, 13, 16). */
+/** Reconciles the Raft voter list with the node records, one change at a time (rules 4, 12, 13, 16). */
 export class VoterList {
   readonly #context: NodeContext;
   readonly #replacing = new Map<
@@ -44,8 +44,8 @@ export class VoterList {
   }
 
   /**
-   * Rule 16: the name of a member is to be given to a machine with another identity and an empty disk. The old one's
-   * vote and place in the log's list end first. `done` is called with whether that worked in time.
+   * Frees a name for a node with a new identity and an empty store (rule 16) by removing the old identity as voter and
+   * learner. `done` receives whether that succeeded in time.
    */
   replace(name: string, done: (removed: boolean) => void): void {
     this.#replacing.set(name, { done, untilMs: this.#context.nowMs + REPLACE_MS });
@@ -75,7 +75,7 @@ export class VoterList {
     return status === 'admitted' && !leaving && isPresent(this.#context, name);
   }
 
-  /** One step towards the list that the records ask for. */
+  /** Proposes at most one change towards the voter list that the node records call for. */
   #considerVotes(): void {
     const { replica, nowMs, timing } = this.#context;
     if (replica.state.stopAll) return;
@@ -94,7 +94,7 @@ export class VoterList {
       if (this.#replacing.has(name)) continue;
       const votes = voters.some((each) => each.name === name);
       const learns = learners.includes(name);
-      // Rule 16: a lost vote. Of two, the other one has no majority to take it back.
+      // A voter with an outdated store is demoted (rule 16). With two voters, the other has no majority to do that.
       const isLost = votes && record.outdated && voters.length > 2;
       if (isLost) {
         const type = 'demote';
@@ -107,7 +107,7 @@ export class VoterList {
       } else if (learns && record.voter && !record.outdated && this.#isWanted(record)) {
         replica.proposeMembershipChange({ type: 'promote', member: name, witness: record.witness }, nowMs);
       } else if (votes && status === 'fenced' && voters.length > 3) {
-        // Rule 13. A list of three is not shrunk: two voters could lose to a tie what three would survive.
+        // Rule 13. A list of three is not shrunk, because two voters could tie where three would keep quorum.
         replica.proposeMembershipChange({ type: 'demote', member: name, details: 'fenced' }, nowMs);
       } else {
         continue;

@@ -10,18 +10,18 @@ import type { TransitionsUnderWay } from '../transitions/transitions-under-way.t
 import { judge } from './holding-evidence.ts';
 
 /**
- * A live migration is carried out on the source, and a virtual machine may be on the target with the first half:
- * without anything having been executed there, and after its last probe. So what the target knew before proves nothing.
- * Only an operation does that was ordered by this leader once nothing that could bring the service was under way any
- * more; where there is none, the target is told to forget what it knew, so that it is probed anew.
+ * Tracks what may have arrived on the targets of live migrations. `migrate_to` runs on the source, so a virtual machine
+ * can appear on the target after its last probe and without any operation there. The target's earlier history therefore
+ * proves nothing. The only valid evidence is an operation that this leader ordered after no migration could be in
+ * progress any more. If there is none, the target is reprobed.
  */
 export class Arrivals {
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
   readonly #current: TransitionsUnderWay;
-  /** Holdings by their names -> the transition in which something was last sent off that they are for. */
+  /** Per ownership record name, the last transition that dispatched an action for it. */
   readonly #dispatched: ReadonlyMap<string, number>;
-  /** Holdings by their names -> the transition since which nothing is under way that could bring them. */
+  /** Per ownership record name, the transition since which no migration to that node is in progress. */
   readonly #quietSince = new Map<string, number>();
   readonly #askAtMs = new Map<string, number>();
 
@@ -36,10 +36,9 @@ export class Arrivals {
   }
 
   /**
-   * True if the target knows that the copy may come: by its own word its state had followed the log up to there. Until
-   * then nothing is sent to it. A target that is cut off before would not know what it has to stop, and would go on
-   * feeding its watchdog, whose time is proof of its end (rules 11 and 15). Undefined: that life of it is not here any
-   * more.
+   * Returns true if the target has reported applying the grant, and so knows that the instance may arrive. The
+   * migration waits for that: a target cut off earlier would not know what to stop, and would keep feeding the watchdog
+   * whose timeout counts as its fencing (rules 11 and 15). Returns undefined if that incarnation of the target is gone.
    */
   isAnnounced({ instance, node, incarnation }: Holding): boolean | undefined {
     const { members, holders } = this.#context.replica.state;
@@ -50,11 +49,11 @@ export class Arrivals {
       .get(instance)
       ?.find((each) => each.node === node && each.incarnation === incarnation && each.arriving);
     if (!entry || !holder) return undefined;
-    // Rule 6 of the target: its probes come first.
+    // Rule 6 applies to the target too: its probes must be recorded first.
     return record?.probed === true && entry.appliedIndex >= (holder.since ?? 0);
   }
 
-  /** True if the newest record of the target is about the time after anything could have arrived. */
+  /** Returns true if the target's newest operation was ordered after the instance could last have arrived. */
   isFresh(holding: Holding, entry: BoardEntry): boolean {
     const quietSince = this.#quietSince.get(holdingName(holding));
     if (quietSince === undefined) return false;
@@ -65,7 +64,7 @@ export class Arrivals {
     return this.isQuiet(holding);
   }
 
-  /** True if a migration to this holder was interrupted, and no stop has succeeded there since. */
+  /** Returns true if a migration to this owner was interrupted, and no stop has succeeded there since. */
   needsStop(holding: Holding, entry: BoardEntry): boolean {
     const history = entry.histories.get(holding.instance);
     const { state } = this.#context.replica;
@@ -77,7 +76,7 @@ export class Arrivals {
     return !(isStopped && this.isFresh(holding, entry));
   }
 
-  /** The history of a member as the policy engine is to see it. */
+  /** Returns a node's history for the policy engine, with a failure added if a migration to it was interrupted. */
   read(member: string, entry: BoardEntry, history: ResourceHistory): ResourceHistory {
     const { holdings, holders } = this.#context.replica.state;
     if (!holdings.arriving.has(history.id)) return history;
@@ -86,14 +85,14 @@ export class Arrivals {
     return withFailedMigration(history, holder.from.node);
   }
 
-  /** True if nothing is in progress that could bring the instance to this holder. */
+  /** Returns true if nothing is in progress that could bring the instance to this owner. */
   isQuiet(holding: Holding): boolean {
     return this.#isQuiet(holding, this.#current.migrating());
   }
 
   /**
-   * Has targets probed anew of which only old news say that nothing arrived there. Returns the members whose reports
-   * prove more than before.
+   * Reprobes the targets that have only stale evidence that nothing arrived. Returns the nodes whose reports now
+   * confirm it.
    */
   advance(): readonly string[] {
     const { state } = this.#context.replica;
@@ -118,7 +117,7 @@ export class Arrivals {
     return soonestMs;
   }
 
-  /** True if the target's newest word says for certain that nothing has arrived. */
+  /** Returns true if the target's newest report proves that nothing has arrived. */
   #isSettled(holding: Holding, migrating: ReadonlySet<string>): boolean {
     const { instance, node } = holding;
     const name = holdingName(holding);
@@ -163,7 +162,7 @@ export class Arrivals {
     });
   }
 
-  /** Every other holder is here and has told of itself, and nobody is about to send the service anywhere. */
+  /** Returns true if every other owner is admitted, all nodes have reported, and no migration is pending. */
   #isQuiet({ instance, node }: Holding, migrating: ReadonlySet<string>): boolean {
     if (migrating.has(instance)) return false;
     const { members, holders } = this.#context.replica.state;
@@ -171,7 +170,7 @@ export class Arrivals {
       if (other.node === node) continue;
       const record = members.get(other.node);
       if (record?.status !== 'admitted' || record.incarnation < other.incarnation) return false;
-      // A later life has ended what the holder had under way before it probed.
+      // Once a later incarnation has been probed, the operations of the owning incarnation have finished.
       if (record.incarnation > other.incarnation && !record.probed) return false;
     }
     for (const { name, status, incarnation } of members.values()) {
@@ -183,13 +182,13 @@ export class Arrivals {
   }
 }
 
-/** Order by which the operation was executed that tells the present state. */
+/** Returns the term and transition that ordered the instance's newest operation. */
 function newestOrder(entry: BoardEntry, instance: string): ReturnType<typeof readTransitionKey> {
   const history = entry.histories.get(instance);
   return readTransitionKey((history && newestRecord(history)?.transitionKey) ?? '');
 }
 
-/** Name of what one life of a member holds. */
+/** Returns the unique name of an ownership record: instance, node and incarnation. */
 export function holdingName({ instance, node, incarnation }: Holding): string {
   return `${instance}@${node}#${incarnation}`;
 }

@@ -3,11 +3,11 @@ import type { Claim } from '../../replicated/claims.ts';
 import type { MemberBoard } from '../members/member-board.ts';
 import { judge } from './holding-evidence.ts';
 
-/** Ends claims whose copy has ended, as the reports of its member prove. */
+/** Releases a claim once the node's reports prove that the instance that made it has stopped. */
 export class ClaimDesk {
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
-  /** Log indexes of claims whose end is on its way into the log. */
+  /** Log indexes of the claims whose release is in flight. */
   readonly #ending = new Set<number>();
 
   constructor(context: NodeContext, board: MemberBoard) {
@@ -34,7 +34,7 @@ export class ClaimDesk {
     const entry = member?.status === 'admitted' ? this.#board.current(node, member.incarnation) : undefined;
     if (!entry) return false;
     if (incarnation < entry.bootSince) return true;
-    // A copy may claim while it starts: what its member told before says that it is stopped.
+    // An instance may claim during its start, when the node's earlier reports still show it as stopped.
     if (entry.appliedIndex < index || entry.inFlight.some((key) => key.startsWith(`${copy}_`))) return false;
     return judge(entry, copy, incarnation) === 'released';
   }

@@ -9,15 +9,14 @@ interface Outstanding {
   repeatAtMs: number;
 }
 
-/** A command that a member has is asked about again after so long, until it has ended. Milliseconds. */
+/** Interval at which an acknowledged command is resent until it has finished, in milliseconds. */
 const ASK_AGAIN_MS = 1000;
-/** From this feature level on members tell a command that they execute from one that was overtaken. */
+/** Lowest feature level at which a node distinguishes a resent command that it is executing from a stale one. */
 const KNOWS_ITS_WORK = 2;
 
 /**
- * Commands of one transition: repeated until the member has them, and asked about until they have ended. A member that
- * is at work on one says nothing, one that has ended it repeats the answer, and one that never had it begins or
- * refuses.
+ * Sends the commands of one transition and resends each until it has finished. A node ignores a duplicate of a running
+ * command, repeats the result of a finished one, and starts or refuses one that it never received.
  */
 export class CommandDesk {
   readonly #context: NodeContext;
@@ -50,12 +49,12 @@ export class CommandDesk {
     }
   }
 
-  /** The action has ended. */
+  /** Stops resending the command of a finished action. */
   settle(action: number): void {
     this.#outstanding.delete(action);
   }
 
-  /** Actions that were sent to this member and have not ended. */
+  /** Returns the ids of the unfinished actions that were sent to a node. */
   openOn(member: string): number[] {
     return [...this.#outstanding].filter(([, { to }]) => to === member).map(([id]) => id);
   }

@@ -4,8 +4,8 @@ import type { Holding } from '../../replicated/command.ts';
 import type { TimedPart } from '../../timed-part.ts';
 
 /**
- * Releases the holdings that an earlier version granted for connections to remote nodes. A connection is not a
- * process and is never probed, so no other evidence would release it, and its holder could not leave the cluster.
+ * Releases the ownership records that an earlier version granted for connections to remote nodes. A connection is not a
+ * process and is never probed, so nothing else would release it, and its owner could not leave the cluster.
  */
 export class ConnectionHoldings implements TimedPart {
   readonly #context: NodeContext;
@@ -15,7 +15,7 @@ export class ConnectionHoldings implements TimedPart {
     this.#context = context;
   }
 
-  /** Runs once per term, because this leader grants no such holding. */
+  /** Runs once per term, because this leader never grants ownership of a connection. */
   advance(): void {
     if (this.#isDone) return;
     this.#isDone = true;

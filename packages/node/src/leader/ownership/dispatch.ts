@@ -9,7 +9,7 @@ import { CommandDesk } from './command-desk.ts';
 import { instanceOf, type OwnershipDesk } from './ownership-desk.ts';
 import { hasOpenProbe, type ProbeSurvey } from './probe-survey.ts';
 
-/** Parts of the leader that the dispatch works with. */
+/** The leader components that the dispatcher uses. */
 export interface DispatchParts {
   readonly board: MemberBoard;
   readonly current: TransitionsUnderWay;
@@ -25,16 +25,16 @@ interface Dispatched {
   readonly holding: Holding | undefined;
 }
 
-/** Operations that make something active on a member: they need its probes (rule 6) and, if exclusive, a grant (S2). */
+/** Operations that activate an instance. They require the node's probes (rule 6) and, if exclusive, a grant (S2). */
 const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
 
-/** Operations that make a member forget what it knows of a resource. */
+/** Operations that delete a resource's history on a node. */
 const FORGETTING: ReadonlySet<string> = new Set(['delete', 'lrm_delete']);
 
-/** Brings actions of a plan to members: probes recorded, grants committed and the release gate passed first. */
+/** Sends a transition's actions to the nodes. A start waits for probes, the start gate and a committed grant. */
 export class Dispatch {
   readonly commands: CommandDesk;
-  /** Number of the transition that is walked. */
+  /** Number of the transition being executed. */
   readonly #transition: number;
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
@@ -42,9 +42,9 @@ export class Dispatch {
   readonly #survey: ProbeSurvey;
   readonly #current: TransitionsUnderWay;
   readonly #schedule: PlanSchedule;
-  /** First halves of live migrations that wait for the word of their targets. */
+  /** `migrate_to` actions that wait for their target to acknowledge the grant. */
   #unannounced: Dispatched[] = [];
-  /** Actions that found the same half of a live migration in progress. */
+  /** Actions that found the same migration step already in progress. */
   readonly #overtaken = new Set<number>();
 
   constructor(context: NodeContext, transition: number, parts: DispatchParts) {
@@ -58,7 +58,7 @@ export class Dispatch {
     this.commands = new CommandDesk(context);
   }
 
-  /** Sends these actions, which are in flight, on their way; those whose turn has not come are put back. */
+  /** Dispatches actions that the walker has marked as in flight. Those that must wait are put back. */
   begin(walker: GraphWalker, actions: readonly GraphAction[]): void {
     const unannounced = this.#unannounced;
     this.#unannounced = [];
@@ -67,7 +67,7 @@ export class Dispatch {
     const deferred: number[] = [];
     for (const action of actions) {
       if (FORGETTING.has(action.operation) && this.#ownership.needsRecord(action, placeOf(action))) {
-        // The next plan has it again.
+        // The history is still needed. Skip the deletion; the next transition will schedule it again.
         walker.complete(action.id, true);
         continue;
       }
@@ -90,7 +90,7 @@ export class Dispatch {
     this.#grantAndSend(walker, ready);
   }
 
-  /** A half of a live migration that an earlier leader ordered cannot be repeated: the second run would fail. */
+  /** Returns true if an earlier leader's order of this migration step is still running. A second run would fail. */
   #isInProgress(action: GraphAction): boolean {
     const { operation, resource } = action;
     if (!operation.startsWith('migrate_') || !resource) return false;
@@ -108,11 +108,11 @@ export class Dispatch {
     if (record?.status !== 'admitted' || !this.#board.current(node, record.incarnation)) return 'impossible';
     const { incarnation } = record;
     if (!STARTING.has(action.operation)) return { action, node, incarnation, holding: undefined };
-    // Rule 6: no starts on a member before all probes of its present life are recorded.
+    // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded.
     if (!record.probed && hasOpenProbe(walker, node)) return 'wait';
     const holding = this.#ownership.holdingFor(action, node);
     if (holding) {
-      // A copy just stopped elsewhere: its release is on its way into the log, the start follows it.
+      // The instance has just stopped elsewhere and its release is in flight, so the start waits for the commit.
       const rivals = this.#ownership.rivals(action, holding);
       if (rivals.some((each) => this.#ownership.isReleasing(each))) return 'wait';
     }
@@ -136,8 +136,7 @@ export class Dispatch {
       if (!state.members.get(node)?.probed) unprobed.set(node, incarnation);
     }
     for (const [node, incarnation] of unprobed) commands.push({ kind: 'probed', node, incarnation });
-    // An instance that a rival may still hold is not even granted, so that the log never shows two holders without
-    // need.
+    // An instance that another node may still own is not even granted, so the log never shows two owners needlessly.
     const free = committing.filter((each) => this.#passesGate(walker, each));
     const holdings = free.map(({ holding }) => holding).filter((holding) => holding !== undefined);
     if (holdings.length > 0) commands.push({ kind: 'grant', holdings });
@@ -151,16 +150,16 @@ export class Dispatch {
     });
   }
 
-  /** Sends an action whose wait is over, unless its time or its plan is over, too. */
+  /** Sends an action that was waiting, unless it has timed out or its transition was aborted. */
   #goOn(walker: GraphWalker, each: Dispatched): void {
     const { id } = each.action;
     if (walker.stateOf(id) !== 'inFlight') return;
-    // S7: news have come meanwhile, perhaps of what this start needs. The next plan finds the grant.
+    // S7: the transition was aborted, possibly for a dependency of this start. The next one reuses the grant.
     if (walker.phase === 'draining') walker.putBack(id);
     else this.#sendAnnounced(walker, each);
   }
 
-  /** A first half of a live migration goes out once its target knows of it, anything else at once. */
+  /** Sends an action at once, except that `migrate_to` waits until its target has applied the grant. */
   #sendAnnounced(walker: GraphWalker, each: Dispatched): void {
     const { action, holding } = each;
     const waits = action.operation === 'migrate_to' && holding;
@@ -182,9 +181,9 @@ export class Dispatch {
   }
 
   /**
-   * The release gate: an engine that disagrees with the log never gets its start. The first refusal ends the plan, for
-   * its commands to those who may hold the instance are void from then on. While it stays so, each second plan goes on
-   * without that start: what has nothing to do with it does not wait.
+   * The start gate: refuses a start while the log shows another owner, whatever the policy engine decided. The first
+   * refusal aborts the transition, because its commands to the possible owners are void from then on. If the conflict
+   * persists, every second transition continues without that start, so that unrelated actions are not blocked.
    */
   #passesGate(walker: GraphWalker, { action, holding }: Dispatched): boolean {
     if (!holding || walker.stateOf(action.id) !== 'inFlight') return !holding;

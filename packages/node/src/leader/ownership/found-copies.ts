@@ -11,20 +11,20 @@ import { holdingName } from './arrivals.ts';
 import { judge } from './holding-evidence.ts';
 import type { OwnershipDesk } from './ownership-desk.ts';
 
-/** Begins the audit record of a resource that was found active twice. */
+/** Prefix of the audit record for a resource that was found active on two nodes. */
 export const RUNNING_TWICE = 'running-twice';
 
 /**
- * Copies that may be active on a member without ever having been granted to it: a probe found them, because somebody
- * started them by hand, or a change of the configuration has made them exclusive. The log has to name their holder like
- * any other (S2): else they would be started elsewhere, without fencing, once the member is lost.
+ * Records ownership of instances that may be active on a node without a grant: a probe found one that was started by
+ * hand, or a configuration change made it exclusive. The log must name their owner like any other (S2), or they would
+ * be started elsewhere without fencing once the node is lost.
  */
 export class FoundCopies {
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
-  /** Grants on their way into the log. */
+  /** Grants that are in flight. */
   readonly #granting = new Set<string>();
-  /** Double copies that are on record. */
+  /** Duplicate instances that have already been audited. */
   readonly #told = new Set<string>();
   readonly #ownership: OwnershipDesk;
   #configuration: NodeContext['replica']['state']['configuration'];
@@ -36,7 +36,7 @@ export class FoundCopies {
     this.#configuration = context.replica.state.configuration;
   }
 
-  /** A member has told of these. */
+  /** Checks the histories that a node has reported for instances without a grant. */
   reported(member: string, histories: readonly ResourceHistory[]): void {
     if (histories.length === 0) return;
     this.reconfigured();
@@ -50,7 +50,7 @@ export class FoundCopies {
     this.#look(member, holdings);
   }
 
-  /** The configuration changed. What lost members may have of it the log itself has put down. */
+  /** Checks the resources that a configuration change made exclusive. Applying the entry covers the lost nodes. */
   reconfigured(): void {
     const before = this.#configuration;
     this.#configuration = this.#context.replica.state.configuration;
@@ -82,8 +82,8 @@ export class FoundCopies {
   }
 
   /**
-   * S1 was broken, by somebody who started it by hand or by a system that does so at boot. The plan that follows ends
-   * the copies; what happened has to be known afterwards.
+   * Audits a violation of S1, caused by a manual start or by the init system at boot. The next transition stops the
+   * instances, so the incident must be recorded for later analysis.
    */
   #noteTwice(instance: string, member: string, holders: readonly Holder[]): void {
     const { replica, outbox, wallMs } = this.#context;
@@ -109,16 +109,16 @@ export class FoundCopies {
     for (const each of holdings) this.#granting.add(holdingName(each));
     this.#context.replica.propose([{ kind: 'grant', holdings }], (outcomes) => {
       for (const each of holdings) this.#granting.delete(holdingName(each));
-      // It may have been reported stopped before the log had it.
+      // The instance may have been reported as stopped before the grant was committed.
       if (outcomes !== null) this.#ownership.review(member);
     });
   }
 }
 
 /**
- * It has to be seen, or to have been started: a probe that ended with an error has found nothing, and every member has
- * probes; nor has a stop that failed where no copy is known of. A role has to be seen: a copy that merely failed would
- * keep every other one from being promoted.
+ * Returns true if the instance was observed or started on the node. A failed probe is no evidence, as every node is
+ * probed, and neither is a failed stop with no known instance. A promoted role must have been observed, or an instance
+ * that merely failed would block the promotion of all others.
  */
 function isHere(
   entry: BoardEntry,

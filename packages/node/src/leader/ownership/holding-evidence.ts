@@ -4,10 +4,10 @@ import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { BoardEntry } from '../members/member-board.ts';
 
 /**
- * Judges a holding by its member's reports: `held` it is there, `released` it is certainly not. An agent that is
- * missing tells nothing, but a copy from a life that ended with an earlier boot of the machine is not there.
+ * Checks an ownership record against its node's reports: `held` if the instance is there, `released` if it certainly is
+ * not. A missing agent proves nothing, unless the record dates from an earlier boot of the host.
  *
- * @param life of the member that has the holding
+ * @param life the incarnation named in the ownership record
  */
 export function judge(
   entry: BoardEntry,
@@ -32,7 +32,7 @@ export function judge(
   return all.some((each) => isConclusive(each) && !provesNotPromoted(each)) ? 'held' : 'unknown';
 }
 
-/** True if a member has reported a history that is about a holding. */
+/** Returns true if a node has reported a history for the owned instance or role. */
 export function hasRecord({ histories }: BoardEntry, holding: string): boolean {
   const { resource, promotedRole } = holdingSubject(holding);
   if (!promotedRole) return histories.has(holding);

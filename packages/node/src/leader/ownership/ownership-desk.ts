@@ -14,35 +14,35 @@ import { hasRecord, judge } from './holding-evidence.ts';
 /** Operations that make a resource active somewhere and so need a grant in the log first (S2). */
 const GRANTED: ReadonlySet<string> = new Set(['start', 'migrate_to', 'migrate_from', 'promote']);
 
-/** Halves of a live migration: the target may get the service without executing anything itself. */
+/** The two steps of a live migration. The target may receive the service without running any operation itself. */
 const MIGRATING: ReadonlySet<string> = new Set(['migrate_to', 'migrate_from']);
 const ARRIVING = { arriving: true } as const;
-/** From this feature level on, every leader records the end of a migration whose source is in the log. */
+/** Lowest feature level at which every leader records the completion of a migration whose source is in the log. */
 const RECORDS_SOURCE = 7;
 
-/** The changes of holdings that the reports of one member call for. */
+/** The changes to ownership records that one node's reports call for. */
 interface Findings {
   readonly stopped: readonly Holding[];
-  /** Held by an earlier incarnation, and found by the present one. */
+  /** Records of an earlier incarnation whose instance the current one has found running. */
   readonly moved: readonly Holding[];
-  /** Recorded only while the daemon was stopped. */
+  /** Records that were needed only while the daemon was stopped. */
   readonly reported: readonly Holding[];
-  /** Their live migration is complete. */
+  /** Records whose live migration is complete. */
   readonly arrived: readonly Holding[];
 }
 
-/** Keeps the log's record of who may hold an exclusive instance, and guards starts by it. */
+/** Maintains the log's records of which node may run each exclusive instance, and checks starts against them. */
 export class OwnershipDesk {
   readonly arrivals: Arrivals;
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
   readonly #current: TransitionsUnderWay;
-  /** Instance and life -> the transition in which a start was last dispatched there. */
+  /** Per ownership record name, the last transition that dispatched a start for it. */
   readonly #dispatched = new Map<string, number>();
   readonly #releasing = new Set<string>();
-  /** Nodes with a holding that is kept only because a start from an earlier transition could still arrive. */
+  /** Nodes with an ownership record that is kept only because a start from an earlier transition could still arrive. */
   readonly #awaitingBarrier = new Set<string>();
-  /** Histories that show a copy: with each report there are hundreds that are still the same. */
+  /** Cache of histories known to show an active instance. Hundreds are unchanged from one report to the next. */
   readonly #held = new WeakSet<ResourceHistory>();
   #reviewed = '';
 
@@ -55,7 +55,7 @@ export class OwnershipDesk {
 
   advance(): void {
     const { state } = this.#context.replica;
-    // Whether anybody will probe for a holding depends on the configuration and on the members' records.
+    // Whether an owned instance will ever be probed depends on the configuration and on the node records.
     const basis = `${state.configIndex} ${state.memberVersion}`;
     if (basis !== this.#reviewed) for (const member of state.members.keys()) this.review(member);
     this.#reviewed = basis;
@@ -70,14 +70,14 @@ export class OwnershipDesk {
   }
 
   /**
-   * If no later transition has an action for such a node, only a barrier can rule the start out. A barrier also
-   * cancels the commands of transitions in progress, so it waits for their end.
+   * Whether to send barriers, which rule out a delayed start on a node that no later transition has an action for. A
+   * barrier also cancels the commands of transitions in progress, so it waits until they have finished.
    */
   get #isBarrierDue(): boolean {
     return this.#awaitingBarrier.size > 0 && this.#current.walks.length === 0;
   }
 
-  /** The holding that must be in the log before this action, or undefined when it needs none. */
+  /** Returns the ownership record that must be committed before this action, or undefined if it needs none. */
   holdingFor(action: GraphAction, node: string): Holding | undefined {
     if (!GRANTED.has(action.operation) || !action.resource) return undefined;
     const { facts } = this.#context.replica;
@@ -95,7 +95,7 @@ export class OwnershipDesk {
   }
 
   isGranted(holding: Holding): boolean {
-    // A release under way would end this very grant: a stop and a start of one transition on one member.
+    // A release in flight would revoke this grant, as when one transition stops and starts an instance on a node.
     if (this.#releasing.has(holdingName(holding))) return false;
     const holders = this.#context.replica.state.holders.get(holding.instance) ?? [];
     return holders.some(
@@ -109,8 +109,8 @@ export class OwnershipDesk {
   }
 
   /**
-   * The release gate, independent of the policy engine: who, by the log, may still hold the instance beside the life
-   * that is to start it. Anything but an empty answer forbids the start.
+   * The start gate, independent of the policy engine. Returns the other owners that may still run the instance
+   * according to the log. Any such owner forbids the start.
    */
   rivals(action: GraphAction, holding: Holding): Holding[] {
     const { state, facts } = this.#context.replica;
@@ -118,8 +118,8 @@ export class OwnershipDesk {
   }
 
   /**
-   * A resource whose agent was changed while it was unmanaged still runs with the previous agent, which only the
-   * report of its node names. Once it is deleted, a resource with that agent may be the same service.
+   * Returns conflicting owners that only node reports reveal. A resource whose agent was changed while unmanaged still
+   * runs with the previous agent. Once it is deleted, a resource with that agent may be the same service.
    */
   #rivalsByReport(wanted: Holding): Holding[] {
     const { state, facts } = this.#context.replica;
@@ -137,14 +137,15 @@ export class OwnershipDesk {
     return rivals;
   }
 
-  /** True if the log is about to say that this life holds the instance no more. */
+  /** Returns true if the release of this ownership record is in flight. */
   isReleasing(holding: Holding): boolean {
     return this.#releasing.has(holdingName(holding));
   }
 
   /**
-   * True if a member's record of this resource is all that can prove the end of what the log says it holds: of a start
-   * that it refused, say, under a name that was deleted since. Without it nobody could ever start the same service.
+   * Returns true if the node's history of this resource is the only evidence that can release its ownership record,
+   * e.g. after a refused start of a resource that was later deleted. Without it the same service could never start
+   * again.
    */
   needsRecord({ resource: about }: GraphAction, member: string): boolean {
     if (!about) return false;
@@ -158,12 +159,12 @@ export class OwnershipDesk {
     });
   }
 
-  /** A start is on its way: reports of the member count as evidence only once it obeyed a later transition. */
+  /** Records a dispatched start. The node's reports prove a stop only after it has obeyed a later transition. */
   noteDispatch(holding: Holding, transition: number): void {
     this.#dispatched.set(holdingName(holding), transition);
   }
 
-  /** Proposes releases and corrections that the reports of this member prove. */
+  /** Proposes the releases and corrections of ownership records that this node's reports justify. */
   review(member: string): void {
     const { replica } = this.#context;
     const record = replica.state.members.get(member);
@@ -212,7 +213,7 @@ export class OwnershipDesk {
     this.#propose({ stopped, moved, reported, arrived }, record);
   }
 
-  /** False for an anonymous instance or a shared role: those have holdings only while no daemon reports them. */
+  /** Returns false for an anonymous instance or shared role, which has a record only while no daemon reports it. */
   #isTracked(instance: string): boolean {
     const { facts } = this.#context.replica;
     const { resource, promotedRole } = holdingSubject(instance);
@@ -222,23 +223,23 @@ export class OwnershipDesk {
   }
 
   /**
-   * True if the member has no record of a holding and will never get one. Such a holding would otherwise block the same
-   * service under another name, and the member could never leave.
+   * Returns true if the node has no history for an ownership record and will never get one. Unless released, the record
+   * would block the same service under another name, and the node could never leave.
    */
   #endedUnseen({ instance, incarnation }: Holding, { probed }: MemberRecord, entry: BoardEntry): boolean {
     if (hasRecord(entry, instance)) return false;
     const { state, facts } = this.#context.replica;
     const { resource } = holdingSubject(instance);
     const isConfigured = facts.definitionOf(resource) !== undefined;
-    // The machine has booted since. A configured resource is probed first: the boot may have started it.
+    // The host has booted since the grant. A configured resource is probed first, as the boot may have started it.
     if (incarnation < entry.bootSince) return probed || !isConfigured;
-    // Snapshots before version 0.10.0 lack deleted definitions. The member probes every instance that it remembers.
+    // Snapshots from before version 0.10.0 lack deleted definitions. The node probes every instance that it remembers.
     return probed && !isConfigured && state.retired.get(resource) === undefined;
   }
 
   /**
-   * True if the promoted copy may be an instance that the member holds and has no record of, since an operator had it
-   * forgotten: the records of other instances say nothing about that one.
+   * Returns true if the promoted instance may be one that the node owns but has no history for, because an operator
+   * cleared it. The histories of the other instances prove nothing about that one.
    */
   #isUnlooked({ instance, node: member }: Holding, { histories }: BoardEntry): boolean {
     const { resource, promotedRole } = holdingSubject(instance);
@@ -255,7 +256,7 @@ export class OwnershipDesk {
   #propose({ stopped, moved, reported, arrived }: Findings, { name, incarnation }: MemberRecord): void {
     const commands: ReplicatedCommand[] = [];
     if (moved.length > 0) {
-      // The newer life found it running: it holds it now, and what the older life held is the same copy.
+      // The newer incarnation found the same instance running, so ownership passes to it.
       commands.push({ kind: 'grant', holdings: moved.map((each) => ({ ...each, incarnation })) });
       commands.push({ kind: 'release', holdings: moved, evidence: 'probed' });
     }
@@ -270,12 +271,14 @@ export class OwnershipDesk {
     for (const key of keys) this.#releasing.add(key);
     this.#context.replica.propose(commands, (outcomes) => {
       for (const key of keys) this.#releasing.delete(key);
-      // A stop that was reported meanwhile concerns the holding that this entry has granted.
+      // A stop that was reported meanwhile applies to the ownership record that this entry has granted.
       if (outcomes !== null && arrived.length + moved.length > 0) this.review(name);
     });
   }
 
-  /** True if no start of an earlier transition can still take effect there. Otherwise a barrier is requested. */
+  /**
+   * Returns true if no earlier start can still take effect on the node. Requests a barrier if one may be in transit.
+   */
   #isSettled(holding: Holding, entry: BoardEntry): boolean {
     const { resource, promotedRole } = holdingSubject(holding.instance);
     const prefix = promotedRole ? resource : holding.instance;
@@ -291,12 +294,12 @@ export class OwnershipDesk {
   }
 }
 
-/** The name by which holdings are kept: with the instance number where there is one. */
+/** Returns the name under which ownership is recorded, including the instance number if there is one. */
 export function instanceOf(resource: NonNullable<GraphAction['resource']>): string {
   return resource.id;
 }
 
-/** The member a live migration comes from: it holds the instance together with the target until the end. */
+/** Returns the source node of a live migration, which co-owns the instance with the target until completion. */
 function migrationSource({ operation, onNode, attributes }: GraphAction): string | undefined {
   if (operation === 'migrate_to') return onNode ?? undefined;
   return operation === 'migrate_from' ? attributes.CRM_meta_migrate_source : undefined;

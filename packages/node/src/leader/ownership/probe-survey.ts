@@ -3,13 +3,15 @@ import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
 import type { MemberBoard } from '../members/member-board.ts';
 
-/** Rule 6: a life whose probes are all recorded is said so in the log; from then on it may be given starts. */
+/**
+ * Commits a `probed` entry once all probes of an incarnation are recorded. Only then may it start resources (rule 6).
+ */
 export class ProbeSurvey {
   readonly #context: NodeContext;
   readonly #board: MemberBoard;
-  /** Lives whose probes are part of the present plan. */
+  /** The nodes, with their incarnation, whose probes are part of the current transition. */
   readonly #unprobed = new Map<string, number>();
-  /** Commands on their way into the log. */
+  /** Number of proposals in flight. */
   #recording = 0;
 
   constructor(context: NodeContext, board: MemberBoard) {
@@ -17,12 +19,12 @@ export class ProbeSurvey {
     this.#board = board;
   }
 
-  /** True while the log is about to say that a life is probed. */
+  /** Whether a `probed` entry is in flight. */
   get isRecording(): boolean {
     return this.#recording > 0;
   }
 
-  /** A plan is being made: it has the probes of every life that is known and not probed. */
+  /** Called when a transition is computed. It contains the probes of every node that has reported but is unprobed. */
   begin(): void {
     this.#unprobed.clear();
     for (const { name, status, probed, incarnation } of this.#context.replica.state.members.values()) {
@@ -31,7 +33,7 @@ export class ProbeSurvey {
     }
   }
 
-  /** Has the log say which lives the plan has probed. */
+  /** Proposes `probed` entries for the nodes whose probes in this transition have finished. */
   review(walker: GraphWalker): void {
     if (this.#unprobed.size === 0) return;
     const { replica } = this.#context;
@@ -52,7 +54,7 @@ export class ProbeSurvey {
   }
 }
 
-/** True if the plan still has a probe of this member to be made. */
+/** Returns true if the transition has an unfinished probe on this node. */
 export function hasOpenProbe(walker: GraphWalker, node: string): boolean {
   return walker.hasOpen((action) => isProbe(action) && placeOf(action) === node);
 }

@@ -13,10 +13,10 @@ import type { MemberBoard } from '../members/member-board.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
 import type { TransitionsUnderWay } from '../transitions/transitions-under-way.ts';
 
-/** From this feature level on the log can say that a member left and its services go on. */
+/** Lowest feature level at which the log can record that a node left with its services still running. */
 const LEAVES_SERVICES = 2;
 
-/** Parts of the leader that know of a member that wants to leave. */
+/** The leader components that determine what is still active on a leaving node. */
 export interface RemainsParts {
   readonly board: MemberBoard;
   readonly current: TransitionsUnderWay;
@@ -24,8 +24,8 @@ export interface RemainsParts {
 }
 
 /**
- * Instances and roles that go on at a member that wants to leave, once nothing else is active or under way there;
- * undefined while something is. In maintenance services go on without their daemon, and its next life finds them.
+ * Returns the instances and roles that keep running on a leaving node, or undefined while anything else is active or in
+ * progress there. In maintenance, services keep running without the daemon, and its next incarnation finds them.
  */
 export function remainsOf(
   member: MemberRecord,
@@ -41,12 +41,12 @@ export function remainsOf(
   const keeps = new Set(state.holdings.heldAt(name));
   if (![...keeps].every(goesOn)) return undefined;
   for (const history of entry.histories.values()) {
-    // A resource whose agent is missing was never granted to this member, as the log has just said.
+    // A resource whose agent is missing can be skipped, because the check above showed that it has no grant here.
     if (provesStopped(history) || isNotInstalled(history) || neverRan(state, member, entry, history))
       continue;
     if (!goesOn(history.id)) return undefined;
     if (history.class === 'stonith') continue;
-    // Anonymous instances need no grant to start. Without a daemon to report them, only a holding records them.
+    // Anonymous instances start without a grant. With no daemon to report them, they need an ownership record.
     keeps.add(history.id);
     if (isPromoted(history)) keeps.add(promotedHolding(holdingSubject(history.id).resource));
   }

@@ -4,19 +4,19 @@ import type { NodeContext } from '../../node-context.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { MemberBoard } from '../members/member-board.ts';
 
-/** Choice of the failures that are forgotten. */
+/** Selects the failures to clear. */
 export interface ForgottenFailures {
-  /** Null: all resources. */
+  /** Null for all resources. */
   readonly resource: string | null;
-  /** Default: all of them. */
+  /** Default: all operations. */
   readonly operation?: string | undefined;
-  /** Default: on every member. */
+  /** Default: all nodes. */
   readonly node?: string | undefined;
 }
 
 /**
- * Names under which members keep records of a resource, or of everything inside a container: each instance of a unique
- * clone has its own.
+ * Returns the history ids of a resource, or of all primitives inside a group, clone or bundle. Each instance of a
+ * unique clone has its own id.
  */
 export function recordsOf({ replica }: NodeContext, board: MemberBoard, resource: string): readonly string[] {
   const inside = [...replica.facts.primitives]
@@ -29,7 +29,7 @@ export function recordsOf({ replica }: NodeContext, board: MemberBoard, resource
   return [...ids];
 }
 
-/** Has members forget failures, so that what failed may be tried again there. */
+/** Orders nodes to clear failures, so that the failed resources may be tried there again. */
 export function forgetFailures(context: NodeContext, { resource, operation, node }: ForgottenFailures): void {
   const { replica, outbox } = context;
   const { term } = replica.consensus;
@@ -41,9 +41,9 @@ export function forgetFailures(context: NodeContext, { resource, operation, node
 }
 
 /**
- * Has members look anew at what is stopped there as far as they know: somebody may have started it by hand, or by
- * another manager. Nothing is started before all of them have. An active instance is probed only if no monitor watches
- * it and it has a holding, which keeps its dependents running until the result is known.
+ * Orders nodes to reprobe the resources that they consider stopped, which an operator or another manager may have
+ * started. Nothing starts until all have done so. An active instance is reprobed only if it has no recurring monitor
+ * and has an ownership record, which keeps its dependents running until the result is known.
  */
 export function probeAgain(context: NodeContext, board: MemberBoard, choice: ForgottenFailures): void {
   const { replica, outbox } = context;

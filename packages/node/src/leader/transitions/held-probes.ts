@@ -6,8 +6,9 @@ import { Families } from './independent-part.ts';
 import { dependsOn } from './probed-last.ts';
 
 /**
- * The graph in which everything related to a held instance waits for its probe. After a restart of the daemon, the
- * policy engine takes the instance for stopped and would stop its dependents. A probe that finds it aborts the graph.
+ * Makes the stops, demotions and migrations related to an owned instance wait for its probe. After a daemon restart the
+ * policy engine assumes that the instance is stopped, and would stop its dependents. A probe that finds it running
+ * aborts the transition.
  */
 export function withHeldProbedFirst(
   graph: ActionGraph,

@@ -8,12 +8,12 @@ import {
 import { placeOf } from '@holdfast/transition';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
 
-/** Operations that bring something up: none of them on a member whose probes are not all recorded (rule 6). */
+/** Operations that activate an instance. None may run on a node until all its probes are recorded (rule 6). */
 const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
 
 /**
- * Resources in families: whatever groups, clones, bundles, orders and colocations tie together is one. Tags and
- * templates tie their resources only where such a constraint names them.
+ * Partitions resources into families (union-find): those connected by groups, clones, bundles, orders or colocations.
+ * Tags and templates connect their resources only if such a constraint names them.
  */
 export class Families {
   readonly #parents = new Map<string, string>();
@@ -39,7 +39,7 @@ export class Families {
     }
   }
 
-  /** The family of a resource or an instance of it; undefined when the configuration does not name it. */
+  /** Returns the family of a resource or instance, or undefined if it is not in the configuration. */
   of(instance: string): string | undefined {
     const { resource } = holdingSubject(instance);
     const known =
@@ -69,21 +69,21 @@ export class Families {
   }
 }
 
-/** Limits to the part of a plan that can begin beside those under way. */
+/** Restrictions on the part of a transition that may run concurrently with those in progress. */
 export interface Untouchable {
   readonly families: Families;
-  /** Actions that are still under way for plans made before. */
+  /** Actions of earlier transitions that are still in flight. */
   readonly underWay: readonly GraphAction[];
-  /** True if everything that may be active on a member is on record. */
+  /** Returns true if all probes of the node are recorded. */
   readonly isProbed: (member: string) => boolean;
-  /** True for a probe that nothing elsewhere waits for. @default none is */
+  /** Returns true for a probe that no action on another node waits for. @default always false */
   readonly isAside?: (action: GraphAction) => boolean;
 }
 
 /**
- * The part of a plan that has nothing to do with what is still under way: no action of a resource in a family in which
- * something is, nothing that waits for such an action, and no fencing, which is seen to at once elsewhere. Undefined
- * when nothing of use is left.
+ * Returns the part of a transition that is independent of the actions in flight, or undefined if it has no resource
+ * action. Excludes the actions of resource families that are busy, whatever waits for those, and fencing, which is
+ * started separately.
  */
 export function independentPart(
   graph: ActionGraph,

@@ -4,8 +4,8 @@ import { provesStopped } from '../../member/operation-history.ts';
 import type { MemberBoard } from '../members/member-board.ts';
 
 /**
- * The graph in which an instance that was started as `db:0` is also stopped as `db:0` (rule 20). After its clone has
- * become anonymous, the policy engine addresses it as `db`, a name under which its node has no record of it.
+ * Rewrites the graph so that an instance started as `db:0` is also stopped as `db:0` (rule 20). Once its clone has
+ * become anonymous, the policy engine addresses it as `db`, a name for which its node has no history.
  */
 export function withNumberedStops(graph: ActionGraph, board: MemberBoard): ActionGraph {
   const synapses = graph.synapses.map((synapse) => {

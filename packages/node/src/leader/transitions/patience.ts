@@ -3,8 +3,8 @@ import { placeOf } from '@holdfast/transition';
 import type { MemberBoard } from '../members/member-board.ts';
 
 /**
- * The plan with the times that copies were started with where those are longer than what the configuration gives now:
- * members take that long to stop or demote them (rule 20), and so long their answers are waited for.
+ * Raises action timeouts to those that the instance was started with, if they exceed the configured ones. The node uses
+ * the original timeout to stop or demote it (rule 20), so the leader must wait as long for the result.
  */
 export function withPatience(graph: ActionGraph, board: MemberBoard): ActionGraph {
   let any = false;

@@ -5,7 +5,7 @@ import {
   isReplicationRecord,
 } from '@holdfast/model';
 
-/** Names that the policy engine looks at whatever is configured. */
+/** Prefixes of the node attributes that the policy engine reads regardless of the configuration. */
 const ALWAYS = /^(#|master-|fail-count-|last-failure-)/;
 const ALWAYS_WHOLE = new Set([
   'standby',
@@ -15,20 +15,20 @@ const ALWAYS_WHOLE = new Set([
   'site-name',
   'resource-discovery-enabled',
 ]);
-/** Fields in which the configuration names a node attribute: of rules, colocations by attribute, fencing levels. */
+/** Configuration fields that name a node attribute, in rules, colocations and fencing levels. */
 const NAMING = new Set(['attribute', 'scoreAttribute', 'nodeAttribute', 'targetAttribute']);
 
-/** By list of a configuration; configurations share the lists that did not change. */
+/** Cache of the attribute names per configuration list. Unchanged lists are shared between configurations. */
 const namesByList = new WeakMap<readonly unknown[], ReadonlySet<string>>();
 
-/** True if a plan may depend on a node attribute of this name. Agents set many that nobody but themselves reads. */
+/** Returns true if placement may depend on this node attribute. Agents set many that only they read. */
 export function mattersForPlacement(configuration: Configuration, name: string): boolean {
   if (ALWAYS.test(name) || ALWAYS_WHOLE.has(name)) return true;
   const lists: readonly (readonly unknown[])[] = Object.values(configuration);
   return lists.some((list) => namesIn(list).has(name));
 }
 
-/** True if two configurations give the same plan: only records differ, and node attributes that nobody asks for. */
+/** Returns true if two configurations differ only in agent records and node attributes that placement ignores. */
 export function placesAlike(before: Configuration, after: Configuration): boolean {
   const lists = Object.keys(after) as (keyof Configuration)[];
   const isApart = (list: keyof Configuration) => list === 'nodes' || list === 'options';
@@ -40,12 +40,12 @@ export function placesAlike(before: Configuration, after: Configuration): boolea
   return textOf(before.nodes, matters) === textOf(after.nodes, matters);
 }
 
-/** False for records that agents keep among the options. */
+/** Returns false for a block that holds only the replication records that agents store among the cluster options. */
 function setsSomething({ pairs }: AttributeBlock): boolean {
   return pairs.length === 0 || pairs.some(({ name }) => name === undefined || !isReplicationRecord(name));
 }
 
-/** The nodes without the attributes that do not matter, and without blocks that are empty then. */
+/** Serializes the nodes without irrelevant attributes, and without the blocks that this leaves empty. */
 function textOf(nodes: readonly ConfiguredNode[], matters: (name: string) => boolean): string {
   const kept = ({ pairs, ...block }: AttributeBlock) => ({
     ...block,

@@ -1,18 +1,18 @@
-/** News that are told with one plan. */
+/** Maximum number of causes recorded per transition. */
 const MOST = 8;
 
-/** Says of each plan which news have made it necessary, for those who ask later why it was. */
+/** Records which events caused each transition, so that it can be explained later. */
 export class PlanCauses {
   #news: string[] = [];
   #hasBegun = true;
-  /** Of the newest plan, oldest first. */
+  /** Causes of the newest transition, oldest first. */
   newest: readonly string[] = [];
 
   note(news: string): void {
     if (this.#news.length < MOST && !this.#news.includes(news)) this.#news.push(news);
   }
 
-  /** A plan is computed for all news so far. Those of one that was never carried out are causes of the next. */
+  /** Assigns the pending events to the transition being computed, with the causes of one that never started. */
   planning(): void {
     const before = this.#hasBegun ? [] : this.newest;
     this.newest = [...new Set([...before, ...this.#news])].slice(0, MOST);
@@ -20,7 +20,7 @@ export class PlanCauses {
     this.#hasBegun = false;
   }
 
-  /** The newest plan is carried out. */
+  /** Records that the newest transition has started. */
   begun(): void {
     this.#hasBegun = true;
   }

@@ -5,41 +5,41 @@ import type { NodeContext } from '../../node-context.ts';
 import { PlanCauses } from './plan-causes.ts';
 import type { TransitionsUnderWay } from './transitions-under-way.ts';
 
-/** Outcome of a transition that has ended. */
+/** The outcome of a finished transition. */
 export interface Conclusion {
-  /** Everything was done. */
+  /** Whether all actions were completed. */
   readonly complete: boolean;
-  /** It had actions. */
+  /** Whether the graph had any actions. */
   readonly hadActions: boolean;
-  /** Actions that changed something. */
+  /** Number of actions that changed something. */
   readonly progress: number;
 }
 
 const BACK_OFF_MS = 100;
 const BACK_OFF_MAX_MS = 5000;
-/** Plans for configuration changes alone are made at least this far apart. Milliseconds. */
+/** Minimum interval between transitions that are caused only by configuration changes, in milliseconds. */
 const APART_MS = 100;
-/** Time given to the plans under way before the engine is asked whom to fence. Doubles with each look. Milliseconds. */
+/** Time that running transitions get to finish before a lookahead, in milliseconds. Doubles with each lookahead. */
 const PATIENCE_MS = 100;
 const PATIENCE_MAX_MS = 5000;
 
 /**
- * When the policy engine is asked next: for a plan, as soon as there are news and no transition is under way, and for
- * what need not wait, when news have overtaken one that goes on for long.
+ * Decides when the policy engine runs next. A transition is computed as soon as something has changed and none is in
+ * progress. If an aborted transition is slow to finish, a lookahead computes the actions that need not wait for it.
  */
 export class PlanSchedule {
   readonly causes = new PlanCauses();
   readonly #context: NodeContext;
   readonly #current: TransitionsUnderWay;
   #outdated = true;
-  /** News that must be acted upon at once. */
+  /** Whether a pending change must be acted on at once. */
   #urgent = true;
   #notBeforeMs = 0;
   #computedAtMs = Number.NEGATIVE_INFINITY;
-  /** The last plan was thrown away because of news. */
+  /** Whether the last computed transition was discarded as stale. */
   #discarded = false;
   #fruitless = 0;
-  /** All news since the last plan are answers of probes. */
+  /** Whether all changes since the last transition are probe results. */
   #onlyProbes = false;
   #recheckAtMs = NEVER;
   #lookAtMs = NEVER;
@@ -50,19 +50,19 @@ export class PlanSchedule {
     this.#current = current;
   }
 
-  /** There is something that no plan knows yet. */
+  /** Whether something has changed that no transition reflects yet. */
   get isOutdated(): boolean {
     return this.#outdated;
   }
 
-  /** New information: plans made before are out of date. */
+  /** Records a change, aborts the transitions in progress, and requests a new one. */
   changed(reason: string): void {
     this.#note(reason);
     this.#onlyProbes = false;
     for (const { walker } of this.#current.walks) walker.abort();
   }
 
-  /** A probe found what was not assumed. All that is probed in a round counts together, so the others go on. */
+  /** Handles an unexpected probe result. The remaining probes continue, so that all results are evaluated together. */
   surprised(reason: string): void {
     if (!this.#outdated) this.#onlyProbes = true;
     this.#note(reason);
@@ -79,14 +79,14 @@ export class PlanSchedule {
     if (walks.length > 0) this.lookLater();
   }
 
-  /** The configuration changed. Many changes in a row are planned for together. */
+  /** Handles a configuration change. Changes in quick succession are batched into one transition. */
   reconfigured(): void {
     const urgent = this.#urgent;
     this.renewed('the configuration changed');
     this.#urgent = urgent;
   }
 
-  /** The same as `changed`, and what failed before may be tried again at once. */
+  /** Like `changed`, but also resets the backoff, so that failed actions may be retried at once. */
   renewed(reason: string): void {
     this.#fruitless = 0;
     this.#notBeforeMs = 0;
@@ -94,10 +94,10 @@ export class PlanSchedule {
     this.changed(reason);
   }
 
-  /** Asks for a new plan once something that is true only for a while has to be looked at again. */
+  /** Requests a new transition when the recheck timer expires, because time-based conditions may have changed. */
   advance(): void {
     if (this.#context.nowMs < this.#recheckAtMs) return;
-    // Once: the next plan sets the next time, and until then this is no news.
+    // Fire only once. The next transition sets the timer again.
     this.#recheckAtMs = NEVER;
     this.changed('it is time to check again');
   }
@@ -106,14 +106,14 @@ export class PlanSchedule {
     return this.#context.nowMs >= this.#planAtMs();
   }
 
-  /** @param waiting for a plan, so that nothing else keeps the next one from being made */
+  /** @param waiting true if no transition is being computed or executed, so that only time delays the next one */
   nextDeadlineMs(waiting: boolean): number {
     const { nowMs } = this.#context;
     const planAtMs = this.#outdated && waiting ? this.#planAtMs() : NEVER;
     return Math.min(
       this.#recheckAtMs,
       this.isLookDue ? NEVER : this.#lookAtMs,
-      // Once it is due, only missing reports hold it back; those need no timer.
+      // A transition that is already due waits only for missing reports, which need no timer.
       planAtMs > nowMs ? planAtMs : NEVER,
     );
   }
@@ -122,7 +122,7 @@ export class PlanSchedule {
     return this.#urgent ? this.#notBeforeMs : Math.max(this.#notBeforeMs, this.#computedAtMs + APART_MS);
   }
 
-  /** A plan is being computed now. */
+  /** Records that the computation of a transition has started. */
   planning(): void {
     this.#outdated = false;
     this.#urgent = false;
@@ -130,22 +130,22 @@ export class PlanSchedule {
     this.#computedAtMs = this.#context.nowMs;
   }
 
-  /** The engine had no answer. */
+  /** Records that the policy engine failed, and backs off before the next attempt. */
   failed(): void {
     this.#outdated = true;
     this.#notBeforeMs = this.#context.nowMs + BACK_OFF_MAX_MS;
   }
 
   /**
-   * True if a plan that has just been computed is thrown away: news that came meanwhile make it worthless, but a stream
-   * of them must not stop everything.
+   * Returns true if the transition just computed is stale and must be discarded. Non-urgent changes discard at most
+   * every second one, so that a stream of them cannot block all progress.
    */
   discards(): boolean {
     this.#discarded = this.#outdated && (this.#urgent || !this.#discarded);
     return this.#discarded;
   }
 
-  /** This plan is carried out from here on. */
+  /** Records that a transition has started, and sets the recheck timer. */
   begun({ graph }: PolicyAnswer): void {
     const { nowMs, wallMs, replica } = this.#context;
     this.causes.begun();
@@ -155,7 +155,7 @@ export class PlanSchedule {
       this.#recheckAtMs = Math.min(this.#recheckAtMs, nowMs + Math.max(1000, byMs - wallMs));
   }
 
-  /** A transition has ended. @param isRemoving made for a cluster in which something still ran that was deleted */
+  /** Handles a finished transition. @param isRemoving whether a deleted resource still ran when it was computed */
   ended({ complete, hadActions, progress }: Conclusion, isRemoving: boolean): void {
     if (this.#current.walks.length === 0) {
       this.#lookAtMs = NEVER;
@@ -164,7 +164,7 @@ export class PlanSchedule {
     if (complete) {
       this.#fruitless = 0;
       if (hadActions) this.#current.refused.clear();
-      // A resource that stopped for the sake of a deleted one may start again without it.
+      // A resource that was stopped because it depended on a deleted one may now start again.
       if (isRemoving && progress > 0) this.#outdated = true;
       return;
     }
@@ -180,27 +180,27 @@ export class PlanSchedule {
     }
   }
 
-  /** News have come for a transition that is still under way: what need not wait for it is asked soon. */
+  /** Schedules a lookahead, because something has changed while a transition is still in progress. */
   lookLater(): void {
     if (this.#lookAtMs === NEVER) this.#lookAtMs = this.#context.nowMs + this.#patienceMs;
   }
 
-  /** It is time to compute what need not wait: whom to fence, and what has nothing to do with what is under way. */
+  /** Whether it is time to compute what need not wait: fencing, and actions independent of those in flight. */
   get isLookDue(): boolean {
     return this.#lookAtMs <= this.#context.nowMs;
   }
 
-  /** There are news since the last look. */
+  /** Whether something has changed since the last lookahead. */
   get hasNews(): boolean {
     return this.#lookAtMs !== NEVER;
   }
 
-  /** Probes under way are about to say more than those that were news. */
+  /** Whether only probe results have arrived and more probes are outstanding, so that a lookahead should wait. */
   get waitsForProbes(): boolean {
     return this.#onlyProbes && this.#current.walks.some(({ walker }) => walker.hasOpen(isProbe));
   }
 
-  /** That is being computed now. */
+  /** Records that a lookahead has started, and doubles the delay before the next. */
   looking(): void {
     this.causes.planning();
     this.#lookAtMs = NEVER;

@@ -2,12 +2,12 @@ import type { ActionGraph, GraphAction } from '@holdfast/model';
 import type { PlannedStep } from '@holdfast/protocol';
 import { placeOf } from '@holdfast/transition';
 
-/** Most steps that are told with a plan; its number of actions says whether there are more. */
+/** Maximum number of steps logged with a transition. Its action count shows whether there are more. */
 const MOST = 200;
-/** Operations that change nothing, or only what is remembered of a resource. */
+/** Operations that are not logged as steps, because they change nothing or only a resource's history. */
 const UNTOLD: ReadonlySet<string> = new Set(['monitor', 'notify', 'cancel', 'delete', 'lrm_delete']);
 
-/** The part of a plan that people look for: what changes a resource or a machine. */
+/** Returns the actions of a transition that interest operators: those that change a resource or fence a node. */
 export function plannedSteps({ synapses }: ActionGraph): readonly PlannedStep[] {
   return synapses
     .map(({ action }) => action)

@@ -5,8 +5,8 @@ import type { RetiredResources } from '../../replicated/retired-resources.ts';
 import { isHeir } from '../../replicated/retirement.ts';
 
 /**
- * The plan in which what may be the same service under another name is looked for only after the old name has stopped
- * it. A probe before that finds the old copy, which is gone a moment later: that would pass for a failure.
+ * Orders the probe of a possibly renamed resource after the stop under its old name. An earlier probe would find the
+ * old instance, whose disappearance a moment later would look like a failure.
  */
 export function withHeirsProbedLast(
   graph: ActionGraph,
@@ -31,7 +31,7 @@ export function withHeirsProbedLast(
     if (before.length === 0) return synapse;
     const inputs = [...new Set([...synapse.inputs, ...before.map((stop) => stop.action.id)])];
     const later = { ...synapse, inputs };
-    // Two names that were exchanged must not wait for each other.
+    // Update the index, so that two resources that swapped names do not wait for each other.
     byId.set(action.id, later);
     return later;
   });
@@ -42,7 +42,7 @@ function subjectOf({ resource }: Synapse['action']): string {
   return resource === undefined ? '' : holdingSubject(resource.id).resource;
 }
 
-/** True if an action waits for another one, at once or by way of others. */
+/** Returns true if an action waits for another one, directly or transitively. */
 export function dependsOn(byId: ReadonlyMap<number, Synapse>, { inputs }: Synapse, id: number): boolean {
   const seen = new Set(inputs);
   for (const input of seen) for (const next of byId.get(input)?.inputs ?? []) seen.add(next);

@@ -12,7 +12,7 @@ import { placeOf } from '@holdfast/transition';
 const DISRUPTIVE: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
 
 /**
- * The nodes whose failures keep a resource off one node: that node, and those on which the agent returned "not
+ * Returns the nodes whose failures keep a resource off one node: that node, and those on which the agent returned "not
  * configured", which bans a resource everywhere.
  */
 export function nodesToClear({ status }: ClusterInformation, resource: string, node: string): string[] {
@@ -23,7 +23,7 @@ export function nodesToClear({ status }: ClusterInformation, resource: string, n
     .map(({ name }) => name);
 }
 
-/** The policy engine's input as it would be after a cleanup on these nodes, and a probe that finds nothing there. */
+/** Returns the policy engine input as it would be after a cleanup on these nodes and a probe that finds nothing. */
 export function afterCleanup(
   input: ClusterInformation,
   resource: string,
@@ -57,7 +57,7 @@ function foundStopped({ id, class: standard, provider, type }: ResourceHistory):
   return { id, class: standard, ...(provider === undefined ? {} : { provider }), type, operations: [probe] };
 }
 
-/** The resources that a graph stops, demotes or migrates. */
+/** Returns the resources that a graph stops, demotes or migrates. */
 export function disruptedBy({ synapses }: ActionGraph): Set<string> {
   const disruptive = synapses.filter(
     ({ action }) => action.kind === 'resource' && DISRUPTIVE.has(action.operation),
@@ -65,7 +65,7 @@ export function disruptedBy({ synapses }: ActionGraph): Set<string> {
   return new Set(disruptive.flatMap(({ action }) => action.resource?.id ?? []));
 }
 
-/** True if a graph starts the resource on this node. */
+/** Returns true if a graph starts the resource on this node. */
 export function startsOn({ synapses }: ActionGraph, resource: string, node: string): boolean {
   return synapses.some(
     ({ action }) =>

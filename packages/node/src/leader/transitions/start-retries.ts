@@ -8,23 +8,23 @@ import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-trial
 
 interface Retry {
   pauseMs: number;
-  /** Time of the next attempt; undefined while it is being tried, or runs. */
+  /** Time of the next attempt; undefined while an attempt is in progress or the resource is running. */
   dueAtMs: number | undefined;
-  /** The newest plan that found it failed everywhere. */
+  /** When a transition last found the resource failed on every eligible node. */
   seenAtMs: number;
-  /** It was tried again after this pause. */
+  /** Whether a retry was made after the current pause. */
   tried: boolean;
-  /** The nodes from which only its failures keep it. */
+  /** The nodes from which only its failures ban the resource. */
   nodes: readonly string[];
-  /** Why the last attempt was not made. */
+  /** Why the last retry was skipped. */
   obstacle?: string | undefined;
 }
 
-/** The examination of one retry: the policy engine computes its effect for one node after the other. */
+/** The simulation of one retry: the policy engine computes its effect for each candidate node in turn. */
 interface Trial {
   readonly resource: string;
   readonly input: ClusterInformation;
-  /** The first one is being computed. */
+  /** The remaining candidate nodes. The first is being simulated. */
   readonly nodes: string[];
   readonly harmless: string[];
   readonly disrupted: Set<string>;
@@ -35,28 +35,28 @@ interface Trial {
 export interface PlannedRetry {
   readonly inMs: number;
   readonly nodes: readonly string[];
-  /** Why the last attempt was not made. The next one is examined again. */
+  /** Why the last retry was skipped. The next one is simulated again. */
   readonly obstacle: string | undefined;
 }
 
-/** The planner's part in a retry. */
+/** The planner functions that start retries use. */
 export interface RetryPlanner {
-  /** The present input of the policy engine. */
+  /** Returns the current policy engine input. */
   view(): ClusterInformation;
-  /** Has the policy engine compute a transition that is not executed, and returns its token. */
+  /** Starts a policy engine run whose transition is not executed, and returns its token. */
   compute(input: ClusterInformation): number;
 }
 
 /** Longest pause between two attempts. Milliseconds. */
 const LONGEST_PAUSE_MS = 15 * 60_000;
-/** Time that a resource has to run beyond its last pause before its pauses begin anew. Milliseconds. */
+/** How long a resource must run beyond its last pause before the backoff is reset, in milliseconds. */
 const WELL_MS = 60_000;
 
 /**
- * `start-retry-interval`: a resource that has failed on every node that may run it is tried again, after a pause that
- * doubles. Its cause is often somewhere else, a name server or a disk that is away for a minute, and nobody should have
- * to come for that. Its failures are cleared only on nodes where, according to the policy engine, the start disrupts no
- * other resource. A new leader begins with the first pause.
+ * Implements `start-retry-interval`: retries a resource that has failed on every eligible node, with exponential
+ * backoff. The cause is often external and brief, such as a name server or disk outage, and should not need an
+ * operator. Failures are cleared only on nodes where the policy engine predicts that the start disrupts no other
+ * resource. A new leader restarts the backoff.
  */
 export class StartRetries {
   readonly #context: NodeContext;
@@ -69,7 +69,7 @@ export class StartRetries {
     this.#planner = planner;
   }
 
-  /** Takes over what the newest plan found failed everywhere. A trial is about the state before that plan. */
+  /** Updates the retries from the newest transition's exhausted resources, and drops any simulation as stale. */
   learn(exhausted: NonNullable<PolicyAnswer['exhausted']>): void {
     const { nowMs } = this.#context;
     const now = new Map(Object.entries(exhausted));
@@ -89,7 +89,7 @@ export class StartRetries {
     }
   }
 
-  /** The next retry of a primitive or of one of its instances; undefined if there will be none. */
+  /** Returns the next retry of a primitive or of one of its instances, or undefined if none is scheduled. */
   next(resource: string): PlannedRetry | undefined {
     const isInstance = (id: string) => holdingSubject(id).resource === resource;
     const retry =
@@ -102,7 +102,7 @@ export class StartRetries {
     return { inMs: Math.max(0, dueAtMs - this.#context.nowMs), nodes, obstacle };
   }
 
-  /** Begins the trial of a retry that is due. To be called while no transition is computed or executed. */
+  /** Starts simulating a retry that is due. Call only while no transition is being computed or executed. */
   advance(): void {
     const { nowMs, autonomy } = this.#context;
     for (const [resource, retry] of this.#retries) {
@@ -125,8 +125,8 @@ export class StartRetries {
   }
 
   /**
-   * Takes the answer to a trial. Returns true if failures were cleared.
-   * @param isCurrent false if something has changed since the trial began
+   * Handles the result of a simulation. Returns true if failures were cleared.
+   * @param isCurrent false if something has changed since the simulation started
    */
   computed(token: number, { graph }: PolicyAnswer, isCurrent: boolean): boolean {
     const trial = this.#trial;
@@ -145,7 +145,7 @@ export class StartRetries {
 
   nextDeadlineMs(): number {
     let soonestMs = NEVER;
-    // A retry that is due waits for the end of a transition or a trial, and needs no timer.
+    // A retry that is already due waits for a transition or simulation to finish, and needs no timer.
     for (const { dueAtMs = NEVER } of this.#retries.values())
       if (dueAtMs > this.#context.nowMs) soonestMs = Math.min(soonestMs, dueAtMs);
     return soonestMs;

@@ -6,8 +6,8 @@ import { ownView } from '../../status/own-resources.ts';
 import type { TimedPart } from '../../timed-part.ts';
 
 /**
- * The next in line for the leadership has the policy engine at hand before it leads: its thread starts, and learns the
- * configuration, while there is time. On a busy machine both take seconds, in which nothing would be recovered.
+ * Warms up the policy engine on the node that is next in line for leadership, by starting its thread and loading the
+ * configuration. On a busy host both take seconds, which would otherwise delay recovery after a failover.
  */
 export class Successor implements TimedPart {
   readonly #context: NodeContext;

@@ -19,12 +19,12 @@ import { plannedSteps } from './planned-steps.ts';
 import { StartRetries } from './start-retries.ts';
 import { TransitionWalk, type WalkParts } from './transition-walk.ts';
 
-/** One computed transition with what it was computed from, kept to be explained. */
+/** A computed transition with its input, retained so that it can be explained. */
 export interface KeptTransition {
   readonly id: string;
   readonly input: ClusterInformation;
   readonly answer: PolicyAnswer;
-  /** Version of the members' reports that the plan was made from. */
+  /** Version of the report registry from which the transition was computed. */
   readonly boardVersion: number;
   readonly atMs: number;
 }
@@ -33,29 +33,29 @@ interface Computing {
   readonly token: number;
   readonly input: ClusterInformation;
   readonly boardVersion: number;
-  /** Asked while plans are under way: for whom to fence, and for what has nothing to do with them. */
+  /** Whether this is a lookahead during running transitions, used only for fencing and independent actions. */
   readonly beside: boolean;
 }
 
-/** Parts of the leader that plans are made with. */
+/** The leader components that the planner uses. */
 export interface PlannerParts extends Omit<WalkParts, 'survey'> {
   readonly fencing: FenceCoordinator;
 }
 
 const KEPT = 10;
-/** Transitions walked at once. */
+/** Maximum number of transitions executed concurrently. */
 const MOST_WALKS = 8;
-/** From this feature level on members tell a command that they execute from one that was overtaken. */
+/** Lowest feature level at which a node distinguishes a resent command that it is executing from a stale one. */
 const KNOWS_ITS_WORK = 2;
 
 /**
- * Has the policy engine compute transitions, one at a time, and has them carried out. After news the actions of a
- * transition that have not begun are dropped. The next transition waits for those under way, except for the part of it
- * that has nothing to do with them.
+ * Computes transitions with the policy engine, one at a time, and executes them. A change aborts a transition by
+ * dropping its actions that have not started. The next transition waits for the actions in flight, except for its part
+ * that is independent of them.
  */
 export class TransitionPlanner {
   readonly kept: KeptTransition[] = [];
-  /** Why the engine had no answer the last time that it was asked for a plan; undefined when it had one. */
+  /** The error of the last policy engine run for a transition; undefined if it succeeded. */
   problem: string | undefined;
   readonly retries: StartRetries;
   readonly #context: NodeContext;
@@ -64,15 +64,15 @@ export class TransitionPlanner {
   readonly #reports: AwaitedReports;
   readonly #care: CopiesInCare;
   readonly #unclear: UnclearProbes;
-  /** Members on which the newest plan places nothing, since they are still being probed. */
+  /** Nodes on which the newest transition places nothing because they are still being probed. */
   #notYet: readonly string[] = [];
-  /** Transitions under way, the oldest first. */
+  /** Transitions in progress, oldest first. */
   #walks: readonly TransitionWalk[] = [];
   #computing: Computing | undefined;
   #nextToken = 1;
-  /** True if a deleted resource still ran when the last plan was asked for. */
+  /** Whether a deleted resource was still running when the last computation started. */
   #isRemoving = false;
-  /** Number of migrations that the last plan left alone until their sources are fenced. */
+  /** Number of live migrations that the last transition left unmanaged until their sources are fenced. */
   #heldMigrations = 0;
 
   constructor(context: NodeContext, parts: PlannerParts) {
@@ -95,18 +95,18 @@ export class TransitionPlanner {
     return current.refused.size > 0 || schedule.isOutdated ? 'blocked' : 'idle';
   }
 
-  /** True if nothing is under way, and nothing is to be computed. */
+  /** Whether no transition is in progress and none needs to be computed. */
   get isAtRest(): boolean {
     return this.#walks.length === 0 && !this.#computing && !this.#parts.schedule.isOutdated;
   }
 
-  /** True if no transition is computed, executed or due. One that keeps failing is due only after its back-off. */
+  /** Whether no transition is being computed, executed or due. One that keeps failing is due only after its backoff. */
   get #isQuiet(): boolean {
     const { schedule } = this.#parts;
     return this.#walks.length === 0 && !this.#computing && !(schedule.isOutdated && schedule.isPlanDue);
   }
 
-  /** Goes on as far as possible. */
+  /** Advances the running transitions and starts the next computation if one is due. */
   advance(): void {
     const { schedule, planned } = this.#parts;
     schedule.advance();
@@ -167,8 +167,8 @@ export class TransitionPlanner {
   }
 
   /**
-   * Resources that are active on a member and not managed, by a plan that has taken everything known into account: in
-   * maintenance, or because somebody said so. A failure that blocks a resource is neither.
+   * Returns the active resources on a node that are unmanaged or in maintenance, according to an up-to-date transition.
+   * Resources that are blocked by a failure are not included.
    */
   leftAlone(member: string): readonly string[] {
     const instances = this.state === 'idle' ? (this.kept[0]?.answer.instances ?? []) : [];
@@ -177,7 +177,7 @@ export class TransitionPlanner {
       .map(({ resource }) => resource);
   }
 
-  /** Members that have told all that they have can take services from now on. */
+  /** Requests a transition once nodes that were being probed can accept resources. */
   #noteProbed(): void {
     const { members } = this.#context.replica.state;
     const probed = this.#notYet.filter((name) => members.get(name)?.probed !== false);
@@ -195,8 +195,8 @@ export class TransitionPlanner {
   }
 
   /**
-   * Uses an answer that was asked for while transitions are under way: fences members at once, and begins the part that
-   * has nothing to do with those transitions.
+   * Applies the result of a lookahead: fences nodes at once, and starts the actions that are independent of the
+   * transitions in progress.
    */
   #beside(computing: Computing, answer: PolicyAnswer): void {
     const { current, schedule, planned } = this.#parts;
@@ -220,7 +220,7 @@ export class TransitionPlanner {
     const { current, board, schedule } = this.#parts;
     const number = ++current.newest;
     this.#keep(number, computing, answer);
-    // A plan beside others has only some of the probes, and says nothing about all that there is to be probed.
+    // A concurrent transition has only some of the probes, so it cannot show that a node is fully probed.
     const survey = this.#walks.length === 0 ? this.#survey : new ProbeSurvey(this.#context, board);
     const walk = new TransitionWalk(this.#context, { ...this.#parts, survey }, { number, graph });
     current.number = number;
@@ -240,7 +240,7 @@ export class TransitionPlanner {
     const conclusion = ended.conclude();
     this.#setWalks(this.#walks.filter((walk) => walk !== ended));
     this.#parts.schedule.ended(conclusion, this.#isRemoving);
-    // The log is about to say so, and another plan follows.
+    // The log is about to record these nodes as probed, so another transition is needed.
     if (this.#walks.length === 0 && this.#notYet.length > 0)
       this.#parts.schedule.changed('members were probed');
   }
@@ -249,7 +249,7 @@ export class TransitionPlanner {
     isAside(this.#context, { care: this.#care, board: this.#parts.board }, action) ||
     this.#unclear.isAsked(action);
 
-  /** Probes of a member that has just come back keep nothing elsewhere from being recovered. */
+  /** Removes the waits for probes of a rejoined node, so that they do not delay recovery on other nodes. */
   #withoutWaits(graph: ActionGraph): ActionGraph {
     return withoutWaits(graph, this.#isAside);
   }
@@ -291,8 +291,8 @@ export class TransitionPlanner {
   }
 
   /**
-   * Input of the policy engine as it would be once a member had ended.
-   * @param proof true if that is proven, false if it could not be
+   * Returns the policy engine input as it would be after a node has failed.
+   * @param proof true to assume that the node was fenced, false to assume that fencing failed
    */
   viewWithout(member: string, proof: boolean): ClusterInformation {
     const members = new Map(this.#context.replica.state.members);
@@ -302,8 +302,8 @@ export class TransitionPlanner {
   }
 
   /**
-   * Input of the policy engine now; with a configuration, as it would be if that were committed.
-   * @param imagined members that are not as they are, and what is known of them
+   * Returns the current policy engine input or, given a configuration, the input if that were committed.
+   * @param imagined hypothetical node records and reports to use instead of the real ones
    */
   view(
     configuration?: RevisionedConfiguration,

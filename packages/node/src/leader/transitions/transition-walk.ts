@@ -12,15 +12,15 @@ import type { Conclusion } from './plan-schedule.ts';
 import { withHeirsProbedLast } from './probed-last.ts';
 import type { UnderWay } from './transitions-under-way.ts';
 
-/** Parts of the leader that a transition is carried out with. */
+/** The leader components that execute a transition. */
 export interface WalkParts extends DispatchParts {
   readonly planned: PlannedFencing;
 }
 
-/** Exit codes of a probe that say how things are. */
+/** Probe exit codes that give a definite state: running, not running, promoted. */
 const TELLING: ReadonlySet<number> = new Set([0, 7, 8]);
 
-/** Carries out one transition: sends each action to its member as soon as it may run, and notes the results. */
+/** Executes one transition: sends each action to its node as soon as it may run, and records the results. */
 export class TransitionWalk implements UnderWay {
   readonly number: number;
   readonly walker: GraphWalker;
@@ -61,7 +61,7 @@ export class TransitionWalk implements UnderWay {
     });
   }
 
-  /** Goes on as far as possible. */
+  /** Expires overdue actions and dispatches those that are ready. */
   advance(): void {
     const { walker } = this;
     this.#dispatch.commands.advance();
@@ -88,10 +88,10 @@ export class TransitionWalk implements UnderWay {
     const action = walker.action(result.action);
     if (!action || placeOf(action) !== from) return;
     this.#dispatch.commands.settle(result.action);
-    // A notification that was not taken is nobody's failure; members from before say it was one.
+    // A failed notification does not count as a failure, although nodes of older versions report it as one.
     const done = result.outcome === 'done' || (action.operation === 'notify' && result.outcome === 'failed');
     const tells = isProbe(action) && result.outcome !== 'refused' && TELLING.has(result.rcCode);
-    // To end a monitor is no progress: the record of its failure stays, so that each plan ends it again.
+    // Cancelling a monitor is not progress: its failure record stays, so every transition cancels it again.
     if ((done && action.operation !== 'cancel') || tells) this.#progress++;
     walker.complete(result.action, done);
     if (done) return;
@@ -111,7 +111,7 @@ export class TransitionWalk implements UnderWay {
     }
   }
 
-  /** Ends the transition: has the log say which lives are probed now, and returns the outcome. */
+  /** Finishes the transition: records which nodes are now probed, and returns the outcome. */
   conclude(): Conclusion {
     const { size, phase, doneCount: done, failedCount: failed } = this.walker;
     this.#parts.survey.review(this.walker);
@@ -133,12 +133,12 @@ export class TransitionWalk implements UnderWay {
       const node = placeOf(action);
       this.#dispatch.commands.settle(action.id);
       schedule.changed(`${action.operationKey} on ${node} gave no answer in time`);
-      // A command that was lost on the way must not take effect later.
+      // A command that was delayed in transit must not take effect later.
       current.barrier(node);
     }
   }
 
-  /** Returns true when the action is dealt with here, false when it is a command for a member. */
+  /** Returns true if the leader handles the action itself, false if it must be sent to a node. */
   #clusterAction(action: GraphAction): boolean {
     const { current, planned } = this.#parts;
     const complete = (success: boolean) => {
@@ -151,7 +151,8 @@ export class TransitionWalk implements UnderWay {
       return true;
     }
     if (action.operation === 'clear_failcount' || action.operation === 'lrm_delete') return false;
-    // Nothing is done for it, as for the end of a member that leaves: that is no progress, and each plan has it again.
+    // Other cluster actions, such as a node's shutdown, are no-ops. They recur in every transition and are not
+    // progress.
     this.walker.complete(action.id, true);
     return true;
   }

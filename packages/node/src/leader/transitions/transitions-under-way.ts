@@ -3,32 +3,32 @@ import type { CommandResult } from '@holdfast/protocol';
 import { type GraphWalker, InFlightCounts } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 
-/** A transition that is being walked, for all who have to do with its actions. */
+/** A transition in progress, as seen by the components that handle its actions. */
 export interface UnderWay {
   readonly number: number;
   readonly walker: GraphWalker;
-  /** Commands that were sent to this member and have not ended. */
+  /** Returns the ids of the unfinished actions that were sent to a node. */
   openOn(member: string): readonly number[];
-  /** Actions on a member that is gone have failed. */
+  /** Fails the unfinished actions of a node that is gone. */
   memberGone(member: string): void;
-  /** A member has these commands. */
+  /** Records that a node has acknowledged these commands. */
   received(from: string, actions: readonly number[]): void;
   result(from: string, result: CommandResult): void;
 }
 
-/** The transitions that a leader walks side by side, and the numbers given out in its term. */
+/** The transitions that the leader is executing concurrently, and the transition numbers issued in its term. */
 export class TransitionsUnderWay {
-  /** The oldest first. Empty: everything has ended. */
+  /** The transitions in progress, oldest first. */
   walks: readonly UnderWay[] = [];
-  /** Of all of them, so that limits hold for all together. */
+  /** In-flight counts shared by all transitions, so that limits apply to their total. */
   readonly counts = new InFlightCounts();
-  /** Number of the transition that began last. */
+  /** Number of the most recently started transition. */
   number = 0;
-  /** The newest number given out in this term, to a transition or a barrier. */
+  /** The highest number issued in this term, to a transition or a barrier. */
   newest = 0;
-  /** Instances whose start the release gate refused, with the reason. */
+  /** Instances whose start the start gate refused, with the reason. */
   readonly refused = new Map<string, string>();
-  /** Of those: the last refusal has ended its plan. */
+  /** The refused instances whose last refusal aborted its transition. */
   readonly barred = new Set<string>();
   readonly #context: NodeContext;
 
@@ -52,12 +52,12 @@ export class TransitionsUnderWay {
     return this.walks.reduce((sum, { walker }) => sum + walker.doneCount, 0);
   }
 
-  /** The one with this number, if it has not ended. */
+  /** Returns the transition with this number, unless it has finished. */
   find(number: number): UnderWay | undefined {
     return this.walks.find((walk) => walk.number === number);
   }
 
-  /** True while anything that this member was told to do has not ended. */
+  /** Returns true while any command that was sent to this node is unfinished. */
   isBusy(member: string): boolean {
     return this.walks.some((walk) => walk.openOn(member).length > 0);
   }
@@ -70,18 +70,18 @@ export class TransitionsUnderWay {
     return this.walks.flatMap(({ walker }) => walker.inFlightActions());
   }
 
-  /** Actions that wait, each with one under way that it waits for. */
+  /** Maps each waiting action to an action in flight that it waits for. */
   waits(): ReadonlyMap<GraphAction, GraphAction> {
     return new Map(this.walks.flatMap(({ walker }) => [...walker.waits()]));
   }
 
-  /** Instances of which half of a live migration is under way. */
+  /** Returns the instances with a `migrate_to` or `migrate_from` in flight. */
   migrating(): ReadonlySet<string> {
     const halves = this.inFlight().filter(({ operation }) => operation.startsWith('migrate_'));
     return new Set(halves.map(({ resource }) => resource?.id ?? ''));
   }
 
-  /** Makes every older command void on this member. */
+  /** Sends a barrier, which makes the node reject every older command. */
   barrier(node: string): void {
     const { replica, outbox } = this.#context;
     outbox.send(node, { kind: 'barrier', term: replica.consensus.term, transition: ++this.newest });
