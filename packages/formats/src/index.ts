@@ -1,4 +1,4 @@
-/** @holdfast/formats: the operators' languages, read, printed and edited. See README.md. */
+/** @holdfast/formats: parsing, printing and editing of CIB XML, crm syntax and agent metadata. See README.md. */
 export * from './agent-metadata/agent-metadata.ts';
 export { checkAgents } from './agent-metadata/check-agents.ts';
 export {

@@ -8,11 +8,11 @@ const folders = ['scheduler-cases', 'scheduler-generated']
   .map((name) => join(shared, name, 'exp'))
   .filter(existsSync);
 
-/** Differences that the reference's own comparison ignores: spaces, and the empty element's long form. */
+/** Removes whitespace, which Pacemaker's own comparison of graphs also ignores. */
 const normalize = (text: string): string => text.replace(/\s+/g, '');
 
 describe('a transition graph', () => {
-  it.skipIf(folders.length === 0)('prints as it was read', () => {
+  it.skipIf(folders.length === 0)('round-trips through parsing and printing', () => {
     for (const folder of folders) {
       const differing = readdirSync(folder).filter((file) => {
         const text = readFileSync(join(folder, file), 'utf8');
@@ -22,7 +22,7 @@ describe('a transition graph', () => {
     }
   });
 
-  it('names the place of an unknown action', () => {
+  it('with an unknown action is rejected with its position', () => {
     const text =
       '<transition_graph>\n<synapse id="0"><action_set><x/></action_set></synapse></transition_graph>';
     expect(() => parseActionGraph(text)).toThrow(/x is not an action .*line 2/);

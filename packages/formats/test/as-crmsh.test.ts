@@ -11,7 +11,7 @@ import {
   statementId,
 } from '../src/index.ts';
 
-/** Text of what some statements make, one object after the other; `show` is what is compared. */
+/** Applies the statements and returns the resulting objects as `show` prints them, one per line. */
 function made(...lines: readonly string[]): string {
   const draft = new ConfigurationDraft();
   draft.update(parseStatements(['node n1', 'node n2', 'primitive a Dummy', 'primitive b Dummy'].join('\n')));
@@ -24,8 +24,8 @@ function made(...lines: readonly string[]): string {
     .trimEnd();
 }
 
-/** Output of crmsh 4.4.0 for the same input, but for `interval=0` there, which newer versions write as here. */
-describe('statements mean what they mean in crmsh', () => {
+/** The expected output is that of crmsh 4.4.0, except that it prints `interval=0` where newer versions print `0s`. */
+describe('statements have the same meaning as in crmsh', () => {
   it.each([
     ['primitive p Dummy op start timeout=60s', 'primitive p Dummy op start timeout=60s interval=0s'],
     ['fencing_topology a b', 'fencing_topology a b'],
@@ -104,11 +104,11 @@ describe('statements mean what they mean in crmsh', () => {
     'location l a rule 10: date eq 2024-01-01',
     'property no-quorum-policy',
     'rsc_defaults migration-threshold=',
-  ])('%s is refused', (typed) => {
+  ])('rejects %s', (typed) => {
     expect(() => made(typed)).toThrow();
   });
 
-  it('a node named again gets what is said of it besides what it has', () => {
+  it('a repeated node statement merges its values into the existing node', () => {
     expect(made('node n3 attributes a=1 utilization c=2', 'node n3 attributes a=5 b=1')).toBe(
       'node n3 attributes a=5 b=1 utilization c=2',
     );
@@ -116,7 +116,7 @@ describe('statements mean what they mean in crmsh', () => {
     expect(made('node n3', apart)).toBe(apart);
   });
 
-  it('a text that is pushed leaves nothing else but options that it does not name', () => {
+  it('a pushed configuration replaces everything except the options that it does not mention', () => {
     const draft = new ConfigurationDraft();
     draft.update(parseStatements('primitive a Dummy\nproperty x=1 y=1'));
     const ids = draft.objects().map((each) => statementId(each) ?? '');
@@ -137,7 +137,7 @@ describe('statements mean what they mean in crmsh', () => {
     ['type:master', []],
     ['type:clone', ['c', 'm']],
     ['related:n*', ['n1']],
-  ])('%s chooses objects of one kind', (word, ids) => {
+  ])('%s selects objects of one kind', (word, ids) => {
     const draft = new ConfigurationDraft();
     const clones = 'primitive a Dummy\nprimitive b Dummy\nclone c a\nms m b\nnode n1';
     draft.update(parseStatements(`role r read xpath:/x\nacl_target u r\n${clones}`));
@@ -145,23 +145,23 @@ describe('statements mean what they mean in crmsh', () => {
   });
 
   it.each(['property a: x=1', 'op_defaults $id=n x=1'])(
-    '%s does not take the place of something else',
+    '%s cannot replace another object with the same id',
     (typed) => {
       expect(() => made('rsc_defaults $id=n y=1', typed)).toThrow('there is already an object');
     },
   );
 
-  it('a monitor of the same interval is there once', () => {
+  it('rejects a second monitor with the same interval', () => {
     expect(() => made('monitor a 20', 'monitor a 20s:5')).toThrow('there is already an object monitor of a');
   });
 
-  it('a constraint between one resource and nothing is taken, and told', () => {
+  it('accepts a constraint on a single resource and notes that it has no effect', () => {
     const draft = new ConfigurationDraft();
     for (const line of ['primitive a Dummy', 'order o a']) draft.put(parseStatement(line));
     expect(draft.notes).toEqual([expect.stringContaining('o has no effect')]);
   });
 
-  it('parts have the ids they have there, also after a rename', () => {
+  it('nested elements get the same ids as in crmsh and keep them after a rename', () => {
     const draft = new ConfigurationDraft();
     for (const line of [
       'primitive a Dummy params fake=1',
@@ -178,11 +178,11 @@ describe('statements mean what they mean in crmsh', () => {
       expect(text).toContain(`"id":"${id}"`);
   });
 
-  it('what a clone multiplies is placed through the clone', () => {
+  it('a location constraint on a cloned primitive is applied to the clone', () => {
     expect(made('clone c a', 'location l a 10: n1')).toBe('clone c a\nlocation l c 10: n1');
   });
 
-  it('permissions in short are about what the id names', () => {
+  it('ACL shorthands expand to the XPath of the object with the given id', () => {
     const draft = new ConfigurationDraft();
     draft.update(parseStatements('primitive a Dummy\nprimitive b Dummy\ngroup g b'));
     draft.put(parseStatement('role r write meta:a:target-role write params:g'));
@@ -196,7 +196,7 @@ describe('statements mean what they mean in crmsh', () => {
     );
   });
 
-  it('a tag stands for the resources that carry it', () => {
+  it('a command on a tag applies to the tagged resources', () => {
     const draft = new ConfigurationDraft();
     draft.update(parseStatements('primitive a Dummy\nprimitive b Dummy\nlocation l a 1: n1\ntag t a l b'));
     setTargetRole(draft, 't', 'Stopped');
@@ -208,7 +208,7 @@ describe('statements mean what they mean in crmsh', () => {
     ]);
   });
 
-  it('sets shrink with what is deleted, at last to an ordinary constraint', () => {
+  it('deleting resources shrinks resource sets until a plain constraint remains', () => {
     const draft = new ConfigurationDraft();
     const primitives = ['a', 'b', 'c', 'd'].map((each) => `primitive ${each} Dummy`);
     draft.update(
@@ -224,7 +224,7 @@ describe('statements mean what they mean in crmsh', () => {
     expect(shown()).toBe('order o a d\n');
   });
 
-  it('a set of which one member is enough stays a set', () => {
+  it('a set with require-all=false stays a set when one member remains', () => {
     const draft = new ConfigurationDraft();
     draft.update(
       parseStatements('primitive a Dummy\nprimitive b Dummy\nprimitive c Dummy\norder o [ a b ] c'),

@@ -2,7 +2,7 @@ import { formatPosition, LIMITS } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { parseCib } from '../src/index.ts';
 
-/** Findings about the structure of a CIB with these sections, each with its line. */
+/** Returns the structural problems of a CIB with the given sections, each with its position. */
 function structure(sections: string): string[] {
   const problems: string[] = [];
   const missing = ['crm_config', 'nodes', 'resources', 'constraints'].filter(
@@ -18,7 +18,7 @@ function structure(sections: string): string[] {
   return problems;
 }
 
-test('misspelt attributes and elements are told with their place', () => {
+test('reports misspelt attributes and elements with their position', () => {
   const problems = structure(`<resources>
     <primitive id="a" class="ocf" provider="acme" type="web">
       <operations><op id="a-1" name="monitor" intervalx="10s"/></operations>
@@ -33,7 +33,7 @@ test('misspelt attributes and elements are told with their place', () => {
   ]);
 });
 
-test('missing ids, wrong scores and types of nodes are told', () => {
+test('reports missing ids, invalid scores and invalid node types', () => {
   const problems =
     structure(`<crm_config><cluster_property_set><nvpair name="x" value="y"/></cluster_property_set></crm_config>
     <nodes><node id="1" uname="n1" type="router"/><node id="2"/></nodes>
@@ -49,7 +49,7 @@ test('missing ids, wrong scores and types of nodes are told', () => {
   ]);
 });
 
-test('nothing is told of what some version of the schema allows', () => {
+test('accepts anything that some version of the schema allows', () => {
   const problems = structure(`<resources>
       <master id="m"><meta_attributes id-ref="b"/><primitive id="a" template="t"/></master>
       <bundle id="u"><podman image="x" promoted-max="1"/><network control-port="1"><port-mapping id="p" port="80"/></network>
@@ -62,11 +62,11 @@ test('nothing is told of what some version of the schema allows', () => {
   expect(problems).toEqual([]);
 });
 
-/** The problems without their places. */
+/** Returns the structural problems without their positions. */
 const told = (sections: string): string[] =>
   structure(sections).map((each) => each.replace(/ \(line \d+, column \d+\)$/, ''));
 
-test('an id that is none, or there twice, is told also of blocks and pairs', () => {
+test('reports invalid and duplicate ids, also on attribute blocks and nvpairs', () => {
   const pair = (id: string): string => `<nvpair id="${id}" name="x" value="y"/>`;
   const pairs = ['p', 'p', '1p', 'a:b', '\u00e4.b-c_1'].map(pair).join('');
   expect(
@@ -76,13 +76,13 @@ test('an id that is none, or there twice, is told also of blocks and pairs', () 
     'the id "1p" of the nvpair has a character that ids cannot have there',
     'the id "a:b" of the nvpair has a character that ids cannot have there',
   ]);
-  // Ids of nodes and what is referred to are no ids of XML.
+  // Node ids and references are not XML IDs, so they are not checked.
   expect(
     told('<nodes><node id="1" uname="a:b"/></nodes><tags><tag id="t"><obj_ref id="1"/></tag></tags>'),
   ).toEqual([]);
 });
 
-test('what must be there, and what is there twice, is told', () => {
+test('reports missing and repeated elements', () => {
   const problems: string[] = [];
   const onStructure = ({ problem }: { problem: string }): number => problems.push(problem);
   parseCib(
@@ -99,7 +99,7 @@ test('what must be there, and what is there twice, is told', () => {
   ]);
 });
 
-test('rules and locations without effect are told', () => {
+test('reports rules and location constraints that have no effect', () => {
   const location = (id: string, more: string): string =>
     `<rsc_location id="${id}" rsc="a" ${more}</rsc_location>`;
   const rule = (id: string, more: string): string => `<rule id="${id}" ${more}</rule>`;
@@ -117,7 +117,7 @@ test('rules and locations without effect are told', () => {
   ]);
 });
 
-test('attributes that exclude each other, and numbers of bundles that are none, are told', () => {
+test('reports mutually exclusive attributes and invalid numbers in bundles', () => {
   const bundle = `<bundle id="b"><podman image="i" replicas="two" masters="1" promoted-max="1"/>
     <network control-port="x"><port-mapping id="p" port="80" range="80-90"/></network>
     <storage><storage-mapping id="s" target-dir="/x"/></storage></bundle>`;
@@ -137,7 +137,7 @@ test('attributes that exclude each other, and numbers of bundles that are none, 
   ]);
 });
 
-test('no more problems are told than anybody reads', () => {
+test('limits the number of reported problems', () => {
   const pairs = Array.from({ length: 2 * LIMITS.reportedProblems }, () => '<nvpair id="p" nam="x"/>').join(
     '',
   );

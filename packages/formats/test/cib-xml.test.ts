@@ -10,8 +10,8 @@ const shared = process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../.
 const wrap = (configuration: string, version = 'pacemaker-3.10'): string =>
   `<cib validate-with="${version}" epoch="1"><configuration>${configuration}</configuration><status/></cib>`;
 
-describe('reading a CIB', () => {
-  it('passes over a node state without id', () => {
+describe('parsing a CIB', () => {
+  it('skips a node state without an id', () => {
     const states = '<node_state uname="n1" crmd="online"/><node_state id="2" uname="n2" crmd="online"/>';
     const cib = parseCib(`<cib><configuration/><status>${states}</status></cib>`);
     expect(cib.status.nodes.map(({ id }) => id)).toEqual(['2']);
@@ -58,7 +58,7 @@ describe('reading a CIB', () => {
     });
   });
 
-  it('keeps the first of duplicate pairs, moves old options and warns of what it leaves out', () => {
+  it('keeps the first of duplicate nvpairs, migrates legacy options and warns about dropped elements', () => {
     const warnings: CibWarning[] = [];
     const cib = parseCib(
       wrap(
@@ -80,7 +80,7 @@ describe('reading a CIB', () => {
     expect(warnings[1]?.position).toEqual({ source: 'cib.xml', line: 3, column: 9 });
   });
 
-  it('keeps a lifetime that has no newer form', () => {
+  it('keeps a lifetime that has no equivalent in the newer schema', () => {
     const text = formatCib(
       parseCib(
         wrap(`<constraints><rsc_order id="o" first="a" then="b"><lifetime>
@@ -91,7 +91,7 @@ describe('reading a CIB', () => {
     expect(parseCib(text).configuration.constraints[0]).toMatchObject({ lifetime: [{ kind: 'rule' }] });
   });
 
-  it('names the place of what is wrong', () => {
+  it('reports the position of an error', () => {
     const read = (text: string): HoldfastError => {
       try {
         parseCib(text);
@@ -112,13 +112,13 @@ describe('reading a CIB', () => {
 });
 
 describe('hostile documents', () => {
-  it('refuses entity definitions', () => {
+  it('rejects entity definitions', () => {
     const bomb = `<!DOCTYPE c [<!ENTITY a "aaaaaaaaaa"><!ENTITY b "&a;&a;&a;&a;">]><cib><x>&b;</x></cib>`;
     expect(() => parseCib(bomb)).toThrow(/document type/);
     expect(() => parseCib('<cib a="&b;"/>')).toThrow(HoldfastError);
   });
 
-  it('refuses depth, number and size beyond the limits', () => {
+  it('rejects documents that exceed the depth, count or size limits', () => {
     expect(() => parseCib('<a>'.repeat(200))).toThrow(/128 levels/);
     const many = '<primitive id="a" class="ocf" provider="acme" type="web"/>'.repeat(100_001);
     const text = `<cib><configuration><resources>\n<group id="g">${many}</group></resources></configuration></cib>`;
@@ -130,7 +130,7 @@ describe('hostile documents', () => {
     expect(() => parseCib(new Uint8Array([0x3c, 0xff]))).toThrow(/UTF-8/);
   });
 
-  it('reads hundreds of thousands of tickets and options', () => {
+  it('parses hundreds of thousands of tickets and options', () => {
     const count = 300_000;
     const tickets = '<ticket_state id="t" granted="true"/>'.repeat(count);
     const pairs = '<nvpair id="p" name="a" value="b"/>'.repeat(count);
@@ -141,7 +141,7 @@ describe('hostile documents', () => {
     expect([status.tickets.length, configuration.options[0]?.pairs.length]).toEqual([count, count]);
   });
 
-  it('reads 50 MB within seconds', () => {
+  it('parses 50 MB within seconds', () => {
     const op =
       '<lrm_rsc_op id="a" operation="monitor" call-id="1" rc-code="0" op-status="0" interval="0" transition-key="1:1:0:aaaaaaaa" on_node="n"/>';
     const body = `<lrm_resource id="r" class="ocf" provider="p" type="t">${op.repeat(10)}</lrm_resource>`;
@@ -158,7 +158,7 @@ for (const folder of ['scheduler-cases', 'scheduler-generated']) {
   describe.skipIf(!existsSync(path))(
     `every input of ${folder}${existsSync(path) ? '' : ` (${path} is not there)`}`,
     () => {
-      it('reads back equal after printing, without warnings from the printed text', () => {
+      it('round-trips through printing, and the printed XML parses without warnings', () => {
         for (const file of readdirSync(path)) {
           const first = parseCib(readFileSync(join(path, file)));
           const warnings: string[] = [];

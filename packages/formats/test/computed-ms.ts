@@ -1,4 +1,4 @@
-/** Processor time since a moment, in milliseconds: other work of the machine does not count. */
+/** Returns the CPU time in milliseconds used since `since`. Other load on the host does not affect it. */
 export function computedMs(since: NodeJS.CpuUsage): number {
   const { user, system } = process.cpuUsage(since);
   return (user + system) / 1000;

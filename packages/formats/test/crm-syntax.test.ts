@@ -42,13 +42,13 @@ describe('errors name the statement, line and column', () => {
     ]);
   });
 
-  test('the statement is named by its first words', () => {
+  test('identifies the statement by its first tokens', () => {
     expect(refused('primitive a Dummy\norder o1 Mandatory: ( a').position?.statement).toBe('order o1');
   });
 });
 
 describe('values', () => {
-  test('any value is read again as it was', () => {
+  test('any value round-trips through printing and parsing', () => {
     const value = fc.string({ unit: 'binary' }).filter((text) => !/[\r]/.test(text));
     fc.assert(
       fc.property(value, (text) => {
@@ -63,12 +63,12 @@ describe('values', () => {
     );
   });
 
-  test('keywords are read in any case, values keep theirs', () => {
+  test('keywords are case-insensitive and values keep their case', () => {
     const { statement } = parseStatement('PRIMITIVE Web Dummy META Target-Role=STARTED');
     expect(printStatement(statement, { oneLine: true })).toBe('primitive Web Dummy meta Target-Role=STARTED');
   });
 
-  test('secrets are hidden where it is asked for', () => {
+  test('secrets are masked on request', () => {
     const { statement } = parseStatement('primitive st stonith:fence_x params passwd=hush login=me');
     expect(printStatement(statement, { oneLine: true, hide: ['passw*'] })).toBe(
       'primitive st stonith:fence_x params passwd="******" login=me',
@@ -104,15 +104,15 @@ const shown = (draft: ConfigurationDraft): string[] =>
     .trimEnd()
     .split('\n');
 
-describe('a draft of a configuration', () => {
-  test('what is printed gives the same configuration, with all ids', () => {
+describe('a configuration draft', () => {
+  test('the printed form parses to the same configuration, with all ids', () => {
     const { configuration } = { configuration: draftOf(WEB).configuration() };
     const again = draftOf(printConfiguration(configuration)).configuration();
     expect(printConfiguration(again)).toBe(printConfiguration(configuration));
     expect(validateConfiguration(again).errors).toEqual([]);
   });
 
-  test('what is not touched is shared', () => {
+  test('untouched objects are shared with the original configuration', () => {
     const before = draftOf(WEB).configuration();
     const draft = new ConfigurationDraft(before);
     draft.put(parseStatement('primitive extra Dummy'));
@@ -121,20 +121,20 @@ describe('a draft of a configuration', () => {
     for (const [index, each] of before.resources.entries()) expect(after.resources[index]).toBe(each);
   });
 
-  test('deleting a member takes it out of its group and out of constraints', () => {
+  test('deleting a member removes it from its group and from constraints', () => {
     const draft = draftOf(WEB);
     draft.delete(['ip']);
     expect(shown(draft)).toContain('group site web');
   });
 
-  test('deleting a group leaves its members; constraints go to the first', () => {
+  test('deleting a group keeps its members and moves its constraints to the first member', () => {
     const draft = draftOf(WEB);
     draft.delete(['site']);
     expect(shown(draft)).toContain('location site-on-n1 ip 100: n1');
     expect(draft.notes).toContain('site-on-n1 now applies to ip instead of site');
   });
 
-  test('deleting a resource removes what would name nothing', () => {
+  test('deleting a resource removes the constraints and references that would dangle', () => {
     const draft = draftOf(WEB);
     draft.delete(['db']);
     expect(shown(draft).join('\n')).not.toMatch(/db-first|with-db/);
@@ -142,7 +142,7 @@ describe('a draft of a configuration', () => {
     expect(draft.notes).toContain('db-first is removed with db');
   });
 
-  test('a rename is followed everywhere', () => {
+  test('a rename updates all references', () => {
     const draft = draftOf(WEB);
     draft.rename('site', 'shop');
     expect(shown(draft)).toEqual(
@@ -155,7 +155,7 @@ describe('a draft of a configuration', () => {
     );
   });
 
-  test('grouping puts constraints on the group, but not those between its members', () => {
+  test('grouping moves constraints to the group, except those between its members', () => {
     const draft = draftOf('primitive a Dummy\nprimitive b Dummy\nlocation l a 100: n1\norder o a b');
     draft.put(parseStatement('group g a b'));
     expect(shown(draft)).toEqual(expect.arrayContaining(['location l g 100: n1', 'order o a b']));
@@ -166,7 +166,7 @@ describe('a draft of a configuration', () => {
     expect(() => draft.put(parseStatement('group other web'))).toThrow('web is already in site');
   });
 
-  test('an edited text may move members between groups, remove and add', () => {
+  test('an edit can move members between groups, remove objects and add objects', () => {
     const draft = draftOf('primitive a Dummy\nprimitive b Dummy\nprimitive c Dummy\ngroup g a b\ngroup h c');
     draft.replaceSelection(['g', 'h', 'c'], parseStatements('group g a\ngroup h b d\nprimitive d Dummy'));
     expect(shown(draft)).toEqual([
@@ -178,7 +178,7 @@ describe('a draft of a configuration', () => {
     ]);
   });
 
-  test('options are merged, and the old name of a promotable clone is understood', () => {
+  test('options are merged, and ms is accepted for a promotable clone', () => {
     const draft = draftOf(`${WEB}property no-quorum-policy=stop\nprimitive s ocf:pacemaker:Stateful\nms m s`);
     expect(shown(draft)).toEqual(
       expect.arrayContaining([
@@ -188,7 +188,7 @@ describe('a draft of a configuration', () => {
     );
   });
 
-  test('an option set under its old name is replaced under the current one', () => {
+  test('setting an option under its current name replaces the legacy name', () => {
     const draft = draftOf(
       'property stonith-enabled=false no-quorum-policy=stop\nproperty fencing-enabled=true',
     );
@@ -198,7 +198,7 @@ describe('a draft of a configuration', () => {
   });
 });
 
-describe('hostile texts', () => {
+describe('hostile input', () => {
   const words = [
     'primitive',
     'group',
@@ -256,7 +256,7 @@ describe('hostile texts', () => {
     '#x',
   ];
 
-  test('are read or refused with a position, never anything else', () => {
+  test('is either parsed or rejected with a HoldfastError', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...words), { maxLength: 14 }), (picked) => {
         try {
@@ -278,7 +278,7 @@ describe('hostile texts', () => {
     ['brackets', `order o Mandatory: ${'( a ) '.repeat(50_000)}`],
     ['conditions', `location l r rule ${'a eq b and '.repeat(50_000)}a eq b`],
     ['blanks', ' '.repeat(2_000_000)],
-  ])('%s take time in proportion', (_, text) => {
+  ])('with many %s is parsed in linear time', (_, text) => {
     const start = process.cpuUsage();
     try {
       parseStatements(text);
@@ -289,7 +289,7 @@ describe('hostile texts', () => {
   });
 });
 
-test('a hundred thousand lines are read in seconds and in proportion', () => {
+test('parses a configuration with tens of thousands of lines within seconds', () => {
   const text = Array.from(
     { length: 20_000 },
     (_, index) => `primitive r${index} Dummy \\\n  op monitor interval=10s`,

@@ -18,8 +18,8 @@ function draftOf(...lines: string[]): ConfigurationDraft {
 const shown = (draft: ConfigurationDraft): string =>
   printConfiguration(draft.configuration(), { oneLine: true });
 
-describe('a block that is emptied', () => {
-  test('stays while others refer to it', () => {
+describe('removing the last value of an attribute block', () => {
+  test('keeps the block while other objects refer to it', () => {
     const draft = draftOf('primitive a Dummy params $id=p fake=1', 'primitive b Dummy params $id-ref=p');
     setResourceValue(draft, 'a', 'params', 'fake', null);
     const text = shown(draft);
@@ -31,14 +31,14 @@ describe('a block that is emptied', () => {
     expect(shown(draft)).toBe('primitive a Dummy\n');
   });
 
-  test('is nothing for the utilization of a group', () => {
+  test('is a no-op for the utilization of a group', () => {
     const draft = draftOf('primitive a Dummy', 'group g a');
     setResourceValue(draft, 'g', 'utilization', 'cpu', null);
     expect(shown(draft)).toBe('primitive a Dummy\ngroup g a\n');
     expect(() => setResourceValue(draft, 'g', 'utilization', 'cpu', '1')).toThrow('no utilization');
   });
 
-  test('stays also on a node', () => {
+  test('also keeps a referenced block on a node', () => {
     const draft = draftOf(
       'node n1 attributes $id=p rack=1 utilization $id=u cpu=1',
       'node n2 attributes $id-ref=p utilization $id-ref=u',
@@ -48,7 +48,7 @@ describe('a block that is emptied', () => {
     expect(shown(draft)).toMatch(/^node n1 attributes \$id=p utilization \$id=u\n/);
   });
 
-  test('leaves references of an operation that is not traced any more', () => {
+  test('keeps the references of an operation when its tracing is turned off', () => {
     const draft = draftOf(
       'primitive a Dummy params $id=p fake=1 op monitor interval=10s op_params $id-ref=p op_params trace_ra=1',
     );
@@ -57,7 +57,7 @@ describe('a block that is emptied', () => {
   });
 });
 
-describe('a value set by its path', () => {
+describe('setting a value by path', () => {
   const set = (path: string, value: string): string => {
     const draft = draftOf(
       'node n1.example.com attributes standby=off',
@@ -68,13 +68,13 @@ describe('a value set by its path', () => {
     return shown(draft);
   };
 
-  test('is one that operations have', () => {
+  test('accepts only attributes that operations have', () => {
     expect(() => set('a.monitor.timeuot', '5s')).toThrow('there is no value a.monitor.timeuot');
     expect(set('a.monitor.timeout', '5s')).toMatch(/ timeout=5s/);
     expect(set('a.monitor.10s.OCF_CHECK_LEVEL', '20')).toMatch(/ OCF_CHECK_LEVEL=20\n/);
   });
 
-  test('may be of an object with dots in its id', () => {
+  test('supports objects with dots in their id', () => {
     expect(set('n1.example.com.standby', 'on')).toMatch(/^node n1.example.com attributes standby=on\n/);
     expect(set('a.b.fake', '2')).toMatch(/a\.b Dummy params fake=2/);
     expect(() => set('n2.example.com.standby', 'on')).toThrow('n2');

@@ -10,11 +10,11 @@ import {
 
 const bytes = (text: string, encoding: BufferEncoding = 'utf8'): Uint8Array => Buffer.from(text, encoding);
 const read = (...lines: readonly string[]): Configuration => readConfiguration(lines.join('\n'));
-/** The configuration as statements, each on one line. */
+/** Prints the configuration as statements, one per line. */
 const shown = (configuration: Configuration): string[] =>
   printConfiguration(configuration).trimEnd().replaceAll(' \\\n\t', ' ').split('\n');
 
-/** Refusal of a text, with the place. */
+/** Returns the position and message of the parse error, or an empty string if the input is accepted. */
 function refusal(text: string | Uint8Array): string {
   try {
     readConfiguration(typeof text === 'string' ? text : decodeText(text, 'file'));
@@ -25,7 +25,7 @@ function refusal(text: string | Uint8Array): string {
   return '';
 }
 
-describe('text as people save it', () => {
+describe('file encodings and line endings', () => {
   const text = 'primitive vip IPaddr2 description="Büro" \\\n\tparams ip=192.0.2.10\ncommit\n';
   const same = shown(readConfiguration(text));
 
@@ -43,7 +43,7 @@ describe('text as people save it', () => {
     expect(shown(readConfiguration(decodeText(saved)))).toEqual(same);
   });
 
-  test('XML is read in the encoding that it declares', () => {
+  test('XML is decoded in the encoding that it declares', () => {
     const document = (encoding: string): string =>
       `<?xml version="1.0" encoding="${encoding}"?><cib><configuration><crm_config/><nodes/><resources>` +
       '<primitive id="a" class="ocf" provider="x" type="y" description="für"/></resources><constraints/></configuration></cib>';
@@ -53,7 +53,7 @@ describe('text as people save it', () => {
     expect(refusal(bytes(document('klingon')))).toBe('1:1 it is written in klingon, which is not known here');
   });
 
-  test('bytes that are no text are refused where they stand', () => {
+  test('invalid UTF-8 bytes are rejected with their position', () => {
     expect(refusal(bytes('node n1\nnode n2 description="Büro"', 'latin1'))).toBe(
       '2:23 the byte FC is no UTF-8, in Latin-1 the character ü',
     );
@@ -64,12 +64,12 @@ describe('text as people save it', () => {
     ['425a6839', 'bunzip2'],
     ['1f8b0800', 'gunzip'],
     ['fd377a585a00', 'unxz'],
-  ])('a packed file is called so: %s', (first, program) => {
+  ])('a compressed file is recognised as such: %s', (first, program) => {
     expect(refusal(Buffer.from(first, 'hex'))).toBe(`1:1 it is packed: unpack it with ${program} first`);
   });
 });
 
-describe('characters that are not what they look like', () => {
+describe('invisible and look-alike characters', () => {
   test.each([
     [
       'primitive \u200Bd1 ocf:pacemaker:Dummy',
@@ -87,7 +87,7 @@ describe('characters that are not what they look like', () => {
     expect(refusal(text)).toBe(problem);
   });
 
-  test('in quotes they are kept, and told', () => {
+  test('are kept inside quotes, with a warning', () => {
     const configuration = read(
       'primitive a Dummy params ip="“192.0.2.1”" x="1\u200B" description="“so” \u{1F469}\u200D\u{1F4BB}"',
     );
@@ -99,7 +99,7 @@ describe('characters that are not what they look like', () => {
   });
 });
 
-describe('marks between words', () => {
+describe('misplaced punctuation and tokens', () => {
   test.each([
     [
       'primitive a Dummy;primitive b Dummy',
@@ -117,7 +117,7 @@ describe('marks between words', () => {
   });
 });
 
-test('an attribute of nodes is for two resources, and refused where it would be ignored', () => {
+test('node-attribute is accepted for a colocation of two resources and rejected for sets, which would ignore it', () => {
   const draft = new ConfigurationDraft(read(...['a', 'b', 'c'].map((id) => `primitive ${id} Dummy`)));
   const add = (line: string): void => draft.update(readStatements(line), 'create');
   expect(() => add('colocation x inf: ( a b ) c node-attribute=rack')).toThrow('not for sets');
@@ -125,12 +125,12 @@ test('an attribute of nodes is for two resources, and refused where it would be 
   expect(draft.find('x')).toBeDefined();
 });
 
-test('kinds of events that an alert selects count together', () => {
+test('several select clauses of an alert are merged', () => {
   const alert = 'alert a /srv/a select fencing select attributes { x } select nodes attributes { y } to /z';
   expect(shown(read(alert))).toEqual(['alert a "/srv/a" select fencing attributes { x y } nodes to "/z"']);
 });
 
-describe('several statements about one thing', () => {
+describe('several statements about the same object', () => {
   const lines = [
     'property symmetric-cluster=false',
     'property stonith-enabled=false',
@@ -145,7 +145,7 @@ describe('several statements about one thing', () => {
     'op_defaults op-options: timeout=60s record-pending=true',
   ];
 
-  test('options and defaults count together, however the text is put', () => {
+  test('options and defaults are merged, whether the statements are loaded, updated or replaced', () => {
     expect(shown(read(...lines))).toEqual(together);
     const updated = new ConfigurationDraft();
     updated.update(readStatements(lines.join('\n')));
@@ -155,7 +155,7 @@ describe('several statements about one thing', () => {
     expect(shown(replaced.configuration())).toEqual(together);
   });
 
-  test('levels of several targets stay, and those of one follow each other', () => {
+  test('fencing levels of different targets are kept, and those of one target are numbered consecutively', () => {
     const devices = ['a', 'b', 'c'].map((id) => `primitive ${id} stonith:fence_x`);
     const topology = ['fencing_topology n1: a', 'fencing_topology n2: b', 'fencing_topology n1: c'];
     const { fencingTopology } = read('node n1', 'node n2', ...devices, ...topology);
@@ -164,7 +164,7 @@ describe('several statements about one thing', () => {
     );
   });
 
-  test('what holds under a condition stays apart from what always holds', () => {
+  test('defaults with a rule stay in a separate block from unconditional defaults', () => {
     const text = [
       'rsc_defaults rule #uname eq n1 priority=1',
       'rsc_defaults priority=2',
@@ -176,13 +176,13 @@ describe('several statements about one thing', () => {
     ]);
   });
 
-  test('a constraint that only XML can say stays on the member of a group that it names', () => {
+  test('a constraint that only XML can express stays on the group member that it names', () => {
     const order = 'xml <rsc_order id="o" first="a" first-action="stop" then="b" then-action="stop"/>';
     const loaded = read('primitive a Dummy', 'primitive b Dummy', 'group g a', order);
     expect(loaded.constraints).toMatchObject([{ first: 'a', then: 'b' }]);
   });
 
-  test('levels for all nodes are for those that have none of their own', () => {
+  test('fencing levels without a target apply to the nodes that have no levels of their own', () => {
     const devices = ['node n1', 'node n2', 'primitive a stonith:fence_x', 'primitive b stonith:fence_x'];
     for (const topology of [
       ['fencing_topology a b', 'fencing_topology n1: b'],
@@ -196,7 +196,7 @@ describe('several statements about one thing', () => {
     }
   });
 
-  test('an object that is written twice is refused, unless it is the same', () => {
+  test('an object that is defined twice is rejected unless the definitions are identical', () => {
     expect(refusal('primitive a Dummy\nxml <primitive id="a" class="ocf" provider="x" type="y"/>')).toMatch(
       /^2:1 a stands/,
     );
@@ -207,7 +207,7 @@ describe('several statements about one thing', () => {
     expect(refusal('primitive a Dummy\nprimitive a Dummy')).toBe('');
   });
 
-  test('old options are the defaults that took their place', () => {
+  test('legacy options are converted to the defaults that replaced them', () => {
     const notes: string[] = [];
     const text = 'rsc_defaults migration-threshold=3\nproperty default-resource-stickiness=100 batch-limit=4';
     expect(shown(readConfiguration(text, { onNote: (note) => notes.push(note) }))).toEqual([
@@ -219,7 +219,7 @@ describe('several statements about one thing', () => {
     ]);
   });
 
-  test('a comment behind a statement is no part of it', () => {
+  test('a trailing comment after a statement is rejected', () => {
     expect(refusal('primitive a Dummy # the first')).toBe(
       '1:19 a comment stands in a line of its own, above the statement',
     );
@@ -228,13 +228,13 @@ describe('several statements about one thing', () => {
     ).toHaveLength(1);
   });
 
-  test('a comma that joins nothing in a topology is explained', () => {
+  test('a dangling comma in a fencing topology gets an explanatory error', () => {
     const text = 'primitive ipmi stonith:a\nprimitive pdu stonith:b\nfencing_topology n1: ipmi, pdu';
     expect(refusal(text)).toBe('3:22 a comma joins devices of one level: write ipmi,pdu or ipmi pdu');
   });
 });
 
-describe('a change is judged by its result', () => {
+describe('a change is validated by its final result', () => {
   const before = read(
     'rsc_template t ocf:pacemaker:Dummy',
     'primitive d1 @t',
@@ -242,7 +242,7 @@ describe('a change is judged by its result', () => {
     'location l d1 5: n1',
   );
 
-  test('a template and those made from it go together, in any order', () => {
+  test('a template and the resources based on it can be deleted together, in any order', () => {
     for (const words of [
       ['t', 'd1'],
       ['d1', 't'],
@@ -255,7 +255,7 @@ describe('a change is judged by its result', () => {
     expect(() => draft.delete(['t'])).toThrow('d1 is made from t');
   });
 
-  test('a text may replace what another object was', () => {
+  test('a replacement may reuse an id for another kind of object', () => {
     const draft = new ConfigurationDraft(before);
     const ids = ['t', 'd1', 'd3', 'l'];
     const text = 'group d3 d1\nprimitive d1 ocf:pacemaker:Stateful\nlocation l d1 7: n1';
@@ -268,7 +268,7 @@ describe('a change is judged by its result', () => {
     expect(draft.notes).toEqual([]);
   });
 
-  test('fence devices made from a template are fence devices', () => {
+  test('a resource based on a stonith template counts as a fence device', () => {
     const device = [
       'rsc_template ipmi stonith:fence_ipmilan params username=a',
       'primitive f @ipmi params ip=192.0.2.1',

@@ -10,7 +10,7 @@ const PROBE =
   '</lrm_resource>\n';
 const OTHER = PROBE.replaceAll('web', 'db');
 
-/** Histories that a node may have of the same resource, by the name of the test. */
+/** Variants of one resource's operation history on a node, keyed by test name. */
 const VARIANTS: Readonly<Record<string, string>> = {
   'the same': PROBE,
   'another node and call': PROBE.replace('"n1"', '"node-two"').replace('"5"', '"123"'),
@@ -45,16 +45,19 @@ function read(...histories: readonly string[]): NodeState['resources'][] {
   return parseCib(documentOf(histories)).status.nodes.map(({ resources }) => resources);
 }
 
-test.each(Object.keys(VARIANTS))('a node after others says %s', (name) => {
-  const plain = OTHER + PROBE;
-  const variant = OTHER + (VARIANTS[name] as string);
-  const [first] = read(plain);
-  const [alone] = read(variant);
-  expect(read(plain, plain, variant, plain, variant)).toEqual([first, first, alone, first, alone]);
-  expect(read(variant, variant, plain)).toEqual([alone, alone, first]);
-});
+test.each(Object.keys(VARIANTS))(
+  "a history parses the same after other nodes' histories as on its own: %s",
+  (name) => {
+    const plain = OTHER + PROBE;
+    const variant = OTHER + (VARIANTS[name] as string);
+    const [first] = read(plain);
+    const [alone] = read(variant);
+    expect(read(plain, plain, variant, plain, variant)).toEqual([first, first, alone, first, alone]);
+    expect(read(variant, variant, plain)).toEqual([alone, alone, first]);
+  },
+);
 
-test('a mistake in what is mostly as before is found where it is', () => {
+test('a syntax error in an otherwise repeated history is reported at the correct line', () => {
   const plain = OTHER + PROBE;
   const text = documentOf([plain, plain, OTHER + PROBE.replace('"n1"', '"n<1"')]);
   const line = text.slice(0, text.indexOf('n<1')).split('\n').length;

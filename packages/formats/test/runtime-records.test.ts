@@ -15,7 +15,7 @@ function load(present: string, file: string): ConfigurationDraft {
   return draft;
 }
 
-test('a backup with stale records changes only the configuration', () => {
+test('loading a backup with stale runtime records changes only the configuration', () => {
   const draft = load(state(7, '7min'), state(3, '3min'));
   expect(diffConfigurations(readConfiguration(state(7, '3min')), draft.configuration()).operations).toEqual(
     [],
@@ -23,18 +23,18 @@ test('a backup with stale records changes only the configuration', () => {
   expect(draft.notes).toContain('replication-of-pg is a runtime record and is not loaded');
 });
 
-test('a file without records deletes none', () => {
+test('loading a file without runtime records deletes none', () => {
   const after = load(state(7, '7min'), 'primitive a Dummy').configuration();
   expect(runtimeRecords(after)).toEqual(runtimeRecords(readConfiguration(state(7, '7min'))));
   expect(printConfiguration(after)).not.toMatch(/rack|recheck|calendar/);
 });
 
-test('a cluster without records takes only those of third-party agents from a file', () => {
+test('a cluster without runtime records loads only those of third-party agents from a file', () => {
   const names = runtimeRecords(load('', state(3, '3min')).configuration()).keys();
   expect([...names]).toEqual(['db_REPL_INFO', 'pgsql-data-status of n1']);
 });
 
-test('configurations that differ only in records compare as equal', () => {
+test('configurations that differ only in runtime records compare as equal', () => {
   const comparable = (revision: number) => withoutRecords(readConfiguration(state(revision, '7min')));
   expect(diffConfigurations(comparable(3), comparable(7)).operations).toEqual([]);
 });

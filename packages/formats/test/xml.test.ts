@@ -14,8 +14,8 @@ function errorOf(text: string | Uint8Array): HoldfastError {
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-describe('reading XML', () => {
-  it('knows references, CDATA, comments, both quotes and line ends', () => {
+describe('parsing XML', () => {
+  it('handles references, CDATA, comments, both kinds of quotes and line endings', () => {
     const root = readXml(
       `\uFEFF<?xml version="1.0"?>\r\n<!-- <a> -->\n<a x='1 &lt; "2"' y="&#x48;&#105;&#10;\tz"><![CDATA[<b>]]>&amp;c\r\n<d/><!-- - --></a>\n<!-- end -->`,
     );
@@ -24,13 +24,13 @@ describe('reading XML', () => {
     expect(root.children).toMatchObject([{ name: 'd', line: 4 }]);
   });
 
-  it('takes any name of an attribute as a name', () => {
+  it('accepts any attribute name, including __proto__', () => {
     const root = readXml('<a __proto__="1" constructor="2" toString="3" größe="4"/>');
     expect(Object.keys(root.attributes)).toEqual(['__proto__', 'constructor', 'toString', 'größe']);
     expect(readXml('<a/>').attributes['constructor']).toBeUndefined();
   });
 
-  it('reads elements that look alike at first and differ then', () => {
+  it('parses consecutive elements that share a prefix and then differ', () => {
     const root = readXml(
       '<r><e a="1" b="2" c="3"/><e b="2" c="3"/><e a="1" c="3" b="2"/><e a="12" b="" c="3&amp;"/><e/><e a="1"b="2"/></r>'.replace(
         '"1"b',
@@ -47,7 +47,7 @@ describe('reading XML', () => {
     ]);
   });
 
-  it('reads bytes as it reads text, wherever they are cut', () => {
+  it('gives the same result for bytes and strings, wherever the chunk boundaries fall', () => {
     const item = (i: number): string =>
       `<ü i="${i}" t='€${'x'.repeat(i % 97)}'>${i % 5 === 0 ? '<![CDATA[]]]>' : 'ä&lt;'}<!-- ${'-é '.repeat(i % 3)}--></ü>\n`;
     const text = `<r>${Array.from({ length: 40_000 }, (_unused, i) => item(i)).join('')}</r>`;
@@ -56,7 +56,7 @@ describe('reading XML', () => {
     expect(flat(readXml(bytes(text)))).toBe(flat(readXml(text)));
   });
 
-  it('reads one value or comment of many megabytes in proportion', () => {
+  it('parses a value or comment of many megabytes in linear time', () => {
     const long = 'v'.repeat(20_000_000);
     const start = process.cpuUsage();
     expect(readXml(bytes(`<a b="${long}"/>`)).attributes['b']?.length).toBe(long.length);
@@ -64,7 +64,7 @@ describe('reading XML', () => {
     expect(computedMs(start)).toBeLessThan(10_000);
   });
 
-  it('finds what differs between two tags wherever it is', () => {
+  it('detects a difference between consecutive tags at any position', () => {
     const variants = [
       'a="1" b="22" c="333"',
       'a="1" b="2" c="333"',
@@ -93,7 +93,7 @@ describe('reading XML', () => {
     }
   });
 
-  it('ends a value at its own quote, whatever came there before', () => {
+  it('ends a value at its own quote character, whichever quote the previous element used', () => {
     const tags = (last: string): string => `<r><e a='1'/><e a='p"q'/><e a='1'/><e a=${last}/></r>`;
     expect(readXml(tags(`'p"q'`)).children.map(({ attributes }) => attributes['a'])).toEqual([
       '1',
@@ -104,7 +104,7 @@ describe('reading XML', () => {
     expect(errorOf(tags(`"p"q"`))).toMatchObject({ code: 'XML_SYNTAX' });
   });
 
-  it('refuses what is not UTF-8, wherever it stands', () => {
+  it('rejects invalid UTF-8 anywhere in the document', () => {
     for (const around of [
       '<a b="#"/>',
       '<a>#</a>',
@@ -122,14 +122,14 @@ describe('reading XML', () => {
     }
   });
 
-  it('bounds the attributes of an element', () => {
+  it('limits the number of attributes of an element', () => {
     const attributes = (count: number): string =>
       Array.from({ length: count }, (_unused, i) => `a${i}=""`).join(' ');
     expect(Object.keys(readXml(`<a ${attributes(1000)}/>`).attributes).length).toBe(1000);
     expect(errorOf(`<a ${attributes(1_000_000)}/>`)).toMatchObject({ code: 'XML_LIMIT' });
   });
 
-  it('says where and what is wrong', () => {
+  it('reports the position and cause of a syntax error', () => {
     const cases: [text: string, problem: RegExp, line: number, column: number][] = [
       ['<a>\n  <b></a>', /closing tag of a: b is open/, 2, 6],
       ['<a>\n</a><b/>', /more than one root/, 2, 5],

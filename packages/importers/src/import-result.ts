@@ -1,27 +1,27 @@
 import type { Configuration } from '@holdfast/model';
 
-/** Fate of something that a foreign configuration says. `dropped`: nothing here does what it did. */
+/** What the import did with a setting. `dropped` means that Holdfast has no equivalent. */
 export type ImportOutcome = 'kept' | 'changed' | 'dropped';
 
-/** Outcome with what the thing has become, or why it has not. */
+/** An import outcome and its explanation: what the setting became, or why it was dropped. */
 export type Fate = readonly [ImportOutcome, string];
 
-/** One line of the list that an import gives. */
+/** One line of the import report. */
 export interface ImportNote {
   readonly outcome: ImportOutcome;
   readonly file: string;
-  /** Line in the file, from 1. */
+  /** Line number in the file, starting at 1. */
   readonly line: number;
-  /** Words of the file, without secrets. */
+  /** The setting as written in the file, without secrets. */
   readonly subject: string;
-  /** Its new form, or why it has none. */
+  /** What the setting became, or why it was dropped. */
   readonly reason: string;
 }
 
-/** Settings of a machine's `holdfast.json` that an import knows. */
+/** The settings of a node's `holdfast.json` that an import can derive. */
 export interface MachineSettings {
   readonly name: string;
-  /** Own address on each link; absent where the files do not say any. */
+  /** The node's address on each link. Absent if the files do not contain any. */
   readonly links?: readonly string[];
   /** Watchdog device. */
   readonly watchdog?: string;
@@ -29,29 +29,29 @@ export interface MachineSettings {
   readonly detectionTimeoutMs?: number;
 }
 
-/** An attribute that a node has until its next boot. */
+/** A transient node attribute, which lasts until the node's next boot. */
 export interface NodeAttribute {
   readonly node: string;
   readonly name: string;
   readonly value: string;
 }
 
-/** Everything that an import makes of foreign files. */
+/** The result of importing another product's configuration files. */
 export interface ImportResult {
   readonly configuration: Configuration;
   readonly machines: readonly MachineSettings[];
-  /** Attributes that services which run on have given their nodes; absent where the other product has none. */
+  /** Transient attributes that the running services have set. Absent if the source product has none. */
   readonly attributes?: readonly NodeAttribute[];
   readonly notes: readonly ImportNote[];
 }
 
-/** A foreign file: its name in the list, and its text. */
+/** A file to import: the name to use in the report, and its content. */
 export interface ForeignFile {
   readonly name: string;
   readonly text: string;
 }
 
-/** Collects the list, in the order of the files. A file that several hosts share is told once. */
+/** Collects the import report. Duplicate notes, as from a file that several hosts share, are reported once. */
 export class ImportList {
   readonly #notes = new Map<string, ImportNote>();
 
@@ -60,7 +60,7 @@ export class ImportList {
     this.#notes.set(JSON.stringify(note), note);
   }
 
-  /** By file in the order in which they were read, and in it by line. */
+  /** Returns the notes sorted by file, in the order in which the files were read, and then by line. */
   notes(): ImportNote[] {
     const notes = [...this.#notes.values()];
     const files = [...new Set(notes.map(({ file }) => file))];
@@ -69,7 +69,7 @@ export class ImportList {
   }
 }
 
-/** The list for people: one line each, its columns aligned as far as that stays readable. */
+/** Formats the import report with one line per note and aligned columns. */
 export function formatImportNotes(notes: readonly ImportNote[]): string[] {
   const places = notes.map(({ file, line }) => `${file}:${line}`);
   const width = Math.min(Math.max(0, ...places.map(({ length }) => length)), WIDEST_PLACE);
@@ -79,5 +79,5 @@ export function formatImportNotes(notes: readonly ImportNote[]): string[] {
   );
 }
 
-/** Longer names of files stand out of their column. */
+/** Maximum width of the `FILE:LINE` column. Longer values overflow it. */
 const WIDEST_PLACE = 32;

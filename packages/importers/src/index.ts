@@ -1,4 +1,4 @@
-/** @holdfast/importers: see README.md. */
+/** @holdfast/importers: converts Pacemaker, Corosync and keepalived configurations. See README.md. */
 export {
   type ForeignFile,
   formatImportNotes,

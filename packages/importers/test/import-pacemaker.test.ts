@@ -2,7 +2,7 @@ import { printConfiguration, readConfiguration } from '@holdfast/formats';
 import { formatImportNotes, type ImportResult, importPacemaker } from '@holdfast/importers';
 import { describe, expect, test } from 'vitest';
 
-/** Imports texts; `hosts` are the names that somebody knows. */
+/** Imports a cluster built from the given fragments. `hosts` maps the resolvable host names to addresses. */
 function imported(
   resources: string,
   {
@@ -45,7 +45,7 @@ ${constraints}
   });
 }
 
-/** The note about a subject that begins so. */
+/** Returns the outcome and reason of the import note whose subject starts with `subject`. */
 function noteOf({ notes }: ImportResult, subject: string): string {
   const found = notes.find((each) => each.subject.startsWith(subject));
   return found ? `${found.outcome}: ${found.reason}` : 'none';
@@ -66,8 +66,8 @@ const NODES = `nodelist {
   }
 }`;
 
-describe('a cluster of today', () => {
-  test('each machine gets its links, the timing and the watchdog', () => {
+describe('a modern cluster', () => {
+  test('each node gets its links, detection timeout and watchdog', () => {
     const result = imported(DUMMY, {
       corosync: `totem {\n version: 2\n transport: knet\n token: 5000\n}\n${NODES}\nquorum {\n two_node: 1\n}`,
       sbd: 'SBD_WATCHDOG_DEV="/dev/watchdog1" # the one on the board\nSBD_DEVICE=""\nSBD_WATCHDOG_TIMEOUT=10',
@@ -82,7 +82,7 @@ describe('a cluster of today', () => {
     expect(result.notes.find(({ subject }) => subject.startsWith('quorum.two_node'))?.line).toBe(20);
   });
 
-  test('corosync waits longer with more nodes, and so does this', () => {
+  test('the detection timeout grows with the number of nodes, as the Corosync token timeout does', () => {
     const node = (at: number): string => `node {\n ring0_addr: 10.0.0.${at}\n name: n${at}\n}`;
     const corosync = `totem {\n token: 1000\n}\nnodelist {\n${[1, 2, 3, 4].map(node).join('\n')}\n}`;
     const result = imported(DUMMY, { corosync });
@@ -93,14 +93,14 @@ describe('a cluster of today', () => {
     expect(noteOf(imported(DUMMY, { corosync: NODES }), 'totem.token')).toBe('none');
   });
 
-  test('the configuration touches nothing before a person says so', () => {
+  test('the imported configuration is always in maintenance mode', () => {
     for (const options of ['', '<nvpair id="m" name="maintenance-mode" value="false"/>'])
       expect(printConfiguration(imported(DUMMY, { options }).configuration)).toContain(
         'maintenance-mode=true',
       );
   });
 
-  test('what is written can be loaded, and says the same', () => {
+  test('the printed configuration round-trips through loading', () => {
     const { configuration } = imported(
       `<group id="g">${DUMMY}<primitive id="db" class="systemd" type="postgresql"/></group>`,
       { constraints: '<rsc_location id="l" rsc="g" node="n1" score="100"/>' },
@@ -110,7 +110,7 @@ describe('a cluster of today', () => {
     expect(text).toContain('location l g 100: n1');
   });
 
-  test('passwords are in the configuration and not in the list', () => {
+  test('passwords appear in the configuration but not in the import report', () => {
     const device = `<primitive id="power" class="stonith" type="fence_ipmilan"><instance_attributes id="a">
 <nvpair id="b" name="password" value="hunter2"/></instance_attributes></primitive>`;
     const result = imported(device, {
@@ -122,8 +122,8 @@ describe('a cluster of today', () => {
   });
 });
 
-describe('old and odd files', () => {
-  test('multicast without a list of nodes: the numbers of the nodes are their addresses', () => {
+describe('legacy and unusual files', () => {
+  test('multicast without a nodelist derives the addresses from the node ids', () => {
     const corosync = `totem {
   version: 2
   clear_node_high_bit: yes
@@ -144,7 +144,7 @@ service {
     expect(noteOf(result, 'service.name')).toMatch(/^dropped/);
   });
 
-  test('members within interfaces, as corosync 1 had them for udpu', () => {
+  test('reads member sections inside interfaces, as Corosync 1 used for udpu', () => {
     const ring = (at: number): string => `interface {
  ringnumber: ${at}
  member {
@@ -162,13 +162,13 @@ service {
     ]);
   });
 
-  test('a host name that nobody knows is written for a person to replace', () => {
+  test('an unresolvable host name is kept for the administrator to replace', () => {
     const result = imported(DUMMY, { corosync: NODES });
     expect(result.machines[1]?.links).toEqual(['node-two', '10.0.1.2']);
     expect(noteOf(result, 'addresses of n2')).toMatch(/nobody here knows the address of node-two/);
   });
 
-  test('options that became defaults, and those that nothing follows', () => {
+  test('converts legacy options to defaults and drops the unused ones', () => {
     const result = imported(DUMMY, {
       schema: 'pacemaker-1.2',
       options: `<nvpair id="a" name="default-resource-stickiness" value="100"/>
@@ -182,7 +182,7 @@ service {
     expect(noteOf(result, 'no-quorum-policy')).toMatch(/^changed/);
   });
 
-  test('two monitors of one interval, of which the cluster could not tell the results apart', () => {
+  test('gives two monitors with the same interval different intervals, so that their results can be distinguished', () => {
     const result = imported(`<primitive id="db" class="ocf" provider="heartbeat" type="pgsql"><operations>
 <op id="a" name="monitor" interval="10s" role="Master"/><op id="b" name="monitor" interval="10s" role="Slave"/>
 </operations></primitive>`);
@@ -190,7 +190,7 @@ service {
     expect(noteOf(result, 'primitive db')).toMatch(/^changed: its second monitor/);
   });
 
-  test('a constraint on a resource that is gone does not keep the rest from being loaded', () => {
+  test('drops a constraint on a missing resource and imports the rest', () => {
     const result = imported(DUMMY, {
       schema: 'pacemaker-1.2',
       constraints: `<rsc_colocation id="old" rsc="gone" with-rsc="web" score="INFINITY"/>
@@ -206,7 +206,7 @@ service {
     ['totem {\n version: 2\n', 'the section totem', 1],
     ['totem {\n}\n}\n', 'none is open', 3],
     ['<cib>\n</cib>\n', 'this is no corosync.conf', 1],
-  ])('a corosync.conf with a wrong bracket is refused with its line', (corosync, problem, line) => {
+  ])('rejects a corosync.conf with unbalanced braces and reports the line', (corosync, problem, line) => {
     expect(() => imported(DUMMY, { corosync })).toThrow(
       expect.objectContaining({ position: { source: 'corosync.conf', line, column: 1 } }),
     );
@@ -214,8 +214,8 @@ service {
   });
 });
 
-describe('what has no counterpart', () => {
-  test('remote nodes, guests and bundles', () => {
+describe('features without a Holdfast equivalent', () => {
+  test('drops remote nodes, guest nodes and bundles', () => {
     const result = imported(
       `<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>
 <primitive id="vm" class="ocf" provider="heartbeat" type="VirtualDomain"><meta_attributes id="m">
@@ -238,12 +238,12 @@ describe('what has no counterpart', () => {
     expect(noteOf(result, 'rsc_location on-guest')).toMatch(/^changed: has no effect before guest1/);
   });
 
-  test('the lock manager, which would reset machines if corosync ended under it', () => {
+  test('drops the DLM, which would reset nodes if Corosync stopped while it runs', () => {
     const locks = `<clone id="dlm-clone"><primitive id="dlm" class="ocf" provider="pacemaker" type="controld"/></clone>`;
     expect(noteOf(imported(locks), 'primitive dlm')).toMatch(/^dropped: .*do not stop corosync/);
   });
 
-  test('a shared disk that fences: the watchdog takes its place', () => {
+  test('replaces SBD shared-disk fencing with watchdog fencing', () => {
     const result = imported(`${DUMMY}<primitive id="sbd" class="stonith" type="external/sbd"/>`, {
       sbd: 'SBD_WATCHDOG_DEV=/dev/null\nSBD_WATCHDOG_DEV=\nSBD_DEVICE="/dev/sda1"\nSBD_WATCHDOG_TIMEOUT=15\n',
       options: '<nvpair id="w" name="stonith-watchdog-timeout" value="-1"/>',
@@ -255,7 +255,7 @@ describe('what has no counterpart', () => {
     expect(result.machines.map(({ watchdog }) => watchdog)).toEqual(['/dev/watchdog', '/dev/watchdog']);
   });
 
-  test('tickets: the constraint stays, so that no two sites run the same', () => {
+  test('keeps ticket constraints, so that no two sites run the same resource', () => {
     const result = imported(DUMMY, {
       constraints: '<rsc_ticket id="t" rsc="web" ticket="A" loss-policy="stop"/>',
       booth: 'site="10.0.0.1"\nticket="A"\n  expire = 600\n',

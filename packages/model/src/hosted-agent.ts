@@ -1,29 +1,29 @@
 /**
- * Language between Holdfast and an agent that answers monitors in a process that stays: one JSON object per line,
- * questions on its standard input, answers on descriptor 3, the first one to nothing (id 0) when it is ready. Agents
- * are built with the SDK of their time, so this stays as it is.
+ * A request to a hosted agent, which is a long-lived process that serves monitor operations. The protocol is one JSON
+ * object per line, with requests on standard input and responses on descriptor 3. An unsolicited response with id 0
+ * signals readiness. The protocol is frozen because agents may be built with older SDKs.
  */
 export interface HostedQuestion {
   readonly id: number;
   readonly action: string;
-  /** Environment that a process of its own would have, beside what all have. */
+  /** Environment variables specific to this action, in addition to those common to all actions. */
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** As a process of its own would have ended. */
+/** The response of a hosted agent: the result that a separate process would have exited with. */
 export interface HostedAnswer {
   readonly id: number;
   readonly code: number;
-  /** Text for standard error, exit reason included. */
+  /** Standard error output, including the exit reason. */
   readonly errorOutput: string;
 }
 
-/** First argument that makes an agent stay and answer; its metadata says `hosted="1"`. */
+/** First argument that starts an agent in hosted mode. Agents that support it declare `hosted="1"`. */
 export const HOST_ACTION = 'host';
 
 /**
  * First argument that makes an agent load its code, write a newline to standard output, and run the one
- * `PrestartedAction` that it then reads as JSON from standard input. Its metadata says `prestarted="1"`.
+ * `PrestartedAction` that it then reads as JSON from standard input. Agents that support it declare `prestarted="1"`.
  */
 export const PRESTART_ACTION = 'prestart';
 
@@ -31,7 +31,7 @@ export const PRESTART_ACTION = 'prestart';
 export type PrestartedAction = Omit<HostedQuestion, 'id'>;
 
 /**
- * The launcher of such an agent gets a notification first, with this variable set to an exit code. If it exits with
- * that code, the notification succeeds at once and a prestarted process handles it in the background.
+ * The launcher of a prestarted agent receives each notify action first, with this variable set to an exit code. If it
+ * exits with that code, the notification succeeds at once and a prestarted process handles it in the background.
  */
 export const BACKGROUND_EXIT = { variable: 'HOLDFAST_BACKGROUND_EXIT', code: 200 } as const;

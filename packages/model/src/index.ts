@@ -1,4 +1,4 @@
-/** @holdfast/model: the vocabulary of a cluster. See README.md. */
+/** @holdfast/model: the data model of a cluster. See README.md. */
 export * from './change/apply-change.ts';
 export * from './change/configuration-change.ts';
 export { ConfigurationReading } from './change/configuration-reading.ts';

@@ -79,20 +79,20 @@ describe('applying a change', () => {
     expect((gone as RevisionedConfiguration).configuration.resources.map((each) => each.id)).toEqual(['b']);
   });
 
-  test('each change has the next revision, and only what it wrote gets it', () => {
+  test('each change increments the revision and assigns it only to the objects that it wrote', () => {
     const state = applied(two(), resource(primitive('b', { description: 'new' })));
     expect([revisionOf(state, 'resource', 'a'), revisionOf(state, 'resource', 'b')]).toEqual([1, 2]);
     expect(state.counter).toBe(2);
   });
 
-  test('what a change does not touch is shared with the state before', () => {
+  test('the parts that a change does not touch are shared with the previous state', () => {
     const before = two();
     const after = applied(before, location('l', 'a'));
     expect(after.configuration.resources).toBe(before.configuration.resources);
     expect(before.configuration.constraints).toEqual([]);
   });
 
-  test('a wrong expected revision refuses the whole change', () => {
+  test('a wrong expected revision rejects the whole change', () => {
     const error = refused(
       two(),
       { kind: 'put', entity: resource(primitive('c')) },
@@ -108,7 +108,7 @@ describe('applying a change', () => {
     );
   });
 
-  test('positions are kept: first, before, after, last', () => {
+  test('honours the positions first, before, after and last', () => {
     let state = two();
     const put = (
       id: string,
@@ -127,7 +127,7 @@ describe('applying a change', () => {
     expect(state.configuration.resources.map((each) => each.id)).toEqual(['first', 'x', 'b', 'y', 'a']);
   });
 
-  test('an id used twice anywhere is refused and both places are named', () => {
+  test('rejects a duplicate id and names both uses', () => {
     const error = refused(two(), { kind: 'put', entity: location('a', 'b') });
     expect(error.code).toBe('CONFIG_INVALID');
     expect(error.message).toContain('the id a is used twice: also in resource/a');
@@ -156,7 +156,7 @@ describe('applying a change', () => {
     expect((state as RevisionedConfiguration).configuration.resources.map((each) => each.id)).toEqual(['g']);
   });
 
-  test('a reference to nothing is refused, and so is removing what is referred to', () => {
+  test('rejects a dangling reference and the deletion of a referenced object', () => {
     expect(refused(two(), { kind: 'put', entity: location('l', 'nothing') }).message).toContain(
       'l refers to resource nothing, which does not exist',
     );
@@ -166,7 +166,7 @@ describe('applying a change', () => {
     );
   });
 
-  test('bad scores, durations, booleans and roles are refused with the object named', () => {
+  test('rejects invalid scores, durations, booleans and roles and names the object', () => {
     const bad = (extra: Partial<Primitive>): string =>
       refused(two(), { kind: 'put', entity: resource(primitive('x', extra)) }).message;
     const meta = (name: string, value: string): Partial<Primitive> => ({
@@ -180,18 +180,18 @@ describe('applying a change', () => {
     ).toContain('x: operation monitor: interval "often" is not a duration');
   });
 
-  test('deleting what is not there is refused', () => {
+  test('rejects the deletion of an object that does not exist', () => {
     expect(refused(two(), { kind: 'delete', entityKind: 'resource', id: 'zz' }).code).toBe('NO_SUCH_OBJECT');
   });
 });
 
-describe('difference of two configurations', () => {
+describe('the diff of two configurations', () => {
   const ids = (state: RevisionedConfiguration): string[] =>
     state.configuration.resources.map((each) => each.id);
   const many = (names: readonly string[]): RevisionedConfiguration =>
     applied(EMPTY_REVISIONED_CONFIGURATION, ...names.map((id) => resource(primitive(id))));
 
-  test('applied to the one it gives the other, whatever the order', () => {
+  test('turns the first configuration into the second, for any order of resources', () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     const orders = [
       ['f', 'a', 'b', 'c', 'd', 'e'],
@@ -213,7 +213,7 @@ describe('difference of two configurations', () => {
     }
   });
 
-  test('only what differs is written', () => {
+  test('contains only the objects that differ', () => {
     const before = many(['a', 'b', 'c']);
     const moved: Configuration = {
       ...before.configuration,
@@ -225,8 +225,8 @@ describe('difference of two configurations', () => {
   });
 });
 
-describe('JSON of changes and states', () => {
-  test('a change survives, whatever the order of keys', () => {
+describe('JSON encoding of changes and states', () => {
+  test('a change round-trips regardless of key order', () => {
     const change = diffConfigurations(EMPTY_REVISIONED_CONFIGURATION.configuration, two().configuration);
     const json = JSON.stringify(changeToJson(change));
     const shuffled: unknown = JSON.parse(json, (_key, value: unknown) =>
@@ -237,7 +237,7 @@ describe('JSON of changes and states', () => {
     expect(JSON.stringify(changeToJson(changeFromJson(shuffled)))).toBe(json);
   });
 
-  test('a wrong shape is refused and the place named', () => {
+  test('rejects malformed JSON and names the path of the error', () => {
     const broken = {
       operations: [{ kind: 'put', entity: { kind: 'tag', value: { id: 't', members: ['a', 5] } } }],
     };
@@ -246,7 +246,7 @@ describe('JSON of changes and states', () => {
     expect(() => changeFromJson('x')).toThrow('change must be an object');
   });
 
-  test('a state survives with its revisions', () => {
+  test('a state round-trips with its revisions', () => {
     const state = applied(two(), location('l', 'a'));
     const json = JSON.stringify(revisionedConfigurationToJson(state));
     const read = revisionedConfigurationFromJson(JSON.parse(json));
@@ -257,7 +257,7 @@ describe('JSON of changes and states', () => {
 });
 
 describe('validation of a whole configuration', () => {
-  test('loops of orderings are told as warnings', () => {
+  test('reports ordering loops as warnings', () => {
     const order = (id: string, first: string, then: string): Entity => ({
       kind: 'constraint',
       value: { kind: 'order', id, first, then, sets: [] },
@@ -270,7 +270,7 @@ describe('validation of a whole configuration', () => {
     );
   });
 
-  test('sets that relate too many pairs are an error, before anything is committed', () => {
+  test('rejects resource sets that expand to too many pairs, before anything is committed', () => {
     const ids = Array.from({ length: 1500 }, (_, index) => `r${index}`);
     const set = (members: readonly string[], sequential: string) => ({ members, attributes: { sequential } });
     const problems = (sequential: string, members = ids) =>
@@ -308,7 +308,7 @@ describe('validation of a whole configuration', () => {
   });
 });
 
-test('durations are read as the CIB writes them', () => {
+test('parses durations in the formats of the CIB', () => {
   const read = ['10', '10s', '1500ms', '2min', '1h', 'PT1M30S', 'P10S', 'P1D'].map(parseDurationMs);
   expect(read).toEqual([10_000, 10_000, 1500, 120_000, 3_600_000, 90_000, 10_000, 86_400_000]);
   expect(['often', '', 'P', '10 parsecs'].map(parseDurationMs)).toEqual([
@@ -319,7 +319,7 @@ test('durations are read as the CIB writes them', () => {
   ]);
 });
 
-describe('what members of version 0.3.0 apply', () => {
+describe('applying a change, for compatibility with nodes of version 0.3.0,', () => {
   const put = (id: string, name: string, value: string) => {
     const options: Entity = { kind: 'options', value: { id, rules: [], pairs: [{ name, value }] } };
     return applyChange(EMPTY_REVISIONED_CONFIGURATION, {
@@ -327,7 +327,7 @@ describe('what members of version 0.3.0 apply', () => {
     });
   };
 
-  test('is applied also where an option has a wrong value that they do not know', () => {
+  test('accepts an invalid value of an option that 0.3.0 does not know', () => {
     const next = put('o', 'early-warning-health', 'perhaps') as RevisionedConfiguration;
     expect(next).not.toBeInstanceOf(HoldfastError);
     const { errors } = validateConfiguration(next.configuration);
@@ -336,7 +336,7 @@ describe('what members of version 0.3.0 apply', () => {
     ]);
   });
 
-  test('has no wrong value of an option that they know, in the set of the drills either', () => {
+  test('rejects an invalid value of an option that 0.3.0 knows, also in the property set for drills', () => {
     expect(put('holdfast-drills', 'no-quorum-policy', 'perhaps')).toBeInstanceOf(HoldfastError);
     expect(put('holdfast-drills', 'drill-running', '{}')).not.toBeInstanceOf(HoldfastError);
   });

@@ -75,7 +75,7 @@ const operation: fc.Arbitrary<ChangeOperation> = fc.oneof(
   },
 );
 
-/** The change without any check; undefined when something to delete is not there. */
+/** Applies a change without validation. Returns undefined if an object to delete does not exist. */
 function applyBlindly(
   configuration: Configuration,
   operations: readonly ChangeOperation[],
@@ -96,7 +96,7 @@ function applyBlindly(
   return result;
 }
 
-/** Content of the index as text, in an order of its own. */
+/** Serializes the index in sorted order, for comparison. */
 function indexText({ index }: RevisionedConfiguration): string {
   const ids = [...index.ids.entries()].map(
     ([key, value]) => `${key} ${value.role} ${value.role === 'guest' ? value.count : value.owner}`,
@@ -105,7 +105,7 @@ function indexText({ index }: RevisionedConfiguration): string {
   return [...ids.sort(), ...counts.sort(), index.bytes, index.objects].join('\n');
 }
 
-test('a change is taken exactly when the whole configuration is valid afterwards, and the index stays true', () => {
+test('a change is accepted if and only if the resulting configuration is valid, and the index stays correct', () => {
   let taken = 0;
   let refused = 0;
   fc.assert(
@@ -132,7 +132,7 @@ test('a change is taken exactly when the whole configuration is valid afterwards
     ),
     { numRuns: 400 },
   );
-  // Both must have been tried for this to mean something.
+  // The test is meaningful only if it has seen many accepted and many rejected changes.
   expect(Math.min(taken, refused)).toBeGreaterThan(100);
 });
 
@@ -144,7 +144,7 @@ const resourceLists = fc.uniqueArray(
   },
 );
 
-test('the difference of any two configurations leads from one to the other', () => {
+test('the diff of any two configurations turns the first into the second', () => {
   const configurationOf = (list: readonly (readonly [string, number | undefined])[]): Configuration => ({
     ...EMPTY_REVISIONED_CONFIGURATION.configuration,
     resources: list.map(([name, version]) => ({

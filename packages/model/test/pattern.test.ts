@@ -7,9 +7,9 @@ function match(pattern: string, text: string): string | undefined {
   return parsed.match(text)?.join('|').replace(/\|+$/, '');
 }
 
-describe('patterns of resources (POSIX extended regular expressions)', () => {
-  it('match as those of the C library do', () => {
-    // Pattern, text, and what regexec() of glibc finds: the match and its groups.
+describe('resource patterns (POSIX extended regular expressions)', () => {
+  it('match as they do in the C library', () => {
+    // Each case has a pattern, an input, and the match and groups that glibc's regexec() returns.
     const cases: [pattern: string, text: string, found: string | undefined][] = [
       ['^web', 'web1', 'web'],
       ['^web$', 'web1', undefined],
@@ -41,7 +41,7 @@ describe('patterns of resources (POSIX extended regular expressions)', () => {
       expect(match(pattern, text), `${pattern} ${text}`).toBe(found);
   });
 
-  it('are also found anywhere in a text without saying where, text after text', () => {
+  it('can be tested for a match anywhere in a string, repeatedly with the same parsed pattern', () => {
     const parsed = Pattern.parse('\\<(ab|b)+(-|$)');
     if ('problem' in parsed) throw new Error(parsed.problem);
     const texts: [text: string, found: boolean][] = [
@@ -56,7 +56,7 @@ describe('patterns of resources (POSIX extended regular expressions)', () => {
     for (const [text, found] of [...texts, ...texts]) expect(parsed.test(text), text).toBe(found);
   });
 
-  it('are refused where the C library refuses them, and where time could not be bounded', () => {
+  it('are rejected if the C library rejects them or the matching time cannot be bounded', () => {
     const wrong = [
       '*a',
       'a|*b',
@@ -84,7 +84,7 @@ describe('patterns of resources (POSIX extended regular expressions)', () => {
       expect(Pattern.parse(pattern), pattern).toHaveProperty('problem');
   });
 
-  it('that backtrack for ever elsewhere take time in proportion', () => {
+  it('that cause catastrophic backtracking in other engines match in linear time', () => {
     const started = performance.now();
     for (const pattern of [
       '^(a+)+$',

@@ -11,13 +11,13 @@ function pool(count: number, more: (at: number) => Partial<PoolServerState> = ()
   return { service: '10.0.0.100:80,443', backend: 'nftables', servers };
 }
 
-test('a small pool is told in the form that version 0.3 reads', () => {
+test('a small pool is encoded in the format that version 0.3 reads', () => {
   const state = pool(200);
   expect(JSON.parse(decodeURIComponent(poolStateToText(state)))).toEqual(state);
   expect(poolStateFromText(poolStateToText(state))).toEqual(state);
 });
 
-test('a pool of thousands of servers fits into one argument of a command, and is read as it was', () => {
+test('a pool with thousands of servers fits into one command-line argument and round-trips', () => {
   const state = pool(2500, (at) => ({
     ...(at % 2 === 0 ? { name: `web ${at}, "größte"|;%` } : {}),
     ...(at % 3 === 0 ? { state: 'down' as const, problem: `answers with status ${500 + (at % 9)}` } : {}),
@@ -28,7 +28,7 @@ test('a pool of thousands of servers fits into one argument of a command, and is
   expect(plain).toMatch(/^[\w.,;:|%-]+$/);
 });
 
-test('servers that fail for many reasons do not make it longer than it may be', () => {
+test('many distinct failure reasons do not push the encoding over its size limit', () => {
   const state = pool(2500, (at) => ({ state: 'down', problem: `${at} ${'?'.repeat(1000)}` }));
   const text = poolStateToText(state);
   expect(text.length).toBeLessThan(128 * 1024);
@@ -38,7 +38,7 @@ test('servers that fail for many reasons do not make it longer than it may be', 
 });
 
 test.each(['', '2;', '2;a;b;c', '2;a;b;c;d', '2;%;;;', '%7B%7D', '[]'])(
-  '%j is no state of a pool',
+  'rejects %j as a pool state',
   (text) => {
     expect(poolStateFromText(text)).toBeUndefined();
   },

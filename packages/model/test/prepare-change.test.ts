@@ -25,10 +25,10 @@ function prepared(json: unknown): { slices: number; change: ConfigurationChange 
   }
 }
 
-describe('reading a change in slices', () => {
+describe('parsing a change in slices', () => {
   const json = { operations: Array.from({ length: 5 * OPERATIONS_PER_SLICE }, (_, at) => put(`o${at}`)) };
 
-  test('gives what reading it at once gives, and so does applying it', () => {
+  test('gives the same change, and the same result when applied, as parsing it at once', () => {
     const { slices, change } = prepared(json);
     expect(slices).toBe(5);
     expect(change).toEqual(changeFromJson(json));
@@ -38,7 +38,7 @@ describe('reading a change in slices', () => {
     expect(JSON.stringify(one)).toBe(JSON.stringify(other));
   });
 
-  test('what is wrong is told in the same words', () => {
+  test('reports the same errors as parsing it at once', () => {
     const wrong: unknown[] = [
       { operations: [...json.operations, { kind: 'put', entity: { kind: 'options', value: { id: 7 } } }] },
       { operations: [...json.operations, { kind: 'neither' }] },
@@ -60,7 +60,7 @@ describe('reading a change in slices', () => {
     }
   });
 
-  test('errors of entities are found whether it was read in slices or not', () => {
+  test('finds the same entity errors as parsing it at once', () => {
     const bad = { operations: [...json.operations, put('o 1!')] };
     const one = applyChange(EMPTY_REVISIONED_CONFIGURATION, prepared(bad).change) as HoldfastError;
     const other = applyChange(EMPTY_REVISIONED_CONFIGURATION, changeFromJson(bad)) as HoldfastError;

@@ -21,15 +21,15 @@ type Node = (typeof NODES)[number];
 
 interface Copy {
   isUp: boolean;
-  /** Commits by their names, which are all different. */
+  /** The commits of this replica, each identified by a unique number. */
   log: readonly number[];
   branches: readonly HistoryBranch[];
 }
 
-/** Databases differ in when they know where the history of a promoted copy begins: before its promotion or after. */
+/** When a database knows the start of a promoted replica's history: before the promotion or after it. */
 type Since = 'foretold' | 'noted';
 
-/** Three copies whose machines come and go, also in the middle of a promotion. */
+/** Simulates three replicas whose nodes fail and recover, even during a promotion. */
 class ImaginedCopies {
   readonly copies = new Map<Node, Copy>(
     NODES.map((node) => [node, { isUp: true, log: [], branches: [{ name: '1', from: 0n }] }]),
@@ -37,12 +37,12 @@ class ImaginedCopies {
   readonly #mode: SynchronousMode;
   readonly #since: Since;
   record: ReplicationRecord = promotedRecord(undefined, { node: 'n1', atMs: 0 });
-  /** The copy that is a primary or becomes one. */
+  /** The replica that is the primary or is being promoted. */
   #leading: { readonly node: Node; phase: 'recorded' | 'writes' | 'noted' } | undefined;
   #demand = PRIMARY_ALONE;
   #demandedAt = 0;
   #commits = 0;
-  /** Every commit of which a client was told. */
+  /** Every commit that was acknowledged to a client. */
   #promised: readonly number[] = [];
 
   constructor(mode: SynchronousMode, since: Since) {
@@ -64,7 +64,7 @@ class ImaginedCopies {
     if (primary) primary.log = [...primary.log, ++this.#commits];
   }
 
-  /** A replica takes back what the primary does not have, and gets some of what it lacks. */
+  /** Rolls back the commits of a replica that the primary lacks, then copies some of those it is missing. */
   replicate(node: Node): void {
     const primary = this.#primary;
     const copy = this.copy(node);
@@ -81,7 +81,7 @@ class ImaginedCopies {
     this.#promised = [...new Set([...this.#promised, ...told])];
   }
 
-  /** One step of the primary's care for its commits. */
+  /** Runs one step of the primary's reconciliation of its synchronous replication settings. */
   protect(): void {
     const primary = this.#primary;
     if (!primary) return;
@@ -106,7 +106,7 @@ class ImaginedCopies {
     if (this.#leading?.node === node) this.#leading = undefined;
   }
 
-  /** The next step of a promotion, if one is needed. */
+  /** Runs the next step of a promotion, if one is needed. */
   promote(): void {
     const leading = this.#leading;
     if (!leading) {
@@ -128,7 +128,7 @@ class ImaginedCopies {
     }
   }
 
-  /** The choice if these answer, and none takes writes any more. */
+  /** Chooses the replica to promote, given that these nodes respond and none accepts writes. */
   choose(answering: readonly Node[]): ReturnType<typeof chooseCopy> {
     const { record } = this;
     const reports = answering.map((node): CopyReport => {
@@ -192,7 +192,7 @@ test.each([
   { mode: 'strict', since: 'foretold' },
   { mode: 'strict', since: 'noted' },
 ] as const)(
-  'promotions that are cut short lose no promised commit, nor the way back: $mode, history $since',
+  'interrupted promotions lose no acknowledged commit and leave a promotable replica: $mode, history $since',
   ({ mode, since }) => {
     fc.assert(
       fc.property(fc.array(event, { maxLength: 60, size: 'max' }), (events) => {
@@ -202,7 +202,7 @@ test.each([
           else if (each.kind === 'replicate') world.replicate(each.node);
           else if (each.kind === 'lose') world.lose(each.node);
           else world[each.kind]();
-          // Whatever had happened until now: once all copies answer, one of them can be promoted.
+          // After any sequence of events, some replica can be promoted once all of them respond.
           expect(world.choose(NODES).kind).toBe('chosen');
         }
       }),

@@ -30,7 +30,7 @@ describe('the replication record of a database', () => {
   const options = [record('old', 'current'), record('new', 'stale')];
   const before = configuration([database('old')], options);
 
-  test('follows a rename, and replaces a record that the new name had earlier', () => {
+  test('follows a rename and replaces a stale record under the new name', () => {
     const after = withRecordsRenamed(before, configuration([database('new')], options));
     expect(after.options).toEqual([record('new', 'current')]);
   });
@@ -45,7 +45,7 @@ describe('the replication record of a database', () => {
     ['another data directory', [database('new', '/srv/other')]],
     ['another agent', [{ ...database('new'), type: 'mariadb' }]],
     ['the old one beside it', [database('old'), database('new')]],
-  ])('stays where it is if the new resource has %s', (_, resources) => {
+  ])('is not renamed if the new resource has %s', (_, resources) => {
     expect(withRecordsRenamed(before, configuration(resources, options)).options).toBe(options);
   });
 });

@@ -14,7 +14,7 @@ function member(node: string, changes: Partial<SetMember> = {}): SetMember {
   return { host: `${node}:27017`, node, ...flags, ...changes };
 }
 
-/** Reports of the members that have a node, as they come out of an attribute. The first one is the primary. */
+/** Builds the reports of the members that have a node, as decoded from a node attribute. The first is the primary. */
 function reportsOf(
   members: readonly SetMember[],
   changes: Record<string, Partial<CopyReport>> = {},
@@ -50,7 +50,7 @@ test('three healthy members can lose any one, but not two', () => {
   expect(stateOf(reportsOf(THREE), ['n1', 'n2'])).toMatchObject({ hasMajority: false, available: 1 });
 });
 
-test('a member whose node is lost does not count, although the heartbeats have not timed out yet', () => {
+test('a member whose node is lost does not count, even before its heartbeats time out', () => {
   expect(stateOf(reportsOf(THREE).slice(1))).toMatchObject({
     needed: ['n2', 'n3'],
     problems: ['the replica set has no primary', 'member n1:27017 on n1 is not running'],
@@ -76,13 +76,13 @@ test('the only electable member is needed', () => {
   expect(stateOf(reportsOf(members))?.needed).toEqual(['n1']);
 });
 
-test('a member outside the cluster counts while it answers heartbeats', () => {
+test('a member outside the cluster counts while it responds to heartbeats', () => {
   const { node: _, ...outside } = member('elsewhere');
   expect(stateOf(reportsOf(withThird(outside)))?.safeToLose).toEqual(['n1', 'n2']);
   expect(stateOf(reportsOf(withThird({ ...outside, healthy: false })))?.safeToLose).toEqual([]);
 });
 
-test('a server of another set with the same name is a problem and has no vote', () => {
+test('a server of another replica set with the same name is reported as a problem and has no vote', () => {
   const replicaSet = {
     name: 'rs0',
     state: 'primary',
@@ -97,6 +97,6 @@ test('a server of another set with the same name is a problem and has no vote', 
   });
 });
 
-test('the reports of other databases are no replica set', () => {
+test('reports of other database types yield no replica set state', () => {
   expect(stateOf([{ node: 'n1', role: 'primary', atMs: NOW_MS }])).toBeUndefined();
 });

@@ -32,7 +32,7 @@ function subsets<T>(list: readonly T[]): T[][] {
   return Array.from({ length: 2 ** list.length }, (_, bits) => list.filter((_each, at) => (bits >> at) & 1));
 }
 
-/** Every demand on these replicas, also for one more than there are. */
+/** Lists every acknowledgement requirement on these replicas, including counts one above their number. */
 function demandsOn(nodes: readonly string[]): Acknowledgement[] {
   return subsets(nodes).flatMap((among) =>
     Array.from({ length: among.length + 2 }, (_, count) => ({ count, among })),
@@ -43,42 +43,42 @@ function pairsOf<T>(list: readonly T[]): [T, T][] {
   return list.flatMap((one) => list.map((other): [T, T] => [one, other]));
 }
 
-/** Branches `NAME@FROM`, and the end. */
+/** Builds a data position from its end offset and its history branches (`NAME@FROM`). */
 function data(at: number, ...branches: readonly string[]): DataPosition {
   const parsed = dataPositionFromText(`main/${at}/${branches.join(',')}`);
   if (!parsed) throw new Error('no position');
   return parsed;
 }
 
-describe('positions of copies', () => {
+describe('data positions of replicas', () => {
   test.each([
     [data(10, '1@0'), data(10, '1@0'), 'same', 0n],
     [data(12, '1@0'), data(10, '1@0'), 'ahead', 2n],
     [data(12, '1@0', '2@11'), data(11, '1@0'), 'ahead', 1n],
-    // A newer branch counts more than a higher position.
+    // A newer branch outranks a higher position.
     [data(12, '1@0', '2@11'), data(15, '1@0'), 'diverged', 1n],
     [data(15, '1@0'), data(12, '1@0', '2@11'), 'diverged', 4n],
-    // The second branch of each has the same number, and was made by another promotion.
+    // Both second branches have the same number, but different promotions created them.
     [data(15, '1@0', '2@11'), data(15, '1@0', '2@12'), 'diverged', 4n],
     [{}, data(15, '1@0'), 'behind', 0n],
-    // The oldest branches are forgotten at some time.
+    // The oldest branches are eventually pruned.
     [data(30, '2@11', '3@20'), data(25, '1@0', '2@11', '3@20'), 'ahead', 5n],
-  ] as const)('%o beside %o: %s', (one, other, relation, beyond) => {
+  ] as const)('%o compared with %o: %s', (one, other, relation, beyond) => {
     expect(compareData(one, other)).toBe(relation);
     expect(dataBeyond(one, other)).toBe(beyond);
   });
 
-  test('with several streams are ahead only where they are behind in none', () => {
+  test('with several streams are ahead only if they are behind in no stream', () => {
     const one = { ...dataPositionFromText('0/5/1@0:1/7/1@0') };
     expect(compareData(one, { ...one, 1: { at: 6n, branches: [{ name: '1', from: 0n }] } })).toBe('ahead');
     expect(compareData(one, dataPositionFromText('0/6/1@0:1/6/1@0') ?? {})).toBe('diverged');
   });
 });
 
-describe('texts', () => {
+describe('the string encoding', () => {
   const position = data(4_000_000_000_000, '1@0', '2@77');
 
-  test('keep a report whole, and pass through shells and XML as they are', () => {
+  test('round-trips a report and needs no escaping in shells or XML', () => {
     const report: CopyReport = {
       node: 'n2',
       role: 'replica',
@@ -101,7 +101,7 @@ describe('texts', () => {
       expect(copyReportFromText('n2', other)).toBeUndefined();
   });
 
-  test('keep a record whole', () => {
+  test('round-trips a replication record', () => {
     const record: ReplicationRecord = {
       revision: 9,
       term: 3,
@@ -121,8 +121,8 @@ describe('texts', () => {
   });
 });
 
-describe('the demand of a database', () => {
-  test('is covered by a record exactly if nobody who satisfies it can lack a commit', () => {
+describe('the acknowledgement requirement of a database', () => {
+  test('is covered by a record if and only if every set of replicas that satisfies the record has every commit', () => {
     const wrong = pairsOf(demandsOn(NODES.slice(1))).filter(([record, database]) => {
       const satisfying = subsets(NODES.slice(1)).filter(
         (answered) => record.among.filter((each) => !answered.includes(each)).length < record.count,
@@ -136,7 +136,7 @@ describe('the demand of a database', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('goes on without replicas, or has writes wait, as it is told', () => {
+  test('drops to the primary alone or blocks writes when no replica follows, depending on the mode', () => {
     const present = { count: 1, among: ['n2'] };
     const wanted = (mode: 'off' | 'on' | 'strict', following: readonly string[]) =>
       wantedAcknowledgement({ mode, count: 1, following, present });
@@ -147,7 +147,7 @@ describe('the demand of a database', () => {
     expect(wanted('strict', ['n3'])).toEqual({ count: 1, among: ['n3'] });
   });
 
-  test('arrives at each other one in a few steps, and is covered all the way', () => {
+  test('reaches any other requirement in a few steps and is covered by the record at each step', () => {
     const demands = demandsOn(['n2', 'n3', 'n4']);
     const covered = pairsOf(demands).filter(([record, database]) => covers(record, database));
     const wrong = covered.flatMap((from) =>
@@ -172,9 +172,9 @@ function arrives(
   return false;
 }
 
-/** A primary `n1` with replicas that receive at their own pace; everything may stop at any moment. */
+/** Simulates a primary `n1` whose replicas receive at their own pace. Everything may stop at any moment. */
 class ImaginedDatabase {
-  /** End of what each replica has. */
+  /** The position up to which each replica has received data. */
   readonly received = new Map(NODES.slice(1).map((node) => [node, 0]));
   written = 0;
   acknowledged = 0;
@@ -191,7 +191,7 @@ class ImaginedDatabase {
     this.received.set(node, Math.min(this.written, (this.received.get(node) ?? 0) + amount));
   }
 
-  /** Tells clients of everything that as many as demanded have. */
+  /** Acknowledges to clients every commit that the required number of replicas has received. */
   acknowledge(): void {
     this.acknowledged = Math.max(this.acknowledged, this.#confirmed());
   }
@@ -209,7 +209,7 @@ class ImaginedDatabase {
     this.#demandedAt = this.written;
   }
 
-  /** The choice after the loss of the primary, of those who answer. */
+  /** Chooses which of the responding replicas to promote after the primary is lost. */
   choose(answering: readonly string[]): ReturnType<typeof chooseCopy> {
     const cutAt = this.#revision;
     const reports = answering.map(
@@ -243,7 +243,7 @@ const event = fc.oneof(
   { weight: 3, arbitrary: fc.record({ kind: fc.constant('change' as const), wanted: demand }) },
 );
 
-test('a copy that is chosen has every acknowledged commit, whenever the primary is lost', () => {
+test('the chosen replica has every acknowledged commit, whenever the primary is lost', () => {
   let chosenOnes = 0;
   fc.assert(
     fc.property(
@@ -270,7 +270,7 @@ test('a copy that is chosen has every acknowledged commit, whenever the primary 
   expect(chosenOnes).toBeGreaterThan(200);
 });
 
-test('everybody who has the same reports chooses the same copy, at the first attempt', () => {
+test('all nodes with the same reports choose the same replica at the first attempt', () => {
   const ends = fc.array(fc.nat(3), { minLength: 1, maxLength: 5 });
   fc.assert(
     fc.property(ends, fc.infiniteStream(fc.nat(10)), (positions, order) => {
@@ -298,7 +298,7 @@ test('everybody who has the same reports chooses the same copy, at the first att
   );
 });
 
-describe('a copy is not chosen', () => {
+describe('a replica is not chosen for promotion', () => {
   const record: ReplicationRecord = {
     revision: 4,
     term: 2,
@@ -318,14 +318,14 @@ describe('a copy is not chosen', () => {
     chooseCopy({ record, reports, expected: NODES, acceptsLoss });
   const newer = data(130, '1@0', '2@100');
 
-  test('where another one may have more', () => {
+  test('if another replica may have more data', () => {
     expect(choose([report('n2', newer)])).toEqual({ kind: 'refused', why: 'too-few', nodes: ['n1', 'n3'] });
     expect(choose([report('n2', newer)], true)).toMatchObject({ kind: 'chosen', node: 'n2', mayLose: true });
     const both = [report('n2', newer), report('n3', data(131, '1@0', '2@100'))];
     expect(choose(both)).toEqual({ kind: 'chosen', node: 'n3', followers: ['n2'], mayLose: false });
   });
 
-  test('where the primary went on without replicas, and only one of those is back', () => {
+  test('if the primary continued without replicas and only a replica has returned', () => {
     const alone = { ...record, acknowledgement: PRIMARY_ALONE };
     const choice = { record: alone, expected: [], acceptsLoss: false };
     const back = report('n2', newer);
@@ -338,7 +338,7 @@ describe('a copy is not chosen', () => {
     expect(chooseCopy({ ...choice, reports: [back, last] })).toMatchObject({ node: 'n1', mayLose: false });
   });
 
-  test('where no replica that answers was within the lag limit', () => {
+  test('if no responding replica was within the lag limit', () => {
     const limited = { ...record, acknowledgement: PRIMARY_ALONE, withinLagLimit: ['n3'] };
     const among = (...reports: CopyReport[]) =>
       chooseCopy({ record: limited, reports, expected: [], acceptsLoss: 'within-lag-limit' });
@@ -349,18 +349,18 @@ describe('a copy is not chosen', () => {
     expect(among(far, report('n1', newer))).toMatchObject({ node: 'n1', mayLose: false });
   });
 
-  test('by what it said while data still flowed', () => {
+  test('based on a report made before replication was stopped', () => {
     expect(choose([report('n2', newer), report('n3', newer, 3)]).kind).toBe('refused');
   });
 
-  test('while one takes writes', () => {
+  test('while a primary still accepts writes', () => {
     const writer: CopyReport = { node: 'n1', role: 'primary', position: newer, atMs: 0 };
     expect(choose([writer, report('n2', newer), report('n3', newer)])).toMatchObject({
       why: 'primary-lives',
     });
   });
 
-  test('that diverged before the last promotion, however much it has', () => {
+  test('if it diverged before the last promotion, however much data it has', () => {
     const stray = report('n3', data(900, '1@0'));
     expect(choose([stray])).toMatchObject({ why: 'diverged', nodes: ['n3'] });
     expect(choose([stray, report('n2', newer), report('n1', newer)])).toMatchObject({
@@ -369,7 +369,7 @@ describe('a copy is not chosen', () => {
     });
   });
 
-  test('before all have answered, while none was ever promoted', () => {
+  test('before all nodes have responded, if none was ever promoted', () => {
     const first = { record: undefined, expected: ['n1', 'n2'], acceptsLoss: false };
     const old = report('n1', data(5, '1@0'));
     expect(chooseCopy({ ...first, reports: [old] })).toMatchObject({ why: 'too-few', nodes: ['n2'] });

@@ -7,31 +7,31 @@ import {
   withoutSecretValues,
 } from '../src/index.ts';
 
-describe('names of secret values', () => {
-  // Parameters of the agents that Debian ships.
+describe('names of secret parameters', () => {
+  // These are parameter names of the agents that Debian ships.
   test.each([
     'password passwd monitor_password replication_passwd snmp_priv_passwd test_passwd monpassword incoming_password',
     'apikey access_key secret_key secret token erlang_cookie community replication_master_ssl_key tlskey test_pass pin',
     'check_passwd admin_password db_passwd',
-  ])('%s', (names) => {
+  ])('secret: %s', (names) => {
     expect(names.split(' ').filter((name) => !isSecretName(name))).toEqual([]);
   });
 
   test.each([
     'passwd_script password_script token_file cookie_file use_cookies check_passwd_use_empty snmp_auth_prot',
     'login ipaddr port key ping_timeout smb_passdb_backend keyfile private_ip_address tlscert target-role pinned',
-  ])('others: %s', (names) => {
+  ])('not secret: %s', (names) => {
     expect(names.split(' ').filter(isSecretName)).toEqual([]);
   });
 });
 
-describe('values of secrets in a text', () => {
-  test('are taken out whole, also where one begins with another', () => {
+describe('secret values in a string', () => {
+  test('are redacted completely, even if one is a prefix of another', () => {
     const parameters = { password: 'hunter', admin_password: 'hunter2000', login: 'root' };
     expect(withoutSecretValues('root: hunter2000, hunter', parameters)).toBe('root: ******, ******');
   });
 
-  test('are taken out of JSON, too', () => {
+  test('are also redacted in JSON', () => {
     const parameters = { password: 'a"b\\c' };
     expect(withoutSecretValues(JSON.stringify({ said: 'no a"b\\c' }), parameters)).toBe(
       '{"said":"no ******"}',
@@ -40,7 +40,7 @@ describe('values of secrets in a text', () => {
 });
 
 describe('control characters', () => {
-  test('are shown, and do nothing', () => {
+  test('are escaped so that they have no effect on a terminal', () => {
     expect(visibleText('a\u001b[2J\u0007\u009b31m\u202eb\r\n\tc')).toBe(
       'a\\u001b[2J\\u0007\\u009b31m\\u202eb\\u000d\n\tc',
     );
@@ -48,7 +48,7 @@ describe('control characters', () => {
     expect(visibleText('Grüße, 日本語 👋')).toBe('Grüße, 日本語 👋');
   });
 
-  test('that XML cannot hold are found', () => {
+  test('that XML cannot represent are detected', () => {
     expect(unwritableInXml('ab\u0001')).toBe(2);
     expect(unwritableInXml('\ud800')).toBe(0);
     expect(unwritableInXml('tab\t line\n return\r 👋')).toBeUndefined();

@@ -2,7 +2,7 @@ import { readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
 import { validateConfiguration } from '../src/index.ts';
 
-/** Warnings about addresses that a configuration in crm syntax gives. */
+/** Returns the duplicate-address warnings for a configuration in crm syntax. */
 function told(...lines: readonly string[]): string[] {
   return validateConfiguration(readConfiguration(lines.join('\n')))
     .warnings.map(({ problem }) => problem)
@@ -26,12 +26,12 @@ test.each([
     [A, address('b', '10.0.0.5'), 'group g a b', 'primitive c Dummy', 'colocation x -inf: g c'],
   ],
   ['together', [A, address('b', '10.0.0.5'), 'colocation x inf: a b']],
-])('two resources with one address are told: %s', (_how, lines) => {
+])('warns about two resources with the same address: %s', (_how, lines) => {
   expect(told(...lines)).toHaveLength(1);
   expect([BOTH, BOTH.replace('a and b', 'b and a')]).toContain(told(...lines)[0]);
 });
 
-test('all spellings of an IPv6 address are one', () => {
+test('treats all notations of an IPv6 address as equal', () => {
   const other = address('b', '2001:DB8:0:0::0005/64');
   expect(told(address('a', '2001:db8::5'), other)).toEqual([expect.stringContaining('2001:db8::5')]);
   expect(told(address('a', 'fe80::1%eth0'), address('b', 'fe80::1%eth1'))).toEqual([]);
@@ -49,11 +49,11 @@ test.each([
   ['apart', [A, address('b', '10.0.0.5'), 'colocation x -inf: a b']],
   ['apart by what contains them', [A, address('b', '10.0.0.5'), 'clone c b', 'colocation x -inf: a c']],
   ['an address by a rule', [A, 'primitive b ocf:heartbeat:IPaddr2 params rule #uname eq n1 ip=10.0.0.5']],
-])('nothing is told of %s', (_what, lines) => {
+])('does not warn for the case: %s', (_what, lines) => {
   expect(told(...lines)).toEqual([]);
 });
 
-test('two pools share an address, but no port of it', () => {
+test('two pools may share an address but not a port on it', () => {
   const pool = (id: string, more: string) => `primitive ${id} ocf:holdfast:pool params ip=10.0.0.5 ${more}`;
   expect(told(pool('a', 'port=80'), pool('b', 'port=443'))).toEqual([]);
   expect(told(pool('a', 'port=53'), pool('b', 'port=53 protocol=udp'))).toEqual([]);

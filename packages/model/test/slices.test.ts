@@ -62,13 +62,13 @@ describe('a large change applied in slices', () => {
     changeFromJson(json),
   ) as RevisionedConfiguration;
 
-  test('gives what applying it at once gives', () => {
+  test('gives the same result as applying it at once', () => {
     const { slices, outcome } = inSlices(EMPTY_REVISIONED_CONFIGURATION, json);
     expect(slices).toBeGreaterThan(8);
     expect(JSON.stringify(outcome)).toBe(JSON.stringify(applied));
   });
 
-  test('is refused for the same reasons', () => {
+  test('is rejected with the same errors as when applied at once', () => {
     for (const wrong of [
       order('r1', 'nobody'),
       primitive('r1'),
@@ -82,7 +82,7 @@ describe('a large change applied in slices', () => {
     }
   });
 
-  test('what it removes is missed by those that refer to it', () => {
+  test('is rejected if it deletes objects that are still referenced', () => {
     const operations = many.slice(0, 3 * OPERATIONS_PER_SLICE).map(({ entity }) => ({
       kind: 'delete',
       entityKind: 'resource',
@@ -92,7 +92,7 @@ describe('a large change applied in slices', () => {
     expect((outcome as HoldfastError).code).toBe('CONFIG_INVALID');
   });
 
-  test('the text put together from the entities is that of the whole', () => {
+  test('the JSON assembled from the entities equals the JSON of the whole configuration', () => {
     const text = revisionedConfigurationText(applied);
     const inOneLine = (written: string) => written.replaceAll('\n', '');
     expect(inOneLine(text)).toBe(JSON.stringify(revisionedConfigurationToJson(applied)));
@@ -102,7 +102,7 @@ describe('a large change applied in slices', () => {
     expect(revisionedConfigurationText(revisionedConfigurationFromJson(JSON.parse(text)))).toBe(text);
   });
 
-  test('a configuration is read from that text in slices, alone or within another', () => {
+  test('the serialized configuration is parsed in slices, alone or nested in another document', () => {
     const text = revisionedConfigurationText(applied);
     const parsing = parseInSlices(`{"name":"a\\n{b","configuration":${text},"options":[{}]}`);
     const parsed = counted(parsing);
@@ -114,13 +114,13 @@ describe('a large change applied in slices', () => {
     expect(read.result).toEqual(revisionedConfigurationFromJson(JSON.parse(text)));
   });
 
-  test('a text of one line, as older versions wrote it, is read the same', () => {
+  test('single-line JSON written by older versions parses to the same result', () => {
     const text = JSON.stringify(revisionedConfigurationToJson(applied));
     expect(counted(parseInSlices(text)).result).toEqual(JSON.parse(text));
     expect(() => counted(parseInSlices(`${text}\n{`))).toThrow(SyntaxError);
   });
 
-  test('what is no configuration is refused with the place', () => {
+  test('an invalid configuration is rejected with the path of the error', () => {
     const json = () => JSON.parse(revisionedConfigurationText(applied));
     const wrong = json();
     wrong.configuration.resources[5].id = 7;

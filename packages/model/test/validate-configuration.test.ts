@@ -5,7 +5,7 @@ import { APPLIED_OPTIONS } from '../src/configuration/cluster-options.ts';
 import { validateConfiguration } from '../src/index.ts';
 import { OPERATION_META, RESOURCE_META } from '../src/validate/known-names.ts';
 
-/** Errors of a configuration with one option of the cluster, and with these resources. */
+/** Returns the validation errors of a configuration with the given resources and one cluster option. */
 function errors(resources: string, option = ''): string[] {
   const { configuration } = parseCib(`<cib validate-with="pacemaker-3.9"><configuration>
     <crm_config><cluster_property_set id="o">${option}</cluster_property_set></crm_config><nodes/>
@@ -17,7 +17,7 @@ const option = (name: string, value: string): string => `<nvpair id="p" name="${
 const primitive = (inner = ''): string =>
   `<primitive id="a" class="ocf" provider="acme" type="web">${inner}</primitive>`;
 
-test('an empty value is none for an option of the cluster, and not set for a meta attribute', () => {
+test('an empty value is invalid for a typed cluster option and means unset for a meta attribute', () => {
   expect(errors('', option('placement-strategy', ''))).toHaveLength(1);
   expect(errors('', option('stop-all-resources', ''))).toHaveLength(1);
   expect(errors('', option('cluster-name', ''))).toEqual([]);
@@ -26,13 +26,13 @@ test('an empty value is none for an option of the cluster, and not set for a met
   ).toEqual([]);
 });
 
-test('times that somebody waits for cannot be negative; where below 0 has a meaning they can', () => {
+test('timeouts cannot be negative, except where a negative value has a meaning', () => {
   expect(errors('', option('fencing-timeout', '-1'))).toHaveLength(1);
   expect(errors('', option('shutdown-lock-limit', '-1'))).toHaveLength(1);
   expect(errors('', option('fencing-watchdog-timeout', '-1'))).toEqual([]);
 });
 
-test('two recurring operations of a name and an interval are an error, whatever their roles', () => {
+test('two recurring operations with the same name and interval are an error, whatever their roles', () => {
   const monitors = (interval: string): string => `<operations>
     <op id="m1" name="monitor" interval="10s" role="Promoted"/>
     <op id="m2" name="monitor" interval="${interval}" role="Unpromoted"/></operations>`;
@@ -40,7 +40,7 @@ test('two recurring operations of a name and an interval are an error, whatever 
   expect(errors(primitive(monitors('11')))).toEqual([]);
 });
 
-test('what runs in a bundle must be reached', () => {
+test('a bundle that contains a resource needs network settings that make it reachable', () => {
   const bundle = (container: string, network: string, inner = primitive()): string =>
     `<bundle id="b"><podman image="i" ${container}/><network ${network}/>${inner}</bundle>`;
   expect(errors(bundle('', ''))).toEqual([
@@ -54,20 +54,20 @@ test('what runs in a bundle must be reached', () => {
   expect(errors(bundle('', '', ''))).toEqual([]);
 });
 
-test('a pattern that cannot be understood is an error', () => {
+test('an invalid resource pattern is an error', () => {
   const { configuration } = parseCib(`<cib><configuration><crm_config/><nodes/><resources/><constraints>
     <rsc_location id="l" rsc-pattern="(a" node="n1" score="1"/></constraints></configuration></cib>`);
   const { errors: found } = validateConfiguration(configuration);
   expect(found.map(({ problem }) => problem)).toEqual([expect.stringContaining('is no regular expression')]);
 });
 
-test('the old word for fencing with off is understood under both names of the option', () => {
+test('accepts the legacy value poweroff for both fencing-action and stonith-action', () => {
   expect(errors('', option('fencing-action', 'poweroff'))).toEqual([]);
   expect(errors('', option('stonith-action', 'poweroff'))).toEqual([]);
   expect(errors('', option('fencing-action', 'on'))).toHaveLength(1);
 });
 
-test('an alert that names neither a program nor a way that there is gets a warning', () => {
+test('warns about an alert that names neither a program nor a built-in delivery method', () => {
   const warnings = (path: string, attribute = '') => {
     const pairs =
       attribute &&
@@ -85,7 +85,7 @@ test('an alert that names neither a program nor a way that there is gets a warni
   ]);
 });
 
-test('names whose values are checked where a change is applied are those of version 0.3.0', () => {
+test('the options that are validated when a change is applied are exactly those of version 0.3.0', () => {
   const digests = [APPLIED_OPTIONS, RESOURCE_META, OPERATION_META].map((table) => {
     const checked = [...table].filter(([, type]) => type !== 'text').sort();
     return createHash('sha256').update(JSON.stringify(checked)).digest('hex').slice(0, 16);
@@ -93,7 +93,7 @@ test('names whose values are checked where a change is applied are those of vers
   expect(digests).toEqual(['a2b7c0dec5156a78', '9b9e38ce7690f95c', '19d55e5eca5c133c']);
 });
 
-test('the value of a name that came later is checked where a change is proposed, in every place that it can have', () => {
+test('an attribute added after 0.3.0 is validated when a change is proposed, wherever it can appear', () => {
   const later = 'meta move-back-after=soon';
   const agent = 'ocf:pacemaker:Dummy';
   const problems = (text: string) =>

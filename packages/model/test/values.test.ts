@@ -22,7 +22,7 @@ fc.configureGlobal({ seed: 20_261_219 });
 const amount = fc.nat(1_000_000);
 
 describe('durations', () => {
-  it('are read with every unit, however it is spelt', () => {
+  it('are parsed with every unit in every spelling', () => {
     const units = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
     const spelt = {
       ms: ['msec'],
@@ -41,11 +41,11 @@ describe('durations', () => {
     );
   });
 
-  it('are read again as they are printed', () => {
+  it('round-trip through formatting and parsing', () => {
     fc.assert(fc.property(fc.nat(), (ms) => parseDurationMs(formatDuration(ms)) === ms));
   });
 
-  it('mean something wherever the configuration may hold them', () => {
+  it('can always be parsed if validation accepts them', () => {
     const part = fc.constantFrom(
       '1',
       '20',
@@ -74,7 +74,7 @@ describe('durations', () => {
     );
   });
 
-  it('say how to write what may not be stored', () => {
+  it('that validation rejects come with a suggested spelling', () => {
     expect(valueProblem('2minutes', 'duration')).toBe('is not a duration (such as 2min)');
     expect(valueProblem('0.5h', 'duration')).toBe('is not a duration (such as 30min)');
     expect(valueProblem('1.5s', 'duration')).toBe('is not a duration (such as 1500ms)');
@@ -85,13 +85,13 @@ describe('durations', () => {
 });
 
 describe('scores and booleans', () => {
-  it('are read again as they are printed', () => {
+  it('round-trip through formatting and parsing', () => {
     const score = fc.integer({ min: -1_000_000, max: 1_000_000 });
     fc.assert(fc.property(score, (value) => parseScore(formatScore(value)) === value));
     expect([scoreOr('1.9', 0), scoreOr('red', 7), scoreOr(undefined, 3)]).toEqual([1, 7, 3]);
   });
 
-  it('are never both true and false', () => {
+  it('parse as true, false or undefined', () => {
     expect(['true', 'ON', 'y', '1'].map(isTrue)).toEqual([true, true, true, true]);
     expect(['no', 'OFF', 'n', '0', 'maybe', ''].map(parseBoolean)).toEqual([
       false,
@@ -104,14 +104,14 @@ describe('scores and booleans', () => {
   });
 });
 
-it('a monitor tells role and condition by its exit code', () => {
+it('the exit code of a monitor determines role and condition', () => {
   expect(foundBy(OCF.failedPromoted)).toEqual({ active: true, promoted: true, condition: 'failed' });
   expect(foundBy(OCF.degradedPromoted)).toEqual({ active: true, promoted: true, condition: 'degraded' });
   expect(foundBy(OCF.notRunning)?.active).toBe(false);
   expect(foundBy(OCF.error)).toBeUndefined();
 });
 
-/** Intervals as the reference reads them. It takes one day off those that name days, which is no reading to follow. */
+/** Intervals to compare with Pacemaker. Days are omitted because Pacemaker wrongly subtracts one day from them. */
 const INTERVALS = [
   ...[
     '10',
@@ -163,8 +163,8 @@ const INTERVALS = [
   ],
 ];
 
-describe.skipIf(!existsSync('/usr/sbin/crm_simulate'))('the reference (crm_simulate of Debian 12)', () => {
-  it('reads intervals the same way', () => {
+describe.skipIf(!existsSync('/usr/sbin/crm_simulate'))('Pacemaker (crm_simulate of Debian 12)', () => {
+  it('parses intervals the same way', () => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-values-'));
     try {
       const file = join(folder, 'cib.xml');

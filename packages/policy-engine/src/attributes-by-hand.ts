@@ -5,8 +5,9 @@ import { createAction, operationKey } from './steps/create-action.ts';
 import { resourceParameters } from './steps/digests.ts';
 
 /**
- * Attributes that an agent gets when a person has it run, whatever the cluster would do there now: the same as with an
- * action of a graph. The copy that runs on the node is meant, else the first. Undefined: there is no such primitive.
+ * Returns the attributes for an agent action that an operator runs manually. They match those of the same action in a
+ * transition, whatever the cluster would schedule. Uses the instance that is active on the node, else the first.
+ * Returns undefined if there is no such primitive.
  */
 export function attributesByHand(
   state: ClusterState,

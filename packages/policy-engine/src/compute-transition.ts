@@ -26,17 +26,17 @@ import { unpackCluster } from './unpack/cluster.ts';
 import { unpackConstraints } from './unpack/constraints/constraints.ts';
 
 /**
- * Decides what a cluster does next: from its configuration and status to placement and an action graph. Pure:
- * the same input gives the same output.
+ * Computes the next transition, that is, the placement and action graph, from configuration and status. The function is
+ * pure: the same input gives the same output.
  */
 export function computeTransition(input: ClusterInformation, options: ComputeOptions = {}): PolicyResult {
   const first = computeOnce(input, options, new Set());
   const looped = loopedMigrations(first.graph);
-  // A resource that cannot move alive without waiting for itself is stopped and started instead.
+  // A resource whose live migration would wait for itself is stopped and started instead.
   return looped.size === 0 ? first : computeOnce(input, options, looped);
 }
 
-/** @param unmoved resources that do not migrate alive, whatever they say */
+/** @param unmoved ids of resources that must not live-migrate, regardless of `allow-migrate` */
 function computeOnce(
   input: ClusterInformation,
   options: ComputeOptions,
@@ -47,7 +47,8 @@ function computeOnce(
   state.recordScores = options.scores ?? true;
   applyHealth(state);
   unpackConstraints(state);
-  // A ticket that is missing may freeze what needs it; all that follows is about what comes next.
+  // Read the state after the constraints, because a missing ticket may freeze resources. Later stages only decide the
+  // next state.
   const instances = instanceStates(state);
   const nodes = nodeStandings(state);
   delayReturns(state);
@@ -80,8 +81,8 @@ interface Computed {
 }
 
 /**
- * Result of a computation. A class, for what is made on demand: with accessors of its own on each result the garbage
- * collector would keep all of a computation until its next full collection.
+ * The result of `computeTransition`. It is a class so that the lazy getters live on the prototype. With accessors on
+ * each result, the garbage collector would retain the whole computation until the next full collection.
  */
 class ComputedTransition implements PolicyResult {
   readonly graph: PolicyResult['graph'];

@@ -4,24 +4,24 @@ import { unpackCluster } from './unpack/cluster.ts';
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** Question of somebody who ends a copy without a plan. */
+/** Identifies a stop or demote that is executed outside a transition. */
 export interface EndingQuestion {
-  /** A primitive, without the number of an instance. */
+  /** Configured id of a primitive, without an instance number. */
   readonly resource: string;
   readonly task: 'stop' | 'demote';
-  /** Epoch seconds: rules of operation defaults may depend on the date. */
+  /** The current time in epoch seconds, for date rules in the operation defaults. */
   readonly nowSeconds: number;
-  /** Of the machine that asks. @default 0 */
+  /** UTC offset of the calling host. @default 0 */
   readonly utcOffsetSeconds?: number;
 }
 
 /**
- * The time that a plan would give this operation: by its own definition, the template's, or the operation defaults. What
- * is not configured gets the default of 20 s. In milliseconds.
+ * Returns the timeout in milliseconds that a transition would give a stop or demote. It comes from the operation, the
+ * template or the operation defaults, and is 20 s if none is configured.
  */
 export function endingTimeoutMs(configuration: Configuration, question: EndingQuestion): number {
   const { resource, task, nowSeconds, utcOffsetSeconds = 0 } = question;
-  // Operations do not depend on what the primitive is in, nor on anything else that is configured.
+  // Only this primitive is unpacked, because its operations do not depend on its parents or on other resources.
   const primitive = configuration.resources.flatMap(primitivesOf).find(({ id }) => id === resource);
   if (primitive === undefined) return DEFAULT_TIMEOUT_MS;
   const alone: ClusterInformation = {

@@ -1,4 +1,4 @@
-/** @holdfast/policy-engine: configuration and status in, placement and action graph out. */
+/** @holdfast/policy-engine: computes resource placement and the action graph from configuration and status. */
 
 export { attributesByHand } from './attributes-by-hand.ts';
 export { computeTransition } from './compute-transition.ts';

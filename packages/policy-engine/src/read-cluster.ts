@@ -5,18 +5,18 @@ import type { ComputeOptions } from './result.ts';
 import { unpackCluster } from './unpack/cluster.ts';
 import { unpackConstraints } from './unpack/constraints/constraints.ts';
 
-/** State of resources and nodes, before anything is decided. */
+/** The current state of resources and nodes, before any scheduling. */
 export interface ClusterReading {
   readonly instances: readonly InstanceState[];
   readonly nodes: readonly NodeStanding[];
 }
 
 /**
- * Reads configuration and histories without deciding anything: gives the `instances` and `nodes` of `computeTransition`
- * for a small part of its cost.
+ * Returns the same `instances` and `nodes` as `computeTransition` at a fraction of the cost, by unpacking the
+ * configuration and histories without scheduling.
  */
 export function readCluster(input: ClusterInformation, options: ComputeOptions = {}): ClusterReading {
-  // Constraints on tickets say what something is now; the others only say where it shall be.
+  // Only ticket constraints affect the current state. The others only affect future placement.
   const constraints = input.configuration.constraints.filter(({ kind }) => kind === 'ticket');
   const asked = { ...input, configuration: { ...input.configuration, constraints } };
   const state = unpackCluster(asked, { definitions: input.configuration, ...options });

@@ -4,16 +4,16 @@ import type { NodeStanding } from './explain/node-standing.ts';
 import type { ClusterState, ScoreLine, UtilizationLine } from './state/cluster-state.ts';
 import type { ScoreChange } from './state/score-journal.ts';
 
-/** Options of `computeTransition` besides the cluster's own information. */
+/** Options for `computeTransition`. */
 export interface ComputeOptions {
-  /** Epoch seconds that count as now. @default `execution-date` of the header, else 0 */
+  /** The current time in epoch seconds. @default `execution-date` of the header, else 0 */
   readonly nowSeconds?: number;
   /**
    * Note what makes up each score while it is computed. Without it reading `explanation` computes everything again.
    * @default false
    */
   readonly explain?: boolean;
-  /** The configuration in which references by id are looked up, when the input has a part of it. @default the input's */
+  /** The configuration that resolves `id-ref` when the input holds only part of it. @default the input's */
   readonly definitions?: Configuration;
   /** Keep the scores of every step for output. @default true */
   readonly scores?: boolean;
@@ -24,7 +24,7 @@ export interface ComputeOptions {
   readonly pacemakerCompatible?: boolean;
 }
 
-/** Decisions, in the words of the reference's transition summary. */
+/** The verbs of Pacemaker's transition summary. */
 export type DecisionVerb =
   | 'Start'
   | 'Stop'
@@ -41,10 +41,10 @@ export type DecisionVerb =
   | 'Fence (on)'
   | 'Fence (poweroff)';
 
-/** One line of the transition summary: what is decided for one resource or node. */
+/** One line of the transition summary: the decision for one resource or node. */
 export interface Decision {
   readonly verb: DecisionVerb | string;
-  /** Resource instance, or node for fencing. */
+  /** The resource instance, or the node for fencing. */
   readonly subject: string;
   readonly fromRole?: string;
   readonly toRole?: string;
@@ -52,54 +52,54 @@ export interface Decision {
   readonly toNode?: string;
   /** Text after `due to`, or the quoted reason of fencing. */
   readonly reason?: string;
-  /** Wanted, but impossible now. */
+  /** Whether the action is required but currently unrunnable. */
   readonly blocked: boolean;
 }
 
-/** Why a resource was placed on one node, or not. */
+/** Why a node was or was not chosen for a resource. */
 export interface NodeExplanation {
   readonly node: string;
   readonly score: number;
-  /** Changes that made up the score: they add up to it. */
+  /** The changes that add up to the score. */
   readonly contributions: readonly ScoreChange[];
   readonly chosen: boolean;
-  /** Why the resource is not here. Absent on the chosen node. */
+  /** Why the node was not chosen. Absent for the chosen node. */
   readonly whyNot?: string;
 }
 
-/** Why one action is wanted, and what keeps it from running. */
+/** Why an action is required, and which actions block it. */
 export interface ActionExplanation {
   readonly key: string;
   readonly node?: string;
-  /** Why it is wanted or impossible. */
+  /** Why the action is required or unrunnable. */
   readonly reason?: string;
   readonly runnable: boolean;
-  /** Keys of unrunnable actions it waits for. */
+  /** Keys of the unrunnable actions that it waits for. */
   readonly blockedBy: readonly string[];
 }
 
-/** Placement and actions of one resource, explained. */
+/** The explanation of one resource's placement and actions. */
 export interface ResourceExplanation {
   readonly resource: string;
-  /** The lines of the transition summary about it. */
+  /** The resource's lines in the transition summary. */
   readonly decisions: readonly Decision[];
   readonly nodes: readonly NodeExplanation[];
   readonly actions: readonly ActionExplanation[];
 }
 
-/** Everything one computation decides. */
+/** The result of one scheduler run. */
 export interface PolicyResult {
   readonly graph: ActionGraph;
-  /** Unsorted, as recorded while placing. */
+  /** Node scores, unsorted, as recorded during assignment. */
   readonly scores: readonly ScoreLine[];
-  /** The same with what resources take of the capacities of their nodes, in the order of the placement. */
+  /** Node scores together with utilization lines, in order of assignment. */
   readonly placement: readonly (ScoreLine | UtilizationLine)[];
   readonly decisions: readonly Decision[];
-  /** State of every copy of every primitive, before anything was decided. */
+  /** The state of every primitive instance before scheduling. */
   readonly instances: readonly InstanceState[];
-  /** The same of the nodes. */
+  /** The standby and maintenance modes of every node before scheduling. */
   readonly nodes: readonly NodeStanding[];
-  /** State after the computation; see state/role.ts for the conventions. */
+  /** The working state after scheduling. See `role.ts` for its conventions. */
   readonly state: ClusterState;
   readonly explanation: readonly ResourceExplanation[];
   readonly warnings: readonly string[];

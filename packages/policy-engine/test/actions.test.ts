@@ -4,7 +4,7 @@ import { computeTransition } from '../src/index.ts';
 import { order } from './constraints.ts';
 import { attributes, cluster, idle, operation, primitive, started, up } from './small-cluster.ts';
 
-/** Actions as `KEY NODE <- KEYS OF INPUTS`, marks included. */
+/** Returns the actions, including pseudo-actions, as `KEY NODE <- KEYS OF INPUTS`. */
 function graph(input: ReturnType<typeof cluster>): string[] {
   const { synapses } = computeTransition(input).graph;
   const names = new Map(
@@ -17,7 +17,7 @@ function graph(input: ReturnType<typeof cluster>): string[] {
 }
 
 describe('probes', () => {
-  test('a resource of unknown state is probed everywhere before it starts', () => {
+  test('probes a resource of unknown state on every node before starting it', () => {
     const nodes = [{ name: 'n1' }, { name: 'n2' }];
     expect(graph(cluster({ nodes, resources: [primitive('a')] }))).toEqual([
       'a_start_0 n1 <- a_monitor_0 n1, a_monitor_0 n2',
@@ -26,7 +26,7 @@ describe('probes', () => {
     ]);
   });
 
-  test('nothing is probed where the state is known', () => {
+  test('does not probe a resource on a node where its state is known', () => {
     const nodes = [{ name: 'n1', histories: idle('a') }];
     expect(graph(cluster({ nodes, resources: [primitive('a')] }))).toEqual(['a_start_0 n1']);
   });
@@ -41,7 +41,7 @@ describe('failures', () => {
     expect(decisions.map(({ verb, subject }) => `${verb} ${subject}`)).toEqual(['Recover a']);
   });
 
-  test('a failed stop blocks the resource while fencing is off', () => {
+  test('a failed stop blocks the resource when fencing is disabled', () => {
     const failed = [...started('a'), operation('a', 'stop', 3, 1, 0)];
     const { graph: result } = computeTransition(
       cluster({ nodes: [{ name: 'n1', histories: { a: failed } }], resources: [primitive('a')] }),
@@ -51,7 +51,7 @@ describe('failures', () => {
 });
 
 describe('orderings', () => {
-  test('a mandatory order starts forwards and stops backwards', () => {
+  test('a mandatory ordering starts resources in order and stops them in reverse', () => {
     const resources = (role: string): Resource[] => [
       primitive('a', { 'target-role': role }),
       primitive('b', { 'target-role': role }),
@@ -71,7 +71,7 @@ describe('orderings', () => {
     expect(graph(stop)).toEqual(['a_stop_0 n1 <- b_stop_0 n1', 'b_stop_0 n1']);
   });
 
-  test('a set that does not say whether it is sequential is ordered with every member of the next', () => {
+  test('a resource set without a sequential attribute has every member ordered after the previous set', () => {
     const set = (id: string, members: string[], more: Record<string, string>) => ({
       id,
       members,
@@ -89,7 +89,7 @@ describe('orderings', () => {
     expect(starts({ sequential: 'true' })).toBe('c_start_0 n1 <- b_start_0 n1');
   });
 
-  test('what comes after something that cannot start is stopped, with the reason', () => {
+  test('stops a resource ordered after an unrunnable start, and reports the reason', () => {
     const nodes = [{ name: 'n1', histories: { ...idle('a'), ...up('b') } }];
     const resources = [primitive('a', { 'target-role': 'Stopped' }), primitive('b')];
     const { decisions } = computeTransition(cluster({ nodes, resources, constraints: [order('a', 'b')] }));
@@ -108,7 +108,7 @@ describe('fencing and quorum', () => {
       options: { 'fencing-enabled': String(fencing) },
     });
 
-  test('a lost node is fenced before its resources start elsewhere; their stops are implied', () => {
+  test('fences a lost node before its resources start elsewhere, and treats their stops as implied', () => {
     const actions = graph(lost(true));
     expect(actions).toContain('stonith-n2-reboot n2');
     expect(actions).toContain('a_stop_0 - <- stonith-n2-reboot n2');
@@ -117,7 +117,7 @@ describe('fencing and quorum', () => {
     );
   });
 
-  test('without quorum nothing starts and what runs is stopped', () => {
+  test('without quorum, starts nothing and stops active resources unless no-quorum-policy=freeze', () => {
     const nodes = [{ name: 'n1', histories: { ...up('a'), ...idle('b') } }];
     const input = cluster({ nodes, resources: [primitive('a'), primitive('b')], quorum: false });
     expect(graph(input)).toEqual(['a_stop_0 n1']);
@@ -130,7 +130,7 @@ describe('fencing and quorum', () => {
   });
 });
 
-test('the same input gives the same output', () => {
+test('computes the same transition graph from the same input', () => {
   const input = () =>
     cluster({ nodes: [{ name: 'n1' }, { name: 'n2' }], resources: [primitive('a'), primitive('b')] });
   expect(JSON.stringify(computeTransition(input()).graph)).toBe(
@@ -138,7 +138,7 @@ test('the same input gives the same output', () => {
   );
 });
 
-test('an instance of a clone that leaves its node migrates live, as other resources do', () => {
+test('live-migrates a clone instance that has to leave its node', () => {
   const child = primitive('a', { 'allow-migrate': 'true' });
   const clone = {
     kind: 'clone',

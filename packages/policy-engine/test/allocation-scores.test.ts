@@ -4,7 +4,7 @@ import { formatScores } from '../../simulate/src/output/scores-text.ts';
 import { computeTransition } from '../src/index.ts';
 import { attributes, cluster, operation, primitive, started } from './small-cluster.ts';
 
-/** Lines of the score output that speak of one resource, sorted. */
+/** Returns the lines of the score output that contain `text`, sorted. */
 function scoresOf(input: ReturnType<typeof cluster>, text: string): string[] {
   return formatScores(computeTransition(input).scores)
     .split('\n')
@@ -13,7 +13,7 @@ function scoresOf(input: ReturnType<typeof cluster>, text: string): string[] {
 }
 
 describe('unmanaged resources', () => {
-  test('an unmanaged member stays where it is, which says nothing about where its group belongs', () => {
+  test('pins an unmanaged group member to its node without changing the score of the group', () => {
     const meta = attributes({ 'is-managed': 'false' });
     const group: Resource = { kind: 'group', id: 'g', meta, params: [], members: [primitive('a')] };
     const nodes = [{ name: 'n1', histories: { a: started('a') } }];
@@ -25,7 +25,7 @@ describe('unmanaged resources', () => {
 });
 
 describe('failures with on-fail=stop', () => {
-  test('the clone is banned everywhere, its instances keep their scores', () => {
+  test('bans the clone from all nodes but leaves the scores of its instances unchanged', () => {
     const monitor = {
       id: 'm',
       name: 'monitor',
@@ -62,7 +62,7 @@ describe('colocations of group members', () => {
     score,
   });
 
-  test('what a later member is placed with counts for the first one, optional or not', () => {
+  test('applies an optional colocation of a later member to the first member', () => {
     const constraints = [colocation('b', 'p', '20')];
     const input = cluster({ nodes, resources: [group, sticky], constraints });
     expect(scoresOf(input, 'primitive_assign: a')).toEqual([
@@ -71,7 +71,7 @@ describe('colocations of group members', () => {
     ]);
   });
 
-  test('what is placed with an earlier member counts for the last one', () => {
+  test("applies the preferences of an earlier member's dependent to the last member", () => {
     const constraints = [
       colocation('p', 'a', '20'),
       {
@@ -91,7 +91,7 @@ describe('colocations of group members', () => {
   });
 });
 
-test('resource defaults that fit the primitive of a clone go before the stickiness that instances have anyway', () => {
+test('resource defaults that match a cloned primitive override the default stickiness of its instances', () => {
   const clone: Resource = { kind: 'clone', id: 'c', meta: [], params: [], child: primitive('a') };
   const input = cluster({ nodes: [{ name: 'n1', histories: { a: started('a') } }], resources: [clone] });
   const rule = { kind: 'rule', id: 'r', expressions: [{ kind: 'resource', id: 'e', type: 'Dummy' }] };

@@ -16,13 +16,13 @@ function cib(resources: string, constraints: string, status = ''): string {
 
 function compute(text: string): policy.PolicyResult {
   const result = policy.computeTransition(parseCib(text));
-  // Nothing may be undefined behaviour: the texts can be made, too.
+  // The report must also be generated without error for bad input.
   expect(simulateDocument(text).summary).toContain('Revised Cluster Status');
   return result;
 }
 
-describe('references to nothing', () => {
-  it('make a constraint void, with a warning that names it', () => {
+describe('dangling references', () => {
+  it('cause a constraint to be ignored, with a warning that names it', () => {
     const result = compute(
       cib(
         primitive('a'),
@@ -36,7 +36,7 @@ describe('references to nothing', () => {
     expect(result.warnings.join('\n')).toMatch(/'o1' because 'gone'/);
   });
 
-  it('in templates, blocks, rules, sets and operations stop nothing else', () => {
+  it('in templates, attribute sets, rules, resource sets and operations do not affect other resources', () => {
     const result = compute(
       cib(
         `<primitive id="t" template="gone"><meta_attributes id-ref="gone"/></primitive>
@@ -48,8 +48,8 @@ describe('references to nothing', () => {
   });
 });
 
-describe('constraints in a loop', () => {
-  it('of orders come to an end', () => {
+describe('constraint cycles', () => {
+  it('terminates on a cycle of orderings', () => {
     const ring = numbers(200);
     const orders = ring.map((i) => `<rsc_order id="o${i}" first="r${i}" then="r${(i + 1) % 200}"/>`);
     const started = performance.now();
@@ -58,7 +58,7 @@ describe('constraints in a loop', () => {
     expect(performance.now() - started).toBeLessThan(10_000);
   });
 
-  it('of colocations place everything together', () => {
+  it('assigns all resources in a colocation cycle to one node', () => {
     const ring = numbers(60);
     const together = ring.map(
       (i) => `<rsc_colocation id="c${i}" rsc="r${i}" with-rsc="r${(i + 1) % 60}" score="INFINITY"/>`,
@@ -67,7 +67,7 @@ describe('constraints in a loop', () => {
     expect(new Set(result.decisions.map(({ toNode, fromNode }) => toNode ?? fromNode)).size).toBe(1);
   });
 
-  it('of which every two contradict each other end, too', () => {
+  it('terminates on contradictory colocations and orderings', () => {
     const result = compute(
       cib(
         primitive('a') + primitive('b'),
@@ -80,26 +80,26 @@ describe('constraints in a loop', () => {
   });
 });
 
-describe('chains', () => {
-  it('of two thousand orders do not exhaust the stack', { timeout: 60_000 }, () => {
+describe('constraint chains', () => {
+  it('does not overflow the stack on a chain of 2000 orderings', { timeout: 60_000 }, () => {
     const chain = numbers(2000);
     const orders = chain.slice(1).map((i) => `<rsc_order id="o${i}" first="r${i - 1}" then="r${i}"/>`);
     const result = compute(cib(chain.map((i) => primitive(`r${i}`)).join(''), orders.join('')));
     expect(result.decisions.length).toBe(2000);
   });
 
-  it('of orders with probes take time in proportion to their length', () => {
+  it('keeps the graph linear in the length of an ordering chain with probes', () => {
     const chain = numbers(7000);
     const orders = chain.slice(1).map((i) => `<rsc_order id="o${i}" first="r${i - 1}" then="r${i}"/>`);
     const text = cib(chain.map((i) => primitive(`r${i}`)).join(''), orders.join(''));
     const { decisions, graph } = policy.computeTransition(parseCib(text), { scores: false });
     expect(decisions.length).toBe(7000);
-    // Each is probed on both nodes and started; a start waits for the one before and for the probes of its own.
+    // Each resource has two probes and a start, which waits for those probes and for the previous start.
     expect(graph.synapses.length).toBe(21_000);
     expect(graph.synapses.reduce((sum, { inputs }) => sum + inputs.length, 0)).toBe(20_999);
   });
 
-  it('of orders up to something active, which waits for all their probes, have a bound', {
+  it('limits the probe orderings of a chain that ends in an active resource', {
     timeout: 60_000,
   }, () => {
     const chain = numbers(1500);
@@ -116,7 +116,7 @@ describe('chains', () => {
     expect(stop?.inputs.length).toBeGreaterThan(500);
   });
 
-  it('of colocations with something that cannot start do not exhaust the stack', () => {
+  it('does not overflow the stack on a colocation chain whose primary cannot start', () => {
     const chain = numbers(7000);
     const stopped =
       '<meta_attributes id="m"><nvpair id="m-1" name="target-role" value="Stopped"/></meta_attributes>';
@@ -135,7 +135,7 @@ describe('chains', () => {
     expect(graph.synapses.filter(({ action }) => action.operation === 'start')).toEqual([]);
   });
 
-  it('of three thousand colocations do not exhaust the stack, in a ring neither', { timeout: 60_000 }, () => {
+  it('does not overflow the stack on a chain or cycle of 3000 colocations', { timeout: 60_000 }, () => {
     const chain = numbers(3000);
     const colocation = (i: number, other: number): string =>
       `<rsc_colocation id="c${i}" rsc="r${i}" with-rsc="r${other}" score="INFINITY"/>`;
@@ -149,7 +149,7 @@ describe('chains', () => {
     }
   });
 
-  it('of colocations with capacities have a bound', { timeout: 60_000 }, () => {
+  it('limits the number of colocated resources whose utilization is summed', { timeout: 60_000 }, () => {
     const chain = numbers(1800);
     const need = '<utilization id="u"><nvpair id="u-1" name="cpu" value="1"/></utilization>';
     const together = chain
@@ -169,7 +169,7 @@ describe('chains', () => {
     expect(decisions.filter(({ toNode }) => toNode === 'n2').length).toBe(1800);
   });
 
-  it('that branch and join again have a bound', { timeout: 60_000 }, () => {
+  it('finishes in bounded time on colocations that repeatedly branch and rejoin', { timeout: 60_000 }, () => {
     const layers = numbers(25);
     const between = layers
       .slice(1)
@@ -187,13 +187,13 @@ describe('chains', () => {
   });
 });
 
-describe('numbers without measure', () => {
+describe('very large numbers', () => {
   const meta = (values: Record<string, string>): string =>
     `<meta_attributes id="m">${Object.entries(values)
       .map(([name, value]) => `<nvpair id="m-${name}" name="${name}" value="${value}"/>`)
       .join('')}</meta_attributes>`;
 
-  it('of instances of a clone are cut down, with a warning', { timeout: 60_000 }, () => {
+  it('caps the number of clone instances, with a warning', { timeout: 60_000 }, () => {
     const clone = `<clone id="c">${meta({ 'clone-max': '1000000000', 'globally-unique': 'false' })}${primitive('a')}</clone>`;
     const { warnings, decisions } = compute(cib(clone + primitive('b'), ''));
     expect(warnings.join('\n')).toMatch(/c: of 1000000000 instances only 1000 are considered/);
@@ -201,7 +201,7 @@ describe('numbers without measure', () => {
     expect(decisions.some(({ subject }) => subject === 'b')).toBe(true);
   });
 
-  it('of surplus instances that are active are stopped, however many', () => {
+  it('stops all active orphan instances of a clone, however many there are', () => {
     const active = (i: number): string =>
       `<lrm_resource id="a:${i}" class="ocf" provider="pacemaker" type="Dummy"><lrm_rsc_op id="a:${i}_last_0" operation_key="a:${i}_start_0"
         operation="start" call-id="${i + 1}" rc-code="0" op-status="0" interval="0" transition-key="1:1:0:x"/></lrm_resource>`;
@@ -209,14 +209,14 @@ describe('numbers without measure', () => {
     const text = cib(`<clone id="c">${primitive('a')}</clone>`, '', history);
     const { graph, decisions } = policy.computeTransition(parseCib(text), { scores: false });
     const verbs = (verb: string): number => decisions.filter((each) => each.verb === verb).length;
-    // One on each node stays; it is restarted, since its history does not tell with which parameters it runs.
+    // One instance stays on each node. It restarts because its history has no parameter digest.
     expect([verbs('Stop'), verbs('Restart')]).toEqual([1998, 2]);
     const doing = (task: string) =>
       graph.synapses.filter(({ action }) => action.operationKey?.endsWith(task));
     expect([doing('_stop_0').length, doing('_start_0').length]).toEqual([2001, 3]);
   });
 
-  it('of replicas of bundles are cut down, with a warning', { timeout: 60_000 }, () => {
+  it('caps the number of bundle replicas, with a warning', { timeout: 60_000 }, () => {
     const bundle = (id: string): string =>
       `<bundle id="${id}"><docker image="x" replicas="1000000000"/><network control-port="9999"/>${primitive(`${id}-app`)}</bundle>`;
     const text = cib(bundle('one') + bundle('two'), '');
@@ -225,7 +225,7 @@ describe('numbers without measure', () => {
     expect(state.nodes.length).toBeLessThan(300);
   });
 
-  it('in durations and dates mean nothing or the end of time', () => {
+  it('tolerates out-of-range durations and dates', () => {
     const operations = `<operations><op id="o1" name="monitor" interval="P99999999999999999999Y1M"/>
       <op id="o2" name="start" interval="0" timeout="P999999999Y11M"/><op id="o3" name="stop" interval="0" timeout="1e99"/></operations>`;
     const rule = `<rsc_location id="l" rsc="a"><rule id="r" score="5"><date_expression id="d" operation="in_range" start="9999-12-31">
@@ -238,7 +238,7 @@ describe('numbers without measure', () => {
 });
 
 describe('rules', () => {
-  it('that refer to each other in every way come to an end', () => {
+  it('terminates on rule references that expand exponentially', () => {
     const rules = numbers(60).map(
       (i) =>
         `<rsc_location id="l${i}" rsc="a"><rule id="q${i}" score="1"><rule id-ref="q${i + 1}"/><rule id-ref="q${i + 1}"/></rule></rsc_location>`,
@@ -249,7 +249,7 @@ describe('rules', () => {
   });
 });
 
-describe('values that mean nothing', () => {
+describe('invalid values', () => {
   it('fall back to their defaults', () => {
     const meta = (name: string, value: string): string =>
       `<meta_attributes id="m"><nvpair id="m-1" name="${name}" value="${value}"/></meta_attributes>`;
@@ -267,7 +267,7 @@ describe('values that mean nothing', () => {
     }
   });
 
-  it('in scores of constraints count as none, and huge ones as infinity', () => {
+  it('in constraint scores count as 0, and oversized scores as INFINITY', () => {
     const result = compute(
       cib(
         primitive('a') + primitive('b'),
@@ -279,7 +279,7 @@ describe('values that mean nothing', () => {
     for (const { score } of result.scores) expect(Number.isSafeInteger(score)).toBe(true);
   });
 
-  it('in histories are read as far as they can be', () => {
+  it('in operation histories are parsed as far as possible', () => {
     const history = `<lrm id="1"><lrm_resources><lrm_resource id="a" class="ocf" provider="pacemaker" type="Dummy">
       <lrm_rsc_op id="x" operation="start" call-id="many" rc-code="?" op-status="99" interval="-5" transition-key="no"/>
       <lrm_rsc_op id="y" operation="dance" call-id="2" rc-code="99999999999" op-status="0" interval="0"/>
@@ -289,7 +289,7 @@ describe('values that mean nothing', () => {
 });
 
 describe('large documents', () => {
-  it('with 50 MB of histories of nothing known take seconds', { timeout: 90_000 }, () => {
+  it('processes 50 MB of orphan resource history within seconds', { timeout: 90_000 }, () => {
     const operation = `<lrm_rsc_op id="r_last_0" operation="monitor" call-id="1" rc-code="7" op-status="0" interval="0" transition-key="1:1:7:11111111-2222-3333-4444-555555555555"/>`;
     const history = (i: number): string =>
       `<lrm_resource id="gone${i}" class="ocf" provider="pacemaker" type="Dummy">${operation.repeat(100)}</lrm_resource>`;
@@ -304,8 +304,8 @@ describe('large documents', () => {
   });
 });
 
-describe('patterns of locations', () => {
-  it('that backtrack for ever elsewhere do not stop the cluster, wrong ones are told', () => {
+describe('rsc-pattern in location constraints', () => {
+  it('avoids catastrophic backtracking and warns about an invalid pattern', () => {
     const hostile = `<rsc_location id="l1" rsc-pattern="^(a+)+$" node="n1" score="1"/>
       <rsc_location id="l2" rsc-pattern="(a" node="n2" score="INFINITY"/>
       <rsc_location id="l3" rsc-pattern="^w(e|eb)+([0-9])$" node="n2" score="INFINITY"/>`;
@@ -317,8 +317,8 @@ describe('patterns of locations', () => {
   });
 });
 
-describe('a history in which a container runs inside itself', () => {
-  it('is bounded: what is in control of itself is in control of nobody', () => {
+describe('a history in which a guest runs inside itself', () => {
+  it('does not cause infinite recursion', () => {
     const guest = primitive(
       'a',
       '<meta_attributes id="m"><nvpair id="r" name="remote-node" value="in-a"/></meta_attributes>',

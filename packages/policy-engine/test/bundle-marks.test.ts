@@ -9,7 +9,7 @@ const web = (meta: Record<string, string>, more: Record<string, string> = {}): B
   bundle('web', primitive('app'), { replicas: '2', ...more }, meta);
 const nowhere = ['n1', 'n2'].map((node) => location('web-podman-0', node, '-INFINITY'));
 
-/** Two hosts with a replica each, and what is inside running; a mark keeps `first` from starting. */
+/** Builds a cluster of two nodes that each run one replica. The node named by `lost` is offline. */
 function up(
   more: Partial<Parameters<typeof cluster>[0]>,
   resource: Bundle,
@@ -56,8 +56,8 @@ function keysOf(input: ClusterInformation): string[] {
   return plannedActions(input).map(({ operationKey }) => operationKey);
 }
 
-describe('marks of bundles', () => {
-  test('stand around a start that is wanted but impossible, with nobody to be told of it', () => {
+describe('bundle pseudo-actions', () => {
+  test('include the pre-notify for an unrunnable start, although no instance is notified', () => {
     const keys = keysOf(up({ constraints: nowhere }, web({ notify: 'true' })));
     expect(keys).toContain('web-podman-0_stop_0');
     expect(keys).toContain('web-clone_pre_notify_start_0');
@@ -65,7 +65,7 @@ describe('marks of bundles', () => {
     expect(keys).not.toContain('app:1_pre_notify_start_0');
   });
 
-  test('of the beginning of a demotion are left out where only an ordering makes the instance go down', () => {
+  test("omit the bundle's demote when only an ordering forces the demotion", () => {
     const order: Constraint = { kind: 'order', id: 'o', sets: [], first: 'first', then: 'web' };
     const resources = [primitive('first', { 'target-role': 'Stopped' }), web({}, { 'promoted-max': '1' })];
     const nodes = { resources, constraints: [order] };
@@ -75,7 +75,7 @@ describe('marks of bundles', () => {
     expect(keys).not.toContain('web_demote_0');
   });
 
-  test('say which container stopped with a fenced host', () => {
+  test('name the container that was stopped by the fencing of its host', () => {
     const device = primitive('fence', {}, { class: 'stonith', type: 'test' });
     const resource = web({ notify: 'true' });
     const input = up(
@@ -89,7 +89,7 @@ describe('marks of bundles', () => {
   });
 });
 
-describe('probes of containers', () => {
+describe('container probes', () => {
   const { child: _child, ...empty } = web({});
   const perHost = (count: string): Bundle => ({
     ...empty,
@@ -99,14 +99,14 @@ describe('probes of containers', () => {
     },
   });
 
-  test('come before another replica starts there, if a host has room for only one', () => {
+  test('precede the start of another replica on the same node if replicas-per-host=1', () => {
     const one = cluster({ nodes: [{ name: 'n1' }], resources: [perHost('1')] });
     expect(inputsOf(one, 'web-podman-0_start_0')).toContain('web-podman-1_monitor_0');
     const two = cluster({ nodes: [{ name: 'n1' }], resources: [perHost('2')] });
     expect(inputsOf(two, 'web-podman-0_start_0')).not.toContain('web-podman-1_monitor_0');
   });
 
-  test('are waited for by what is inside only where the container has a host', () => {
+  test('delay the bundled resource only if the container is assigned to a node', () => {
     const inputs = inputsOf(cluster({ nodes: [{ name: 'n1' }], resources: [web({})] }), 'web-clone_start_0');
     expect(inputs).toContain('web-podman-0_monitor_0');
     expect(inputs).not.toContain('web-podman-1_monitor_0');

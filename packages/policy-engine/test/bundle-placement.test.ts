@@ -6,7 +6,7 @@ import { bundle } from './containers.ts';
 import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive, started } from './small-cluster.ts';
 
-/** A bundle whose replicas have addresses of their own. */
+/** Builds a bundle in which each replica has its own IP address. */
 function web(child: Primitive, container: Record<string, string>): Bundle {
   const attributes = { 'control-port': '3121', 'ip-range-start': '192.0.2.1' };
   return { ...bundle('web', child, container), network: { attributes, portMappings: [] } };
@@ -17,7 +17,7 @@ function places(input: ReturnType<typeof cluster>, ids: readonly string[], optio
   return ids.map((each) => allResources.find(({ id }) => id === each)?.assignedTo?.name);
 }
 
-test('a container on the node that its bundle likes best comes first, though what it has to avoid would like that, too', () => {
+test("keeps the containers on the bundle's preferred node, although an anti-colocated resource prefers it too", () => {
   const containers = ['web-podman-0', 'web-podman-1', 'web-podman-2'];
   const histories = (from: number, to: number) =>
     Object.fromEntries(containers.slice(from, to).map((id) => [id, started(id)]));
@@ -36,7 +36,7 @@ test('a container on the node that its bundle likes best comes first, though wha
   expect(places(input, containers)).toEqual(['n1', 'n1', undefined]);
 });
 
-test('a container takes room once in a running cluster, and once more with its bundle for the reference', () => {
+test('counts the utilization of a container once with RUNNING_CLUSTER, and twice in Pacemaker mode', () => {
   const needing = (id: string, cpu: string) => primitive(id, {}, { utilization: attributes({ cpu }) });
   const input = cluster({
     nodes: [
@@ -51,7 +51,7 @@ test('a container takes room once in a running cluster, and once more with its b
   expect(places(input, ['web-podman-0', 'a'])).toEqual(['n2', 'n2']);
 });
 
-test('a container is where the host of a guest is, if what is inside keeps its attributes there', () => {
+test('does not penalize a guest node for a container with container-attribute-target=host', () => {
   const place = (meta: Record<string, string>) => {
     const resources = [
       web(primitive('app', meta), { replicas: '1' }),
@@ -65,7 +65,7 @@ test('a container is where the host of a guest is, if what is inside keeps its a
   expect(place({ 'container-attribute-target': 'host' })).toEqual([0]);
 });
 
-test('node health brings other resources into a replica, but not in a running cluster', () => {
+test('node health scores let unrelated resources into a replica, except with RUNNING_CLUSTER', () => {
   const input = cluster({
     nodes: [{ name: 'n1' }],
     resources: [bundle('web', primitive('app'), { replicas: '1' }), primitive('a')],

@@ -12,7 +12,7 @@ const web = (id: string, meta: Record<string, string> = {}, more: Record<string,
   bundle(id, primitive(`${id}-app`), { replicas: '2', ...more }, meta);
 const promotable = (id: string): Bundle => web(id, {}, { 'promoted-max': '1' });
 
-/** Two hosts on which replicas 0 and 1 of the bundles are up, with the promotion scores given for the parts inside. */
+/** Builds two nodes that run replicas 0 and 1 of each bundle, with the given promotion scores. */
 function up(
   bundles: readonly Bundle[],
   scores: Record<string, readonly [string, string]>,
@@ -58,7 +58,7 @@ function up(
 const EARLIER = ['9', '1'] as const;
 const LATER = ['1', '9'] as const;
 
-/** Places where something is promoted: nodes of the cluster, or replicas. */
+/** Returns each instance to be promoted, with its cluster node or bundle node. */
 function promotedAt(input: Input, options = PACEMAKER): string[] {
   return computeTransition(input, options)
     .state.allResources.filter(({ isPrimitive, nextRole }) => isPrimitive && nextRole === Role.promoted)
@@ -80,34 +80,35 @@ describe('colocation of promoted roles', () => {
     child: primitive('s'),
   };
 
-  test('without one, each is promoted where its score is best', () => {
+  test('without a colocation, promotes each bundle where its promotion score is highest', () => {
     const input = up([promotable('db'), promotable('web')], { 'db-app': LATER, 'web-app': EARLIER });
     expect(promotedAt(input)).toEqual(['db-app:1 db-1', 'web-app:0 web-0']);
   });
 
   for (const score of ['INFINITY', '100', '-INFINITY']) {
-    // The dependent alone would choose the other replica than the one that it has to take.
+    // The dependent's own scores prefer the replica that the colocation does not select.
     const at = score.startsWith('-') ? 1 : 0;
     const own = at === 0 ? LATER : EARLIER;
 
-    test(`a bundle's with that of another bundle (${score})`, () => {
+    test(`applies between two bundles (${score})`, () => {
       const scores = { 'db-app': own, 'web-app': EARLIER };
       const constraints = [promotedWith('db', 'web', score)];
       const input = up([promotable('db'), promotable('web')], scores, { constraints });
       expect(promotedAt(input)).toEqual([`db-app:${at} db-${at}`, 'web-app:0 web-0']);
     });
 
-    test(`a bundle's with that of a clone counts in a running cluster (${score})`, () => {
+    test(`applies to a bundle colocated with a clone only with RUNNING_CLUSTER (${score})`, () => {
       const scores = { 'db-app': own, s: EARLIER };
       const constraints = [promotedWith('db', 'c', score)];
       const input = up([promotable('db')], scores, { constraints, resources: [promotable('db'), s] });
       expect(promotedAt(input, HOLDFAST)).toEqual([`db-app:${at} db-${at}`, 's:0 n1']);
-      // The reference finds no partner inside the replica: what must have one is not promoted, else its wish counts.
+      // Pacemaker looks for the clone inside the replica. A score of INFINITY then prevents promotion, and other scores
+      // have no effect.
       const alone = score === 'INFINITY' ? [] : [`db-app:${1 - at} db-${1 - at}`];
       expect(promotedAt(input)).toEqual([...alone, 's:0 n1']);
     });
 
-    test(`a clone's with that of a bundle (${score})`, () => {
+    test(`applies to a clone colocated with a bundle (${score})`, () => {
       const scores = { s: own, 'db-app': EARLIER };
       const constraints = [promotedWith('c', 'db', score)];
       const input = up([promotable('db')], scores, { constraints, resources: [promotable('db'), s] });
@@ -116,11 +117,11 @@ describe('colocation of promoted roles', () => {
   }
 });
 
-describe('orderings of bundles', () => {
+describe('bundle orderings', () => {
   const order: Constraint = { kind: 'order', id: 'o', first: 'db', then: 'web', sets: [] };
   const nodes = [{ name: 'n1' }, { name: 'n2' }];
 
-  /** Inputs of an action, probes aside; `web` comes after `db`. */
+  /** Returns the inputs of an action, excluding probes, when `web` is ordered after `db`. */
   function waitsFor(key: string, meta: Record<string, string> = {}): string[] {
     const resources = [web('db'), web('web', meta)];
     const { synapses } = computeTransition(cluster({ nodes, resources, constraints: [order] })).graph;
@@ -132,12 +133,12 @@ describe('orderings of bundles', () => {
       .sort();
   }
 
-  test('without interleave, a bundle only waits until the whole other bundle is up', () => {
+  test('without interleave, a bundle waits only for the other bundle as a whole', () => {
     expect(waitsFor('web-podman-1_start_0')).toEqual(['web_start_0']);
     expect(waitsFor('web_start_0')).toEqual(['db_running_0']);
   });
 
-  test('with interleave, a container waits for what is inside the container on its own node', () => {
+  test("with interleave, a container waits for the other bundle's instance on the same node", () => {
     const inputs = waitsFor('web-podman-1_start_0', { interleave: 'true' });
     expect(inputs).toEqual(['db-app:1_start_0', 'web_start_0']);
   });

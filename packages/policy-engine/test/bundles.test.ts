@@ -12,14 +12,14 @@ const webs = (replicas: number): Bundle =>
 const three = [{ name: 'n1' }, { name: 'n2' }, { name: 'n3' }];
 
 describe('bundles', () => {
-  test('each container gets a host, and what is inside runs in its own replica', () => {
+  test('assigns each container to a node and each bundled instance to its own replica', () => {
     const { state } = computeTransition(cluster({ nodes: three, resources: [webs(2)] }));
     const at = (id: string) => state.allResources.find((each) => each.id === id)?.assignedTo?.name;
     expect([at('web-podman-0'), at('web-podman-1')]).toEqual(['n1', 'n2']);
     expect([at('web-app:0'), at('web-app:1')]).toEqual(['web-0', 'web-1']);
   });
 
-  test('the address of a replica is not inside it where the replica is listed as a node', () => {
+  test('keeps the IP address of a replica off its bundle node when that node is in the node list', () => {
     const web = webs(1);
     const network = {
       attributes: { 'control-port': '3121', 'ip-range-start': '192.0.2.1' },
@@ -31,7 +31,7 @@ describe('bundles', () => {
     const { state } = computeTransition({ ...rest, configuration: { ...configuration, nodes } });
     const address = state.allResources.find(({ id }) => id === 'web-ip-192.0.2.1');
     expect(address?.assignedTo?.name).toBe('n1');
-    // Where nodes have to be opened the replica is no place for it at all.
+    // In an opt-in cluster the bundle node is not an allowed node, so the IP address is not probed there.
     const options = attributes({ 'fencing-enabled': 'false', 'symmetric-cluster': 'false' });
     const open: Constraint = {
       kind: 'location',
@@ -53,7 +53,7 @@ describe('bundles', () => {
     expect(keys).not.toContain('web-ip-192.0.2.1_monitor_0 web-0');
   });
 
-  test('a connection by the name of a replica that there is no instance for is one to an ordinary remote node', () => {
+  test('treats a connection named after a nonexistent replica as an ordinary remote connection', () => {
     const web = webs(3);
     const container = {
       ...web.container,
@@ -63,7 +63,7 @@ describe('bundles', () => {
       attributes: { 'control-port': '3121', 'ip-range-start': '192.0.2.1' },
       portMappings: [],
     };
-    // Such services cannot tell their instances apart.
+    // Agents of the `service` class do not support globally unique instances.
     const child = primitive('web-app', {}, { class: 'service' });
     const { status, ...rest } = cluster({
       nodes: [{ name: 'n1' }],
@@ -81,7 +81,7 @@ describe('bundles', () => {
     ]);
   });
 
-  test('a container whose agent a probe did not find does not run, and nobody is fenced for it', () => {
+  test('treats a container as stopped, without fencing, when a probe finds its agent not installed', () => {
     const found = operation('web-podman-0', 'monitor', 1, 5, 7);
     const nodes = [{ name: 'n1', histories: { 'web-podman-0': [found] } }, { name: 'n2' }];
     const { decisions } = computeTransition(cluster({ nodes, resources: [webs(1)] }));
@@ -92,7 +92,7 @@ describe('bundles', () => {
     ]);
   });
 
-  test('containers are looked for everywhere where exclusive discovery names no node', () => {
+  test('still probes containers when resource-discovery=exclusive matches no node', () => {
     const nowhere: Constraint = {
       kind: 'location',
       id: 'l',
@@ -112,7 +112,7 @@ describe('bundles', () => {
     expect(keys).toEqual(['web-podman-0_monitor_0']);
   });
 
-  test('what is inside a container that cannot run is blocked, not forgotten', () => {
+  test('keeps a bundled instance assigned but blocked when its container cannot run', () => {
     const input = cluster({ nodes: [{ name: 'n1' }], resources: [webs(2)] });
     const { state, graph } = computeTransition(input);
     const second = state.allResources.find(({ id }) => id === 'web-app:1');
@@ -120,7 +120,7 @@ describe('bundles', () => {
     expect(graph.synapses.some(({ action }) => action.operationKey === 'web-app:1_start_0')).toBe(false);
   });
 
-  test('what must be with a bundle does not wait for its containers: that takes an order', () => {
+  test('does not block a resource colocated with a bundle unless it is also ordered after it', () => {
     const nodes = [{ name: 'n1', histories: { p: stopped('p') } }];
     const together: Constraint = {
       kind: 'colocation',
@@ -139,7 +139,7 @@ describe('bundles', () => {
     expect(blocked({ 'no-quorum-policy': 'freeze' }, false)).toBe(false);
   });
 
-  test('several replicas share a host as far as nothing inside needs the same port', () => {
+  test('lets replicas share a host unless their bundled resources need the same control port', () => {
     const { child, ...web } = webs(2);
     const attributes = { ...web.container.attributes, 'replicas-per-host': '2' };
     const container = { ...web.container, attributes };
@@ -152,7 +152,7 @@ describe('bundles', () => {
     expect(started(child === undefined ? {} : { child })).toEqual(['web-podman-0']);
   });
 
-  test('no replica is empty: agents that cannot tell instances apart have one for each node', () => {
+  test('creates at most one replica per node for an agent that does not support unique instances', () => {
     const web = webs(3);
     const container = {
       ...web.container,
@@ -168,7 +168,7 @@ describe('bundles', () => {
     expect(containers(primitive('app', {}, { class: 'systemd' }))).toEqual(['web-podman-0', 'web-podman-1']);
   });
 
-  test('of two failed containers on one host the one stays whose connection can be made there', () => {
+  test('of two failed containers on one node, keeps the one whose connection can start there', () => {
     const failed = (id: string) => [{ ...operation(id, 'start', 1, 1, 0), id: `${id}_last_failure_0` }];
     const histories = Object.fromEntries(['web-podman-0', 'web-podman-1'].map((id) => [id, failed(id)]));
     const left = (counts: Record<string, string>) => {
@@ -184,7 +184,7 @@ describe('bundles', () => {
     expect(left({ 'fail-count-web-0#start_0': 'INFINITY' })).toEqual(['web-podman-1']);
   });
 
-  test('the utilization of what is inside counts on the host of its container', () => {
+  test('counts the utilization of a bundled resource on the host of its container', () => {
     const heavy = {
       ...webs(1),
       child: primitive('app', {}, { utilization: attributes({ cpu: '2' }) }),
@@ -199,7 +199,7 @@ describe('bundles', () => {
   });
 });
 
-describe('what goes in circles', () => {
+describe('cycles', () => {
   const together = (resource: string, withResource: string, score: string): Constraint => ({
     kind: 'colocation',
     id: `${resource}-${withResource}`,
@@ -209,7 +209,7 @@ describe('what goes in circles', () => {
     score,
   });
 
-  test('colocations: an active clone is not stopped for a bundle that has no nodes yet', () => {
+  test('does not stop an active clone that is in a colocation cycle with an unassigned bundle', () => {
     const inLoop: Clone = { kind: 'clone', id: 'c', meta: [], params: [], child: primitive('a') };
     const constraints = [
       together('p', 'c', '500'),
@@ -223,18 +223,18 @@ describe('what goes in circles', () => {
     expect(decisions.filter(({ verb }) => verb === 'Stop')).toEqual([]);
   });
 
-  test('colocations: the reference places the other containers before what the first one depends on', () => {
+  test('puts two containers on one host in a colocation cycle, except with RUNNING_CLUSTER', () => {
     const constraints = [together('p', 'web', '100'), together('web', 'p', '-100')];
     const { child: _none, ...web } = webs(2);
     const input = cluster({ nodes: [{ name: 'n1' }], resources: [web, primitive('p')], constraints });
     const started = (options: ComputeOptions) =>
       computeTransition(input, options).decisions.map(({ subject }) => subject);
     expect(started(PACEMAKER)).toEqual(['web-podman-0', 'web-podman-1', 'p']);
-    // One container on each host is what the bundle asks for.
+    // The bundle allows only one container per host.
     expect(started(HOLDFAST)).toEqual(['web-podman-0', 'p']);
   });
 
-  test('colocations: an active container keeps its node if it cannot follow what follows it', () => {
+  test('keeps an active container on its node when it is colocated with its own dependent', () => {
     const { child: _none, ...web } = webs(1);
     const there: Constraint = {
       kind: 'location',
@@ -254,8 +254,8 @@ describe('what goes in circles', () => {
     ]);
   });
 
-  test('comparisons: sorting by merging gives the same order each time', () => {
-    // Stone, paper, scissors: 0 before 1, 1 before 2, 2 before 0.
+  test('mergeSort is deterministic with a non-transitive comparator', () => {
+    // The comparator is cyclic: 0 sorts before 1, 1 before 2, and 2 before 0.
     const compare = (a: number, b: number) => ((b - a + 3) % 3 === 1 ? -1 : 1);
     expect(mergeSort([0, 1, 2], compare)).toEqual([0, 1, 2]);
     expect(mergeSort([1, 0, 2], compare)).toEqual([1, 2, 0]);

@@ -22,7 +22,7 @@ function places(input: ReturnType<typeof cluster>, options = PACEMAKER): Record<
   return Object.fromEntries(state.allResources.map((each) => [each.id, each.assignedTo?.name]));
 }
 
-describe('capacity', () => {
+describe('node capacity', () => {
   const options = { 'placement-strategy': 'utilization' };
   const resources = [needing('a', '2'), needing('b', '3')];
 
@@ -30,7 +30,7 @@ describe('capacity', () => {
     { score: undefined, chosen: 'n1' },
     { score: '-1', chosen: 'n2' },
   ])(
-    'it stays where all is equal but the room, if its node is worth $score by itself',
+    'on a tie, keeps a resource on its smaller node unless the node score is negative (score $score)',
     ({ score, chosen }) => {
       const nodes = [node('n1', '2', ['a']), node('n2', '9', [], ['a'])];
       const located = (name: string) =>
@@ -54,15 +54,15 @@ describe('capacity', () => {
     },
   );
 
-  test('a node that is avoided has no room for all that must be together', () => {
+  test('ignores the capacity of a node with a negative score when fitting colocated resources', () => {
     const nodes = [node('n1', '2', [], ['a', 'b']), node('n2', '9', [], ['a', 'b'])];
     const avoided = { kind: 'location', id: 'l', resource: 'a', node: 'n2', score: '-100' } as const;
     const constraints = [colocation('b', 'a'), { ...avoided, sets: [], rules: [] }];
-    // All of it would only fit on n2, where it is not wanted: so a alone counts.
+    // Both resources would fit only on n2, which `a` avoids, so only the utilization of `a` counts.
     expect(places(cluster({ nodes, resources, constraints, options }))).toEqual({ a: 'n1', b: undefined });
   });
 
-  test('a node with more room than needed is not preferred to the current one', () => {
+  test('does not prefer a node with more free capacity to the current node', () => {
     const nodes = [node('n1', '9', [], ['a']), node('n2', '4', ['a'])];
     const sticky = [needing('a', '2', { 'resource-stickiness': '1' })];
     expect(places(cluster({ nodes, resources: sticky, options }))).toEqual({ a: 'n2' });
@@ -70,13 +70,13 @@ describe('capacity', () => {
     expect(places(cluster({ nodes, resources: loose, options }))).toEqual({ a: 'n2' });
   });
 
-  test('nodes without room for all that must be together are out', () => {
+  test('bans nodes that lack the capacity for all mandatorily colocated resources', () => {
     const nodes = [node('n1', '4'), node('n2', '5')];
     const constraints = [colocation('b', 'a')];
     expect(places(cluster({ nodes, resources, constraints, options }))).toEqual({ a: 'n2', b: 'n2' });
   });
 
-  test('a group moves to get room for a member that is not critical, but not in a running cluster', () => {
+  test('moves a group to make room for a non-critical member, except with RUNNING_CLUSTER', () => {
     const members = [needing('a', '2'), needing('b', '3', { critical: 'false' })];
     const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
     const input = cluster({ nodes: [node('n1', '4', ['a']), node('n2', '9')], resources: [pair], options });
@@ -84,7 +84,7 @@ describe('capacity', () => {
     expect(places(input, HOLDFAST)).toMatchObject({ a: 'n1', b: undefined });
   });
 
-  test('an instance stands for its clone: no other one counts for what must be with the clone', () => {
+  test('counts only one instance of a clone towards the utilization of colocated resources', () => {
     const pair: Clone = {
       kind: 'clone',
       id: 'pair',
@@ -92,14 +92,14 @@ describe('capacity', () => {
       params: [],
       child: needing('a', '2'),
     };
-    // Each node has room for one instance and b, none for two instances and b.
+    // Each node has capacity for `b` and one instance, but not for `b` and two instances.
     const nodes = [node('n1', '5', ['a']), node('n2', '5'), node('n3', '6')];
     const constraints = [colocation('b', 'pair')];
     const input = cluster({ nodes, resources: [pair, needing('b', '3')], constraints, options });
     expect(places(input)).toMatchObject({ 'a:0': 'n1', 'a:1': 'n2' });
   });
 
-  test('two that must be apart do not take turns on the last node of a running cluster', () => {
+  test('mutually anti-colocated resources do not alternate on the last node with RUNNING_CLUSTER', () => {
     const constraints = [colocation('a', 'b', '-INFINITY'), colocation('b', 'a', '-INFINITY')];
     const place = (active: string, idle: string, more = PACEMAKER) => {
       const input = cluster({ nodes: [node('n1', '9', [active], [idle])], resources, constraints, options });
@@ -110,13 +110,16 @@ describe('capacity', () => {
     expect([place('a', 'b'), place('b', 'a')]).toEqual([['b'], ['a']]);
   });
 
-  test.each(['Unpromoted', 'Stopped'])('what would be with it only while %s does not count', (role) => {
-    const nodes = [node('n1', '4'), node('n2', '5')];
-    const constraints = [{ ...colocation('b', 'a'), role }];
-    expect(places(cluster({ nodes, resources, constraints, options })).a).toBe('n1');
-  });
+  test.each(['Unpromoted', 'Stopped'])(
+    'ignores the utilization of a dependent that is colocated only in role %s',
+    (role) => {
+      const nodes = [node('n1', '4'), node('n2', '5')];
+      const constraints = [{ ...colocation('b', 'a'), role }];
+      expect(places(cluster({ nodes, resources, constraints, options })).a).toBe('n1');
+    },
+  );
 
-  test('one that the configuration gives counts, not that of the running node', () => {
+  test('a configured capacity overrides the transient one', () => {
     const input = cluster({ nodes: [node('n1', '2')], resources: [needing('a', '2')], options });
     const states = input.status.nodes.map((each) => ({
       ...each,
@@ -126,24 +129,24 @@ describe('capacity', () => {
     expect(Object.fromEntries(state.nodes[0]?.utilization ?? [])).toEqual({ cpu: 2, disk: 7 });
   });
 
-  test('if nothing has room for all, the roomiest node is preferred', () => {
+  test('prefers the node with the most free capacity if no node fits all colocated resources', () => {
     const nodes = [node('n1', '2'), node('n2', '3')];
     const constraints = [colocation('b', 'a')];
     expect(places(cluster({ nodes, resources, constraints, options })).a).toBe('n2');
   });
 
-  test('a guest node that cannot come up yet keeps what is to run there, whatever its capacity', () => {
+  test('leaves a resource assigned to a guest node that cannot start yet, regardless of its capacity', () => {
     const vm = primitive('vm', { 'remote-node': 'g' });
     const nodes = [{ ...node('n1', '9'), online: false }];
     const input = cluster({ nodes, resources: [vm, needing('a', '2')], options });
     expect(places(input)).toEqual({ vm: undefined, g: undefined, a: 'g' });
-    // The same where only the other nodes are too small, for the guest's machine, too.
+    // The resource also stays assigned when the cluster node is online but too small for it and the VM.
     const small = node('n1', '1', ['c']);
     const resources = [needing('vm', '2', { 'remote-node': 'g' }), primitive('c'), needing('a', '3')];
     expect(places(cluster({ nodes: [small], resources, options }))).toMatchObject({ c: 'n1', a: 'g' });
   });
 
-  test('resources that change places alive do not wait for each other', () => {
+  test('resources that swap nodes by live migration do not deadlock', () => {
     const migrating = ['a', 'b'].map((id) => needing(id, '2', { 'allow-migrate': 'true' }));
     const nodes = [node('n1', '3', ['a'], ['b']), node('n2', '3', ['b'], ['a'])];
     const constraints = [
@@ -164,9 +167,10 @@ describe('capacity', () => {
   });
 });
 
-describe('capacities that compare in circles', () => {
-  // As crm_simulate answers: node3 has more than node1, names decide between the other pairs, ids where it begins.
-  test('are looked at in the order of the reference', () => {
+describe('non-transitive capacity comparisons', () => {
+  // Matches `crm_simulate`: node3 has more capacity than node1, the other pairs tie and are decided by name, and node
+  // IDs determine the iteration order.
+  test("are resolved in Pacemaker's node order", () => {
     const capacities = { node1: { cpu: '4' }, node2: { cpu: '2', memory: '4' }, node3: { cpu: '8' } };
     const nodes = Object.entries(capacities).map(([name, utilization]) => ({ name, utilization }));
     const options = { 'placement-strategy': 'balanced' };
@@ -174,8 +178,8 @@ describe('capacities that compare in circles', () => {
   });
 });
 
-describe('what must never be together', () => {
-  test('changes places in turn', () => {
+describe('anti-colocated resources', () => {
+  test('one starts on a node only after the other has stopped there', () => {
     const nodes = [node('n1', '9', ['a'], ['b'])];
     const resources = [primitive('a', { 'target-role': 'Stopped' }), primitive('b')];
     const constraints = [colocation('b', 'a', '-INFINITY')];
@@ -186,7 +190,7 @@ describe('what must never be together', () => {
   });
 });
 
-test('an order between two that must be apart holds on different nodes, too', () => {
+test('an explicit ordering of anti-colocated resources also applies across nodes', () => {
   const start = (constraints: readonly Constraint[]) => {
     const nodes = [node('n1', '9', ['a'], ['b']), node('n2', '9', [], ['a', 'b'])];
     const resources = [primitive('a', { 'target-role': 'Stopped' }), primitive('b')];
@@ -201,7 +205,7 @@ test('an order between two that must be apart holds on different nodes, too', ()
   expect(start([{ ...order, sets: [] } as Constraint])).toBe(true);
 });
 
-describe('the placement strategies', () => {
+describe('placement strategies', () => {
   const resources = ['a', 'b', 'c'].map((id) => needing(id, '2'));
   const placed = (strategy: string) =>
     places(
@@ -212,13 +216,13 @@ describe('the placement strategies', () => {
       }),
     );
 
-  test('default spreads by number and looks at no capacity', () => {
+  test('default balances by resource count and ignores capacity', () => {
     expect(placed('default')).toEqual({ a: 'n1', b: 'n2', c: 'n1' });
     const small = cluster({ nodes: [node('n1', '1')], resources: [needing('a', '2')] });
     expect(places(small)).toEqual({ a: 'n1' });
   });
 
-  test('utilization spreads by number among the nodes with room', () => {
+  test('utilization balances by resource count among the nodes with enough capacity', () => {
     expect(placed('utilization')).toEqual({ a: 'n1', b: 'n2', c: 'n1' });
     const small = cluster({
       nodes: [node('n1', '1'), node('n2', '2')],
@@ -228,11 +232,11 @@ describe('the placement strategies', () => {
     expect(places(small)).toEqual({ a: 'n2', b: undefined });
   });
 
-  test('balanced takes the node with most room left', () => {
+  test('balanced chooses the node with the most free capacity', () => {
     expect(placed('balanced')).toEqual({ a: 'n2', b: 'n2', c: 'n1' });
   });
 
-  test('balanced counts also what a node does not offer and something that is not managed takes', () => {
+  test("balanced counts an unmanaged resource's use of a capacity that the node does not define", () => {
     const guest = needing('a', '1', { 'is-managed': 'false' });
     const taking = { ...guest, utilization: attributes({ cpu: '1', memory: '2' }) };
     const nodes = [node('n1', '4', ['a']), node('n2', '2')];
@@ -241,7 +245,7 @@ describe('the placement strategies', () => {
     expect(places(input)).toEqual({ a: 'n1', b: 'n2' });
   });
 
-  test('who wants more of the best node goes first; the score of a node itself counts for which one that is', () => {
+  test('assigns first the resource that scores higher on the best node, taking node scores into account', () => {
     const order = (scores: Record<string, string>): string[] => {
       const input = cluster({
         nodes: [node('n1', '9'), node('n2', '9')],
@@ -264,12 +268,12 @@ describe('the placement strategies', () => {
     expect(order({ n1: '-30' })).toEqual(['a', 'b']);
   });
 
-  test('minimal fills one node before the next', () => {
+  test('minimal fills one node before using the next', () => {
     expect(placed('minimal')).toEqual({ a: 'n1', b: 'n1', c: 'n2' });
   });
 });
 
-describe('order of placement where capacity matters', () => {
+describe('assignment order with a placement strategy', () => {
   const sticky = (id: string, score: string): Primitive => primitive(id, { 'resource-stickiness': score });
   const members = [sticky('g1', '300'), sticky('g2', '1000')];
   const group: Group = { kind: 'group', id: 'g', meta: [], params: [], members };
@@ -284,12 +288,12 @@ describe('order of placement where capacity matters', () => {
     return state.resources.find(({ id }) => id !== 'g')?.id;
   };
 
-  test('a group that something is placed with counts by its first member', () => {
-    // 7 and half of 300.
+  test("a dependent of a group inherits the score of the group's first member", () => {
+    // The score of `a` is 157: its own stickiness of 7 plus half of the first member's 300.
     expect([first('156'), first('158')]).toEqual(['a', 'b']);
   });
 
-  test('a bundle is where its containers are, not where the connection to one is left over', () => {
+  test('a bundle does not count as active on a node where only a leftover connection runs', () => {
     const web: Bundle = {
       kind: 'bundle',
       id: 'web',
@@ -307,7 +311,7 @@ describe('order of placement where capacity matters', () => {
   });
 });
 
-test('a bundle of which only a connection is active has to wait for room behind what runs', () => {
+test('a bundle with only an active connection does not take capacity from a running resource', () => {
   const web = bundle('web', needing('app', '2'), { replicas: '1' });
   const input = cluster({
     nodes: [node('n1', '2', ['web-0', 'a'])],
@@ -317,7 +321,7 @@ test('a bundle of which only a connection is active has to wait for room behind 
   expect(places(input)).toMatchObject({ a: 'n1', 'web-podman-0': undefined });
 });
 
-test('what must be with the same bundle looks for room together, although the bundle is placed already', () => {
+test('sums the utilization of all dependents of a bundle that is already assigned', () => {
   const bundle: Bundle = {
     kind: 'bundle',
     id: 'web',
@@ -335,7 +339,7 @@ test('what must be with the same bundle looks for room together, although the bu
   expect(places(input)).toMatchObject({ a: 'n2', b: undefined });
 });
 
-test('a chain of which the middle is placed already still looks for room together', () => {
+test('sums utilization along a colocation chain whose middle resource is already assigned', () => {
   const input = cluster({
     nodes: [node('n1', '4', ['a']), node('n2', '7')],
     resources: [needing('b', '4'), primitive('a'), needing('c', '4')],
@@ -349,7 +353,7 @@ test('a chain of which the middle is placed already still looks for room togethe
   expect(places(input)).toMatchObject({ a: 'n1', b: 'n2', c: undefined });
 });
 
-test('what must be with something that is placed already looks for room together, also in another place alike', () => {
+test('sums the utilization of the dependents of an assigned primary, also with node-attribute', () => {
   const alike = { nodeAttribute: 'site' };
   const input = cluster({
     nodes: [node('n1', '12'), node('n2', '9')],
@@ -361,11 +365,11 @@ test('what must be with something that is placed already looks for room together
     constraints: [colocation('a', 'y', 'INFINITY', alike), colocation('b', 'y', 'INFINITY', alike)],
     options: { 'placement-strategy': 'utilization' },
   });
-  // By number alone the first of them would be on n2.
+  // By resource count alone, `a` would be assigned to n2.
   expect(places(input)).toEqual({ y: 'n1', a: 'n1', b: 'n2' });
 });
 
-describe('room for a group that must be with something', () => {
+describe('the utilization of a colocated group', () => {
   const grouped = (collocated: string, second: Primitive): Group => ({
     kind: 'group',
     id: 'pair',
@@ -383,7 +387,7 @@ describe('room for a group that must be with something', () => {
       }),
     ).a;
 
-  test('is also needed for what its members must be with, and for what must be with them', () => {
+  test('includes the mandatory primaries and dependents of its members', () => {
     const group = grouped('true', primitive('m2'));
     const big = [needing('big', '3')];
     expect(placeOfA(group, big, [])).toBe('n1');
@@ -392,7 +396,7 @@ describe('room for a group that must be with something', () => {
     expect(placeOfA(group, big, [colocation('m2', 'big', '100')])).toBe('n1');
   });
 
-  test('is needed for its first member alone where members may be apart', () => {
+  test('includes only the first member if collocated=false', () => {
     expect(placeOfA(grouped('true', needing('m2', '3')), [], [])).toBe('n2');
     expect(placeOfA(grouped('false', needing('m2', '3')), [], [])).toBe('n1');
   });

@@ -1,6 +1,6 @@
-/** Parts of a CIB as text, for inputs that only a text can have. */
+/** Returns the XML of a primitive, for inputs that can be expressed only as CIB XML. */
 export const primitive = (id: string, inner = ''): string =>
   `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy">${inner}</primitive>`;
 
-/** From 0 on. */
+/** Returns the integers from 0 to `count - 1`. */
 export const numbers = (count: number): number[] => Array.from({ length: count }, (_unused, index) => index);

@@ -13,7 +13,7 @@ const clonedGroup = (id: string, meta: Record<string, string> = {}): Clone => ({
   child: { kind: 'group', id: `${id}-group`, meta: [], params: [], members: [primitive(id)] },
 });
 
-/** By operation key (without the number of an instance) and node: what each action waits for. */
+/** Returns the inputs of each action, keyed by operation key (without instance number) and node. */
 function waits(input: ClusterInformation): Record<string, string[]> {
   const { synapses } = computeTransition(input).graph;
   const names = new Map(
@@ -35,7 +35,7 @@ const starts = (input: ClusterInformation): string[] =>
     .filter((each) => /^\w+_start_0 n/.test(each))
     .sort();
 
-/** Both clones are down on two nodes, and b comes after a. */
+/** Builds a two-node cluster in which both clones are stopped and `b` is ordered after `a`. */
 const down = (b: Record<string, string>, ...more: Constraint[]): ClusterInformation =>
   cluster({
     nodes: ['n1', 'n2'].map((name) => ({ name, histories: { a: stopped('a'), b: stopped('b') } })),
@@ -43,25 +43,25 @@ const down = (b: Record<string, string>, ...more: Constraint[]): ClusterInformat
     constraints: [order('a-clone', 'b-clone'), ...more],
   });
 
-describe('a clone after another', () => {
-  test('waits for all of it', () => {
+describe('a clone ordered after another clone', () => {
+  test('waits for the whole first clone', () => {
     expect(waits(down({}))['b_start_0 n1']).toEqual(['b-clone_start_0']);
     expect(waits(down({}))['b-clone_start_0']).toEqual(['a-clone_running_0']);
   });
 
-  test('interleaved, waits on each node for the instance there too', () => {
+  test('with interleave, also waits for the instance on the same node', () => {
     const interleaved = waits(down({ interleave: 'true' }));
     expect(interleaved['b_start_0 n1']).toEqual(['a_start_0 n1', 'b-clone_start_0']);
     expect(interleaved['b_start_0 n2']).toEqual(['a_start_0 n2', 'b-clone_start_0']);
   });
 
-  test('interleaved, does not run where the other has no instance', () => {
+  test('with interleave, does not start on a node that has no instance of the first clone', () => {
     const banned = location('a-clone', 'n2', '-INFINITY');
     expect(starts(down({}, banned))).toEqual(['a_start_0 n1', 'b_start_0 n1', 'b_start_0 n2']);
     expect(starts(down({ interleave: 'true' }, banned))).toEqual(['a_start_0 n1', 'b_start_0 n1']);
   });
 
-  test('interleaved, stops on the node on which the other stops; else one instance left is enough', () => {
+  test('stops on a node where the first clone stops only with interleave', () => {
     const up = (b: Record<string, string>): string[] => {
       const input = cluster({
         nodes: ['n1', 'n2'].map((name) => ({ name, histories: { a: started('a'), b: started('b') } })),
@@ -75,7 +75,7 @@ describe('a clone after another', () => {
   });
 });
 
-test('an instance that is active on two nodes is no partner of an interleaved one on either', () => {
+test('an instance that is active on two nodes is not interleaved with an instance on either', () => {
   const marks = (...places: string[]): string[] => {
     const nodes = ['n1', 'n2'].map((name) => ({
       name,
@@ -94,7 +94,7 @@ test('an instance that is active on two nodes is no partner of an interleaved on
       nodes,
       resources: [cloned('a', { 'globally-unique': 'true' }), cloned('b', { interleave: 'true' })],
       constraints: [after as Constraint],
-      // Without a device nothing is managed.
+      // With fencing enabled and no fence device, all resources are unmanaged.
       options: { 'fencing-enabled': 'true' },
     });
     return Object.keys(waits(input)).filter((each) => each.startsWith('b-clone'));
@@ -103,7 +103,7 @@ test('an instance that is active on two nodes is no partner of an interleaved on
   expect(marks('n1', 'n2')).toEqual([]);
 });
 
-test('any of a set: its mark is reached by what could start before a colocation was found to keep it back', () => {
+test('require-all=false: the pseudo-action counts a start that a colocation blocks only later', () => {
   const together = (resource: string, withResource: string, withRole?: string): Constraint =>
     ({
       kind: 'colocation',
@@ -140,7 +140,7 @@ test('any of a set: its mark is reached by what could start before a colocation 
   expect(marked(order('a-clone', 'g'))).toBe(true);
 });
 
-test('any of a set: its mark is not reached by what a colocation keeps back and nobody manages', () => {
+test('require-all=false: the pseudo-action does not count unmanaged resources blocked by a colocation', () => {
   const sets = [
     { id: 'any', members: ['g', 'h', 'z'], attributes: { sequential: 'false', 'require-all': 'false' } },
     { id: 'then', members: ['c-clone'], attributes: {} },
@@ -164,7 +164,7 @@ test('any of a set: its mark is not reached by what a colocation keeps back and 
   expect(Object.keys(waits(input))).not.toContain('one-or-more:any');
 });
 
-test('a cloned group that will be nowhere waits for the other clone where the nodes would be tried first', () => {
+test('keeps the start pseudo-actions of unassigned group instances interleaved with another clone', () => {
   const input = cluster({
     nodes: [
       { name: 'n1', histories: { a: stopped('a'), b: started('b') } },
@@ -189,19 +189,19 @@ describe('clone-min', () => {
     });
   const startsC = (input: ClusterInformation): boolean => starts(input).some((each) => each.startsWith('c_'));
 
-  test('so many instances are enough for what comes after the clone', () => {
+  test('starts the dependent only if at least clone-min instances can start', () => {
     expect(startsC(after('2', location('a-clone', 'n1', '-INFINITY')))).toBe(true);
     expect(startsC(after('3', location('a-clone', 'n1', '-INFINITY')))).toBe(false);
   });
 
-  test('it waits for a mark that any of them can reach', () => {
+  test('makes the dependent wait for a pseudo-action that has every instance start as an input', () => {
     const mark = 'clone-one-or-more:a-clone-c';
     expect(waits(after('2'))['c_start_0 n1'] ?? waits(after('2'))['c_start_0 n2']).toEqual([mark]);
     expect(waits(after('2'))[mark]).toEqual(['a_start_0 n1', 'a_start_0 n2', 'a_start_0 n3']);
   });
 
-  // The stop of the other instance asks for its start, which has no node and so says nothing of this one.
-  test('an instance too many stops, and what runs with the one that stays does not restart', () => {
+  // The stop of the surplus instance requires its start. That start has no node, so it must not affect the dependent.
+  test('stops a surplus instance without restarting the dependent on the other node', () => {
     const sets = [{ members: ['a-clone', 'c'], attributes: {} }];
     const input = cluster({
       nodes: [
@@ -220,7 +220,7 @@ describe('clone-min', () => {
 });
 
 test.each([cloned, clonedGroup])(
-  'an instance that stops for good, and was started with other parameters, restarts nothing elsewhere (%#)',
+  'stopping a banned instance with changed parameters restarts nothing on other nodes (%#)',
   (cloneOf) => {
     const changed = started('a').map((each) => ({ ...each, opDigest: 'other' }));
     const input = cluster({
@@ -239,7 +239,7 @@ test.each([cloned, clonedGroup])(
   },
 );
 
-test('a group whose members are apart comes after all instances of a clone, on whatever node they start', () => {
+test('a group split across nodes is ordered after clone instances that start on any node', () => {
   const members = [primitive('b'), primitive('c')];
   const group = { kind: 'group' as const, id: 'g', meta: [], params: [], members };
   const failed = { ...operation('c', 'stop', 2, 1, 0), id: 'c_last_failure_0' };

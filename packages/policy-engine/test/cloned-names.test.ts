@@ -14,7 +14,7 @@ const AWAY: Constraint = {
   sets: [],
 };
 
-/** Nodes on which instances of a clone start, if a constraint by the name of what is inside bans n1. */
+/** Returns the nodes where instances start when a constraint on the cloned primitive bans n1. */
 function starts(
   histories: Record<string, readonly OperationRecord[]>,
   options = PACEMAKER,
@@ -30,20 +30,20 @@ function starts(
   return computeTransition(input, options).decisions.map(({ toNode }) => toNode);
 }
 
-describe('the name of what is cloned in a constraint', () => {
-  test('stands for the clone once there is a history under it', () => {
+describe('a constraint that names a cloned primitive', () => {
+  test('applies to the clone once a history exists under that name', () => {
     expect(starts({ web: stopped('web') })).toEqual(['n2']);
   });
 
-  test('means nothing before, in the plan of the reference', () => {
+  test('is ignored in Pacemaker mode until a history exists', () => {
     expect(starts({})).toEqual(['n1', 'n2']);
   });
 
-  test('stands for the clone from the beginning in a running cluster', () => {
+  test('applies to the clone even without a history with RUNNING_CLUSTER', () => {
     expect(starts({}, HOLDFAST)).toEqual(['n2']);
   });
 
-  test('keeps the clone away from itself in a set, so that it takes to nodes it dislikes; not in a running cluster', () => {
+  test('in a set, anti-colocates the clone with itself and cancels its negative score, except with RUNNING_CLUSTER', () => {
     const apart: Constraint = {
       kind: 'colocation',
       id: 'apart',

@@ -31,7 +31,7 @@ function placeOf(input: Input, id: string, options = PACEMAKER): string | undefi
 }
 
 describe('an unmanaged promoted instance', () => {
-  test('on a node it is banned from takes along what must be with it', () => {
+  test('keeps its dependents with it on a node from which it is banned', () => {
     const nodes: SmallNode[] = [
       { name: 'n1', attributes: { 'master-s': '5' }, histories: { s: promoted('s'), p: stopped('p') } },
       { name: 'n2', histories: { s: started('s'), p: stopped('p') } },
@@ -55,7 +55,7 @@ describe('an unmanaged promoted instance', () => {
 });
 
 describe('instances of a cloned group', () => {
-  test('one with a failed member is kept in place', () => {
+  test('an instance with a failed member stays on its node', () => {
     const failed = { ...operation('t:0', 'monitor', 4, 1, 0), id: 't:0_monitor_10000', intervalMs: 10_000 };
     const nodes: SmallNode[] = [
       { name: 'n1', histories: { 's:0': started('s:0'), 't:0': [...started('t:0'), failed] } },
@@ -67,8 +67,8 @@ describe('instances of a cloned group', () => {
   });
 });
 
-describe('a promotion that moves', () => {
-  test('the clone is promoted after its demotion', () => {
+describe('moving the promoted role', () => {
+  test("orders the clone's promote after its demote", () => {
     const nodes: SmallNode[] = [
       { name: 'n1', attributes: { 'master-s': '5' }, histories: { s: promoted('s') } },
       { name: 'n2', attributes: { 'master-s': '50' }, histories: { s: started('s') } },
@@ -82,7 +82,7 @@ describe('a promotion that moves', () => {
   });
 });
 
-describe('members of a group and what they are placed with', () => {
+describe('colocations of group members', () => {
   const histories = { s: stopped('s'), t: stopped('t'), p: stopped('p') };
   const nodes: SmallNode[] = [
     { name: 'n1', histories },
@@ -97,14 +97,14 @@ describe('members of a group and what they are placed with', () => {
   };
   const preference = location('p', 'n2', '50');
 
-  test('the last member takes over what is placed with earlier ones, so that counts for both', () => {
+  test('the last member inherits the dependents of earlier members, so their preferences count twice', () => {
     const withFirst = colocation('p', 's');
-    // 75 is more than the preference counted once and less than the same counted twice.
+    // 75 is more than the preference of 50 counted once, but less than that preference counted twice.
     expect(places(preference, withFirst, location('s', 'n1', '75'))).toEqual(['n2', 'n2', 'n2']);
     expect(places(preference, withFirst, location('s', 'n1', '125'))).toEqual(['n1', 'n1', 'n1']);
   });
 
-  test('the first member goes where a later one must be', () => {
+  test('the first member follows the mandatory colocation of a later member', () => {
     expect(places(preference, colocation('t', 'p'))).toEqual(['n2', 'n2', 'n2']);
   });
 });
@@ -115,7 +115,7 @@ describe('an instance beyond clone-max', () => {
     { name: 'n2', histories: { s: started('s') } },
   ];
 
-  test('stops although nothing can be fenced, which leaves all others as they are', () => {
+  test('stops even when the lack of a fence device leaves all other instances unmanaged', () => {
     const resources = [clone('c', primitive('s'), { 'clone-max': '1' })];
     const { decisions } = computeTransition(
       cluster({ nodes, resources, options: { 'fencing-enabled': 'true' } }),
@@ -125,13 +125,13 @@ describe('an instance beyond clone-max', () => {
     ]);
   });
 
-  test('of a promotable clone stops, too', () => {
+  test('stops in a promotable clone', () => {
     const resources = [clone('c', primitive('s'), { promotable: 'true', 'clone-max': '1' })];
     const { decisions } = computeTransition(cluster({ nodes, resources }));
     expect(decisions.map(({ verb, subject }) => [verb, subject])).toEqual([['Stop', 's:1']]);
   });
 
-  test('of a promotable clone that is wanted unpromoted stops as well', () => {
+  test('stops in a promotable clone with target-role=Unpromoted', () => {
     const meta = { promotable: 'true', 'clone-max': '1' };
     const resources = [clone('c', primitive('s', { 'target-role': 'Unpromoted' }), meta)];
     const { decisions } = computeTransition(cluster({ nodes, resources }));
@@ -139,7 +139,7 @@ describe('an instance beyond clone-max', () => {
   });
 });
 
-test('of two instances the one stays where the clone must be, though nothing else of the group can be anywhere', () => {
+test('keeps the instance on the node that the clone prefers, although its primary group cannot run', () => {
   const nodes: SmallNode[] = [
     { name: 'n1', histories: { p: started('p') } },
     { name: 'n2', histories: { p: started('p') } },
@@ -148,14 +148,14 @@ test('of two instances the one stays where the clone must be, though nothing els
     { kind: 'colocation', id: 'x', sets: [], resource: 'c', withResource: 'g', score: 'INFINITY' },
     location('c', 'n2', 'INFINITY'),
   ];
-  // Without a fence device nothing is started: the group is nowhere, and its last member cannot be anywhere.
+  // Without a fence device nothing starts, so the group is unassigned and its last member has no allowed node.
   const options = { 'fencing-enabled': 'true' };
   const resources = [group, clone('c', primitive('p'), { 'clone-max': '1' })];
   const { decisions } = computeTransition(cluster({ nodes, resources, constraints, options }));
   expect(decisions.map(({ verb, subject }) => [verb, subject])).toEqual([['Stop', 'p:0']]);
 });
 
-test('an unpromoted instance for which a node has no room any more stops', () => {
+test('stops an unpromoted instance whose node no longer has enough capacity', () => {
   const s = primitive('s', { 'target-role': 'Unpromoted' }, { utilization: attributes({ cpu: '3' }) });
   const { decisions } = computeTransition(
     cluster({
@@ -167,7 +167,7 @@ test('an unpromoted instance for which a node has no room any more stops', () =>
   expect(decisions.map(({ verb, subject }) => [verb, subject])).toEqual([['Stop', 's:0']]);
 });
 
-test('of instances that cannot be moved, the one on a node that is down is the first too many', () => {
+test('among unmanaged instances above clone-max, stops the one on an offline node first', () => {
   const nodes: SmallNode[] = [
     { name: 'n1', histories: { s: started('s') } },
     { name: 'n2', histories: { s: started('s') }, online: false },
@@ -179,7 +179,7 @@ test('of instances that cannot be moved, the one on a node that is down is the f
   expect(stops.map(({ fromNode }) => fromNode)).toEqual(['n2']);
 });
 
-test('an instance is not with one of a group of which a member is blocked', () => {
+test('does not colocate an instance with a group instance that has a blocked member', () => {
   const failedStop = { ...operation('t', 'stop', 3, 1, 0), id: 't_last_failure_0' };
   const histories = { s: started('s'), t: [...started('t'), failedStop], p: started('p') };
   const other = clone('d', primitive('p'), { interleave: 'true' });
@@ -191,7 +191,7 @@ test('an instance is not with one of a group of which a member is blocked', () =
   expect(placeOf(input, 'p:0')).toBeUndefined();
 });
 
-test('an instance of which a member stays elsewhere is promoted nowhere', () => {
+test('does not promote a group instance that has an unmanaged member on another node', () => {
   const member = primitive('t', { 'is-managed': 'false' });
   const c = clone('c', { ...group, members: [primitive('s'), member] }, { promotable: 'true' });
   const nodes: SmallNode[] = [
@@ -202,7 +202,7 @@ test('an instance of which a member stays elsewhere is promoted nowhere', () => 
   expect(decisions.map(({ verb, subject }) => `${verb} ${subject}`)).toEqual(['Start s:0']);
 });
 
-test('of several resources placed with a bundle a running cluster hears each, the reference the first one', () => {
+test('a bundle considers all its dependents with RUNNING_CLUSTER, and only the first in Pacemaker mode', () => {
   const web = bundle('web', primitive('app'), { replicas: '1' });
   const together = (resource: string): Constraint => ({
     kind: 'colocation',

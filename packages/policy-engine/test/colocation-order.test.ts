@@ -4,7 +4,7 @@ import { computeTransition } from '../src/index.ts';
 import { PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
 
-test('colocations among resources of equal rank are looked at by the names of the resources', () => {
+test('sorts the colocations of equal-priority dependents by resource ID', () => {
   const colocation = (id: string, resource: string): Constraint => ({
     kind: 'colocation',
     id,
@@ -20,7 +20,7 @@ test('colocations among resources of equal rank are looked at by the names of th
   expect(primary?.colocatedWithThis.map(({ dependent }) => dependent.id)).toEqual(['b', 'c', 'a']);
 });
 
-test('two clones that must be with each other run both: the one placed first waits for nothing', () => {
+test('runs both of two mutually colocated clones', () => {
   const clone = (id: string, child: string): Clone => ({
     kind: 'clone',
     id,
@@ -46,7 +46,7 @@ test('two clones that must be with each other run both: the one placed first wai
   ]);
 });
 
-test('two clones that must be with each other and apart run neither', () => {
+test('does not run a clone that is both colocated and anti-colocated with another', () => {
   const clone = (id: string): Clone => ({
     kind: 'clone',
     id: `${id}-clone`,
@@ -69,7 +69,7 @@ test('two clones that must be with each other and apart run neither', () => {
   expect(decisions.map(({ subject }) => subject)).toEqual(['a:0', 'a:1']);
 });
 
-test('orders name clones: of what is inside they are ignored with a warning', () => {
+test('ignores, with a warning, an ordering that names a cloned primitive instead of its clone', () => {
   const child: Clone = { kind: 'clone', id: 'c', meta: [], params: [], child: primitive('a') };
   const order = (id: string, first: string): Constraint => ({
     kind: 'order',
@@ -98,7 +98,7 @@ test('orders name clones: of what is inside they are ignored with a warning', ()
 });
 
 test.each([{}, { site: 'x' }])(
-  'what must be with a clone is on its very node, also where a node attribute %o counts',
+  'assigns the dependent of a clone to the node of an instance, even with node-attribute (%o)',
   (site) => {
     const clone: Clone = {
       kind: 'clone',
@@ -126,7 +126,7 @@ test.each([{}, { site: 'x' }])(
   },
 );
 
-test('who keeps attributes on the host of a guest is not drawn there before it is known who that is', () => {
+test('container-attribute-target=host does not attract a resource to a guest whose host is unassigned', () => {
   const known = (name: string, up: readonly string[]) => ({
     name,
     histories: Object.fromEntries(

@@ -1,6 +1,6 @@
 import type { ColocationConstraint, LocationConstraint, OrderConstraint } from '@holdfast/model';
 
-/** Constraints by what they say. Their ids follow from that, unless `more` has one. */
+/** Builds a location constraint. Its ID is derived from the arguments unless `more` sets one. */
 export function location(
   resource: string,
   node: string,
@@ -11,7 +11,7 @@ export function location(
   return { kind: 'location', id, resource, node, score, sets: [], rules: [], ...more };
 }
 
-/** The first is placed with the second. */
+/** Builds a constraint that colocates `resource` with `withResource`. */
 export function colocation(
   resource: string,
   withResource: string,
@@ -23,6 +23,6 @@ export function colocation(
 }
 
 export function order(first: string, next: string, more: Partial<OrderConstraint> = {}): OrderConstraint {
-  // An object with a plain `then` would look like a promise.
+  // The key is computed because an object with a literal `then` property looks like a promise.
   return { kind: 'order', id: `${first}-${next}`, first, ['then']: next, sets: [], ...more };
 }

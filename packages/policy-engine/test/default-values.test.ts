@@ -7,8 +7,8 @@ const said = (...values: readonly string[]): string | undefined =>
     { nowSeconds: 0, utcOffsetSeconds: 0 },
   ).get('target-role');
 
-test('#default takes back what better blocks said, and leaves the word to those that follow', () => {
-  // Of blocks without a score the last is the best.
+test('#default clears the value from higher-precedence attribute sets, so that later sets apply', () => {
+  // Among attribute sets without a score, the last has the highest precedence.
   expect(said('#default', 'Stopped')).toBeUndefined();
   expect(said('Stopped', '#default')).toBe('Stopped');
 });

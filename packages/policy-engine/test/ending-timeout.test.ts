@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { endingTimeoutMs } from '../src/index.ts';
 import { primitive } from './small-cluster.ts';
 
-test('the time for a stop goes by rules in local time, as a plan does', () => {
+test('evaluates the rules for a stop timeout in local time, as a transition does', () => {
   const at = {
     kind: 'date',
     id: 'e',

@@ -6,7 +6,9 @@ import { attributes, cluster, operation, primitive, started, stopped } from './s
 
 type Result = ReturnType<typeof operation>;
 
-/** Decisions about `a` and the actions for it after such a history on its only node; its failures mostly expire. */
+/**
+ * Returns the decisions and actions for `a`, given its history on the only node. By default its failures have expired.
+ */
 function after(
   history: readonly Result[],
   { onFail = 'restart', meta = { 'failure-timeout': '10s' } as Record<string, string> } = {},
@@ -26,21 +28,21 @@ function after(
   };
 }
 
-describe('what has expired', () => {
-  test.each([8, 9])('does not say that the resource is promoted (result %i)', (rc) => {
+describe('an expired result', () => {
+  test.each([8, 9])('does not mark the resource as promoted (exit code %i)', (rc) => {
     expect(after([operation('a', 'start', 1, rc, 0)])).toEqual({
       verbs: ['Start'],
       actions: ['a_monitor_0', 'a_start_0'],
     });
   });
 
-  test('leaves an operation open that was under way at that time', () => {
+  test('of a pending operation causes a new probe', () => {
     const start = { ...operation('a', 'start', -1, 193, 0), opStatus: -1 };
     expect(after([start]).actions).toContain('a_monitor_0');
   });
 });
 
-test('a failure that blocks stays after the failure timeout; with instances that differ only in a running cluster', () => {
+test('on-fail=block outlasts failure-timeout; for unique instances, only with RUNNING_CLUSTER', () => {
   const stops = (unique: string, options = PACEMAKER): string[] => {
     const name = unique === 'true' ? 'a:0' : 'a';
     const failed = {
@@ -74,7 +76,7 @@ test('a failure that blocks stays after the failure timeout; with instances that
   expect(stops('true', HOLDFAST)).toEqual([]);
 });
 
-test('a failure that blocks does not keep an earlier one from being over, except in a running cluster', () => {
+test('an earlier failure expires despite a later blocking failure, except with RUNNING_CLUSTER', () => {
   const stop = { ...operation('a', 'stop', 1, 1, 0), id: 'a_last_failure_0' };
   const monitor = {
     ...operation('a', 'monitor', 2, 7, 0),
@@ -104,7 +106,7 @@ test('a failure that blocks does not keep an earlier one from being over, except
   expect(cleared(HOLDFAST)).toBe(false);
 });
 
-test('a monitor whose failure is over runs again also where the resource leaves, but not in a running cluster', () => {
+test('reschedules a monitor with an expired failure on the node being left, except with RUNNING_CLUSTER', () => {
   const monitor = { ...operation('a', 'monitor', 3, 1, 0), intervalMs: 10_000, id: 'a_last_failure_0' };
   const failed = {
     ...monitor,
@@ -129,7 +131,8 @@ test('a monitor whose failure is over runs again also where the resource leaves,
   };
   expect(monitors(moving)).toEqual(['n1', 'n2']);
   expect(monitors(moving, HOLDFAST)).toEqual(['n2']);
-  // Active in two places, and nothing can be done about it: the first history that has the monitor gets it.
+  // The resource is unmanaged and active on two nodes. The monitor is rescheduled on the first node whose history
+  // contains it.
   const nodes = [
     { name: 'n1', histories: history(good) },
     { name: 'n2', histories: history(failed) },
@@ -139,26 +142,29 @@ test('a monitor whose failure is over runs again also where the resource leaves,
   expect(monitors(twice, HOLDFAST)).toEqual([]);
 });
 
-test('a resource that was found stopped afterwards has no failure left to react to', () => {
+test('does not apply on-fail to a failure after which a probe found the resource stopped', () => {
   const failed = { ...operation('a', 'start', 1, 1, 0), id: 'a_last_failure_0' };
   const found = { ...operation('a', 'monitor', 2, 7, 7), id: 'a_last_0' };
   expect(after([failed, found], { onFail: 'standby', meta: {} }).verbs).toEqual(['Start']);
 });
 
-test.each([2, 5])('a failed stop counts on where no agent is there to look (result %i)', (rc) => {
-  const failed = { ...operation('a', 'stop', 1, 1, 0), id: 'a_last_failure_0' };
-  const found = { ...operation('a', 'monitor', 2, rc, 7), id: 'a_last_0' };
-  const input = cluster({
-    nodes: [
-      { name: 'n1', histories: { a: [failed, found] } },
-      { name: 'n2', histories: { a: stopped('a') } },
-    ],
-    resources: [primitive('a')],
-  });
-  expect(computeTransition(input).decisions).toEqual([]);
-});
+test.each([2, 5])(
+  'a failed stop still blocks when a later probe cannot run the agent (exit code %i)',
+  (rc) => {
+    const failed = { ...operation('a', 'stop', 1, 1, 0), id: 'a_last_failure_0' };
+    const found = { ...operation('a', 'monitor', 2, rc, 7), id: 'a_last_0' };
+    const input = cluster({
+      nodes: [
+        { name: 'n1', histories: { a: [failed, found] } },
+        { name: 'n2', histories: { a: stopped('a') } },
+      ],
+      resources: [primitive('a')],
+    });
+    expect(computeTransition(input).decisions).toEqual([]);
+  },
+);
 
-test('a probe that found a resource stopped says the same alone as beside other results', () => {
+test('a probe that found a resource stopped has the same effect with or without other results', () => {
   const failed = { ...operation('a', 'demote', 1, 1, 0), id: 'a_last_failure_0' };
   const blocking = { name: 'demote', attributes: { 'on-fail': 'block' }, params: [], meta: [] };
   const states = [[], [operation('a', 'notify', 2)]].map((others) => {
@@ -175,7 +181,7 @@ test('a probe that found a resource stopped says the same alone as beside other 
   expect(states[0]).toEqual(states[1]);
 });
 
-test('the machine of a remote connection that was removed is not fenced for having no status', () => {
+test('does not fence the node of an orphaned remote connection for having no node state', () => {
   const connection = {
     id: 'r',
     class: 'ocf',
@@ -193,7 +199,7 @@ test('the machine of a remote connection that was removed is not fenced for havi
   expect(decisions.map(({ verb, subject }) => `${verb} ${subject}`)).toEqual(['Start f']);
 });
 
-test('a monitor that was under way when its result expired does not begin anew where the resource leaves', () => {
+test('does not reschedule an expired pending monitor on the node that the resource leaves', () => {
   const key = 'a_monitor_10000';
   const monitor = {
     ...operation('a', 'monitor', -1, 193, 0),

@@ -11,7 +11,7 @@ function explained(input: ReturnType<typeof cluster>, resource: string): Resourc
   return found;
 }
 
-/** Contributions per node as `SOURCE SCORE`. */
+/** Returns the score contributions on each node as `SOURCE SCORE`. */
 function parts(explanation: ResourceExplanation): Record<string, string[]> {
   return Object.fromEntries(
     explanation.nodes.map(({ node, contributions }) => [
@@ -21,8 +21,8 @@ function parts(explanation: ResourceExplanation): Record<string, string[]> {
   );
 }
 
-describe('what made up a score', () => {
-  test('locations and stickiness, each with its score', () => {
+describe('score contributions', () => {
+  test('lists location constraints and stickiness, each with its score', () => {
     const input = cluster({
       nodes: [
         { name: 'n1', histories: { a: started('a') } },
@@ -42,7 +42,7 @@ describe('what made up a score', () => {
     ]);
   });
 
-  test('a dependent draws what it is placed with, by the part of its score that the colocation says', () => {
+  test('lists the preference of a dependent on its primary, scaled by the colocation score', () => {
     const input = cluster({
       nodes: [{ name: 'n1' }, { name: 'n2' }],
       resources: [primitive('a'), primitive('b')],
@@ -55,7 +55,7 @@ describe('what made up a score', () => {
     expect(parts(explained(input, 'b'))).toEqual({ n1: [], n2: ['b-n2 100', 'b-with-a 500000'] });
   });
 
-  test('a mandatory colocation bans the other nodes, and both bans of a node are told', () => {
+  test('lists both a location ban and a mandatory colocation that ban the same node', () => {
     const input = cluster({
       nodes: [{ name: 'n1' }, { name: 'n2' }],
       resources: [primitive('a'), primitive('b')],
@@ -70,7 +70,7 @@ describe('what made up a score', () => {
     expect(b.nodes.find(({ node }) => node === 'n2')?.whyNot).toBe('banned by b-never-n2, b-with-a');
   });
 
-  test('what a clone tried and took back is not told', () => {
+  test('omits provisional assignments that a clone reverted', () => {
     const nodes = [{ name: 'n1', histories: { a: started('a') } }, { name: 'n2' }];
     const resources = [{ kind: 'clone', id: 'c', meta: [], params: [], child: primitive('a') }] as const;
     const input = cluster({ nodes, resources });
@@ -80,7 +80,7 @@ describe('what made up a score', () => {
 });
 
 describe('an explanation', () => {
-  test('says why a node is out of the question, and what blocks a wanted action', () => {
+  test('states why a node is ineligible and what blocks a required action', () => {
     const input = cluster({
       nodes: [{ name: 'n1', attributes: { standby: 'on' } }, { name: 'n2' }, { name: 'n3', online: false }],
       resources: [primitive('a', { 'target-role': 'Stopped' }), primitive('b')],
@@ -101,7 +101,7 @@ describe('an explanation', () => {
     expect(text).toContain('  blocked: b_start_0 on n2 (unrunnable a start), waits for a_start_0\n');
   });
 
-  test('is the same whether it is made along with the computation or afterwards', () => {
+  test('is the same whether it is computed eagerly or on demand', () => {
     const resources = [primitive('a'), primitive('b')];
     const input = cluster({ nodes: [{ name: 'n1' }, { name: 'n2' }], resources });
     expect(computeTransition(input).explanation).toEqual(
@@ -110,7 +110,7 @@ describe('an explanation', () => {
   });
 });
 
-test('bans name constraints by their ids, and everything else in words, each once', () => {
+test('describes bans by constraint ID, or in words for other sources, without duplicates', () => {
   expect(describeBans(['#group-members', 'c1', '#group-members', 'c2'])).toBe(
     'banned by c1, c2, stays with the other members of its group',
   );
@@ -118,7 +118,7 @@ test('bans name constraints by their ids, and everything else in words, each onc
   expect(describeBans([])).toBe('banned');
 });
 
-test('a result has no accessors of its own, which would keep all of a computation in memory for long', () => {
+test('a result has no own getters, which would retain the whole computation in memory', () => {
   const result = computeTransition(cluster({ nodes: [{ name: 'a' }], resources: [primitive('web')] }));
   const own = Object.values(Object.getOwnPropertyDescriptors(result));
   expect(own.length).toBeGreaterThan(0);

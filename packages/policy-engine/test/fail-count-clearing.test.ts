@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { cluster, operation, primitive, started } from './small-cluster.ts';
 
-/** Operations that forget failures, with their nodes. */
+/** Returns the `clear_failcount` actions with their nodes. */
 const clears = (input: ClusterInformation): string[] =>
   computeTransition(input)
     .graph.synapses.map(({ action }) => `${action.operationKey} ${action.onNode}`)
     .filter((each) => each.includes('clear_failcount'));
 
-/** A start of a that failed on n1 at this time; now it is 2000. */
+/** Builds a cluster in which the start of `a` failed on n1 at time `at`. The current time is 2000. */
 function failed(at: number, more: { meta?: Record<string, string>; record?: Partial<OperationRecord> } = {}) {
   const failure = {
     ...operation('a', 'start', 2, 1, 0),
@@ -27,28 +27,28 @@ function failed(at: number, more: { meta?: Record<string, string>; record?: Part
   });
 }
 
-describe('failures are forgotten, with an action that says so,', () => {
-  test('once the failure timeout is over', () => {
+describe('schedules clear_failcount', () => {
+  test('after failure-timeout has expired', () => {
     const meta = { 'failure-timeout': '100' };
     expect(clears(failed(1899, { meta }))).toEqual(['a_clear_failcount_0 n1']);
     expect(clears(failed(1950, { meta }))).toEqual([]);
     expect(clears(failed(1899))).toEqual([]);
   });
 
-  test('when they happened with other parameters', () => {
+  test('when the parameters have changed since the failure', () => {
     const changed = { opDigest: 'of-something-else' };
     expect(clears(failed(1950, { record: changed }))).toEqual(['a_clear_failcount_0 n1']);
     expect(clears(failed(1950))).toEqual([]);
   });
 
-  test('when the resource is not configured any more', () => {
+  test('when the resource is no longer configured', () => {
     const { configuration, ...rest } = failed(1950);
     const removed = { ...rest, configuration: { ...configuration, resources: [] } };
     expect(clears(removed)).toEqual(['a_clear_failcount_0 n1']);
   });
 });
 
-test('only on a node that is up', () => {
+test('does not clear a fail count on an offline node', () => {
   const { status, ...rest } = failed(1899, { meta: { 'failure-timeout': '100' } });
   const nodes = status.nodes.map((node) =>
     node.name === 'n1' ? { ...node, inCcm: 'false', crmd: 'offline', join: 'down' } : node,
@@ -56,7 +56,7 @@ test('only on a node that is up', () => {
   expect(clears({ ...rest, status: { ...status, nodes } })).toEqual([]);
 });
 
-test('what is forgotten bans no longer', () => {
+test('an expired failure no longer bans the node', () => {
   const places = (at: number): string | undefined => {
     const meta = { 'failure-timeout': '100', 'resource-stickiness': '0' };
     const input = failed(at, { meta });

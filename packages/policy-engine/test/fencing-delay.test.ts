@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { cluster, operation, primitive } from './small-cluster.ts';
 
-/** A promoted or plain resource that ran on n1 or n2, of which n2 is lost; n1 counts half of the members. */
+/** Returns the priority fencing delays when n2 is lost and the resource runs on the node `on`. */
 function delays(init: {
   on: string;
   priority?: string;
@@ -31,16 +31,16 @@ function delays(init: {
     .map(({ attributes }) => attributes['CRM_meta_priority_fencing_delay']);
 }
 
-test('fencing the node with the more important resources is delayed, so that it wins a race', () => {
+test('delays fencing of the node with the higher resource priority, so that it wins a fence race', () => {
   expect(delays({ on: 'n2' })).toEqual(['15']);
   expect(delays({ on: 'n1' })).toEqual(['0']);
 });
 
-test('nothing is delayed if all are worth the same, or nobody asked for it', () => {
+test('does not delay fencing if priorities are equal or priority-fencing-delay is unset', () => {
   expect(delays({ on: 'n2', priority: '0' })).toEqual(['0']);
   expect(delays({ on: 'n2', options: {} })).toEqual([undefined]);
 });
 
-test('a majority does not race', () => {
+test('does not delay fencing by a partition that has a majority', () => {
   expect(delays({ on: 'n2', members: 3 })).toEqual(['0']);
 });

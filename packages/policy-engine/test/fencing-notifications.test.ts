@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
 
-test('members of a cloned group that restart are told first of the instance whose node was fenced', () => {
+test('notifies restarting members of a cloned group of the stop implied by fencing', () => {
   const clone: Clone = {
     kind: 'clone',
     id: 'sites',

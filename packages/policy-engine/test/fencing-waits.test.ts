@@ -17,7 +17,7 @@ const OPERATIONS = [
   'unfence',
 ] as const;
 
-/** Any graph without a circle: an action waits for some of those before it. */
+/** Generates acyclic graphs: each action waits only for actions that precede it in the list. */
 const graphs = fc
   .array(
     fc.record({ operation: fc.constantFrom(...OPERATIONS), before: fc.array(fc.nat(), { maxLength: 4 }) }),
@@ -46,7 +46,7 @@ function actionOf(id: number, name: (typeof OPERATIONS)[number]): GraphAction {
   };
 }
 
-/** Everything that comes to be done, if these actions fail. */
+/** Returns the IDs of the actions that complete if those in `failing` fail. */
 function doneOf(synapses: readonly Synapse[], failing: readonly number[] = []): ReadonlySet<number> {
   const done = new Set<number>();
   for (let before = -1; before !== done.size; ) {
@@ -57,7 +57,7 @@ function doneOf(synapses: readonly Synapse[], failing: readonly number[] = []): 
   return done;
 }
 
-/** A graph, and the same with all held of these stops and demotions that can be. */
+/** Generates a graph and a variant in which a random set of deferrable stops and demotes waits for fencing. */
 const heldGraphs = fc
   .tuple(graphs, fc.array(fc.boolean(), { minLength: 30, maxLength: 30 }))
   .map(([graph, asked]) => {
@@ -69,7 +69,7 @@ const heldGraphs = fc
     return { graph, idle, fencings: waits.fencings, held: waits.hold(idle) };
   });
 
-test('whatever is held, every action of a graph comes to its turn', () => {
+test('deferring actions until after fencing never deadlocks the graph', () => {
   fc.assert(
     fc.property(heldGraphs, ({ graph, held }) => {
       expect(doneOf(held).size).toBe(graph.length);
@@ -78,7 +78,7 @@ test('whatever is held, every action of a graph comes to its turn', () => {
   );
 });
 
-test('if a fencing fails, what is held is not done, and everything else that can be is', () => {
+test('if fencing fails, deferred actions do not run and all other runnable actions do', () => {
   fc.assert(
     fc.property(heldGraphs, fc.nat(), ({ graph, idle, fencings, held }, which) => {
       fc.pre(fencings.length > 0);

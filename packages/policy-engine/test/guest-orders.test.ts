@@ -4,8 +4,8 @@ import { computeTransition } from '../src/index.ts';
 import { inputsOf } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
-// An order between a guest and what runs in it made a loop: the host waited for what only ends with it.
-test('a failed host of a guest stops without waiting for what runs in the guest', () => {
+// Guards against a cycle: the VM's stop must not wait for a stop that only stopping the VM can imply.
+test('stops the failed VM of a guest node without waiting for the resources inside it', () => {
   const failure = {
     ...operation('vm', 'monitor', 3, 1, 0),
     operationKey: 'vm_monitor_10000',
@@ -48,7 +48,7 @@ test('a failed host of a guest stops without waiting for what runs in the guest'
   expect(inputsOf('vm_stop_0')).not.toContain('app_stop_0');
 });
 
-test('the connection to a guest is not monitored while its host cannot start', () => {
+test('does not monitor the connection to a guest node while its VM cannot start', () => {
   const order: Constraint = { kind: 'order', id: 'order', first: 'base', then: 'vm', sets: [] };
   const input = cluster({
     nodes: [{ name: 'n1', utilization: { cpu: '1' } }],
@@ -63,7 +63,7 @@ test('the connection to a guest is not monitored while its host cannot start', (
   expect(graph.synapses.map(({ action }) => action.operationKey)).not.toContain('g_monitor_30000');
 });
 
-/** The guest `g`, as the host `vm` on n1 has it up. */
+/** Builds the state of guest node `g`, whose VM is the resource `vm` on n1. */
 function guest(histories: Readonly<Record<string, readonly OperationRecord[]>>): NodeState {
   const resources = Object.entries(histories).map(([id, operations]) => ({
     id,
@@ -75,9 +75,9 @@ function guest(histories: Readonly<Record<string, readonly OperationRecord[]>>):
   return { id: 'g', name: 'g', remoteNode: true, transientAttributes: [], hasHistory: true, resources };
 }
 
-// The reference makes a graph here that nobody can walk.
+// Pacemaker produces a graph with a cycle for this input.
 test.each(['Started', 'Stopped'])(
-  'a host and the clone before it, with an instance in the guest, get %s',
+  'a VM ordered after a clone that has an instance in its guest node reaches role %s',
   (role) => {
     const runs = role === 'Stopped';
     const histories = runs
@@ -110,7 +110,7 @@ test.each(['Started', 'Stopped'])(
   },
 );
 
-test('of what recurs in a guest only monitors and notices wait for the connection by themselves', () => {
+test('a recurring monitor in a guest waits directly for the connection, but validate-all does not', () => {
   const operations = ['monitor', 'validate-all'].map((name) => ({
     name,
     attributes: { interval: '10s' },

@@ -16,12 +16,12 @@ import {
 
 type Input = ReturnType<typeof cluster>;
 
-/** `vm` hosts the guest node `g`; the instances of `c` may run there, too. */
+/** The VM that provides guest node `g`. Instances of clone `c` may also run on that node. */
 const vm = primitive('vm', { 'remote-node': 'g' });
 const clone: Clone = { kind: 'clone', id: 'c', meta: [], params: [], child: primitive('a') };
 const web = bundle('web', primitive('app'), { replicas: '1' });
 
-/** The same histories, as those of the agents named. */
+/** Returns the input with the agents in the named resource histories replaced. */
 function withAgents(input: Input, agents: Record<string, { provider: string; type: string }>): Input {
   const nodes = input.status.nodes.map((node) => ({
     ...node,
@@ -30,7 +30,7 @@ function withAgents(input: Input, agents: Record<string, { provider: string; typ
   return { ...input, status: { ...input.status, nodes } };
 }
 
-/** The guest is up on n1, both other nodes know everything. */
+/** Builds a cluster with the guest running on n1. All resources have been probed on both cluster nodes. */
 function withGuest(more: Partial<Parameters<typeof cluster>[0]> = {}): Input {
   const none = Object.fromEntries(['a', 'web-podman-0', 'web-0'].map((id) => [id, stopped(id)]));
   const nodes: SmallNode[] = [
@@ -59,7 +59,7 @@ function probesIn(input: Input, node: string): string[] {
     .map(({ action }) => action.resource?.id ?? '');
 }
 
-/** Inputs of an action, by their keys; of fencing with the node. */
+/** Returns the inputs of an action as `KEY NODE`, sorted. */
 function inputsOf(input: Input, key: string): string[] {
   const { synapses } = computeTransition(input).graph;
   const names = new Map(
@@ -69,7 +69,7 @@ function inputsOf(input: Input, key: string): string[] {
   return (found?.inputs ?? []).map((id) => names.get(id) ?? '').sort();
 }
 
-describe('probes in guests', () => {
+describe('probes on guest nodes', () => {
   const away: Constraint = {
     kind: 'location',
     id: 'l',
@@ -80,17 +80,17 @@ describe('probes in guests', () => {
     rules: [],
   };
 
-  test('a guest that stays is probed', () => {
+  test('probes a guest whose VM stays on its node', () => {
     expect(probesIn(withGuest(), 'g')).toEqual(['a']);
   });
 
   const moving = withGuest({ constraints: [away] });
 
-  test('nothing is probed in a guest whose container moves', () => {
+  test('does not probe a guest whose VM moves', () => {
     expect(probesIn(moving, 'g')).toEqual([]);
   });
 
-  test('a guest whose container restarts where it is is probed', () => {
+  test('probes a guest whose VM restarts in place', () => {
     const changed = { ...vm, params: attributes({ memory: '2G' }) };
     const input = withGuest({ resources: [changed, clone] });
     expect(computeTransition(input).decisions.map(({ verb, subject }) => `${verb} ${subject}`)).toContain(
@@ -99,30 +99,30 @@ describe('probes in guests', () => {
     expect(probesIn(input, 'g')).toEqual(['a']);
   });
 
-  test('starts wait for the stop of a container that moves', () => {
+  test('orders starts after the stop of a VM that moves', () => {
     expect(inputsOf(moving, 'c_start_0')).toEqual(['vm_stop_0 n1']);
   });
 
-  test('a guest that is only restarted in its place is probed', () => {
+  test('probes a guest whose VM restarts because its parameters changed', () => {
     const changed = primitive('vm', { 'remote-node': 'g' }, { params: attributes({ memory: '2' }) });
     const input = withGuest({ resources: [changed, clone] });
     expect(computeTransition(input).decisions).toMatchObject([{ verb: 'Restart' }, {}, {}, {}, {}]);
     expect(probesIn(input, 'g')).toEqual(['a']);
   });
 
-  test('nothing is probed in a guest that migrates live', () => {
+  test('does not probe a guest whose VM live-migrates', () => {
     const live = primitive('vm', { 'remote-node': 'g', 'allow-migrate': 'true' });
     const input = withGuest({ resources: [live, clone], constraints: [away] });
     expect(probesIn(input, 'g')).toEqual([]);
   });
 
-  test('containers of bundles are not probed in guests', () => {
+  test('does not probe bundle containers on a guest', () => {
     expect(probesIn(withGuest({ resources: [vm, clone, web] }), 'g')).toEqual(['a']);
   });
 });
 
 describe('a bundle whose host is fenced', () => {
-  test('the stop of the container waits for the fencing', () => {
+  test('stops its container after the fencing', () => {
     const device: Primitive = { ...primitive('fence'), class: 'stonith', type: 'fence_test' };
     const histories = (act: (id: string) => OperationRecord[]) => ({
       'web-podman-0': act('web-podman-0'),
@@ -146,7 +146,7 @@ describe('a bundle whose host is fenced', () => {
   });
 });
 
-test('a guest whose virtual machine is blocked keeps back no instance elsewhere', () => {
+test('a guest whose VM is blocked does not block clone instances on other nodes', () => {
   const twice = primitive('vm', { 'remote-node': 'g', 'multiple-active': 'block' });
   const histories = { vm: started('vm') };
   const nodes: SmallNode[] = [
@@ -161,7 +161,7 @@ test('a guest whose virtual machine is blocked keeps back no instance elsewhere'
   ]);
 });
 
-describe('a replica', () => {
+describe('a bundle replica', () => {
   const never = (resource: string, node: string): Constraint => ({
     kind: 'location',
     id: 'never',
@@ -172,14 +172,14 @@ describe('a replica', () => {
     rules: [],
   });
 
-  test('that is active where it goes, and elsewhere too, is probed', () => {
+  test('is probed when its container is active on both its assigned node and another node', () => {
     const active = { 'web-podman-0': started('web-podman-0') };
     const nodes: SmallNode[] = ['n1', 'n2'].map((name) => ({ name, histories: active }));
     const input = withGuest({ nodes, resources: [web], constraints: [never('web-podman-0', 'n1')] });
     expect(probesIn(input, 'web-0')).toContain('app');
   });
 
-  test('has its address only once it is placed, so until then failed connections to it count', () => {
+  test('has no address until it is assigned, so the fail count of its connection applies until then', () => {
     const failed = operation('web-0', 'start', 2, 1, 0);
     const histories = { 'web-0': [failed, { ...failed, id: 'web-0_last_failure_0' }] };
     const nodes: SmallNode[] = [
@@ -203,7 +203,7 @@ describe('live migration', () => {
     rules: [],
   };
 
-  test('of a virtual machine closes the connection into it unless it may migrate, too', () => {
+  test('of a VM restarts the guest connection unless remote-allow-migrate is set', () => {
     const verbOf = (meta: Record<string, string>) => {
       const machine = primitive('vm', { 'remote-node': 'g', 'allow-migrate': 'true', ...meta });
       const input = withGuest({ resources: [machine, clone], constraints: [prefersN2] });
@@ -213,7 +213,7 @@ describe('live migration', () => {
     expect(verbOf({ 'remote-allow-migrate': 'true' })).toBe('Migrate');
   });
 
-  test('away from a remote node happens before its connection moves', () => {
+  test("off a remote node precedes the move of that node's connection", () => {
     const remote = primitive('r', {}, { provider: 'pacemaker', type: 'remote' });
     const moving = primitive('p', { 'allow-migrate': 'true' });
     const never = (resource: string, node: string): Constraint => ({
@@ -247,7 +247,7 @@ describe('live migration', () => {
 describe('a guest node', () => {
   const graphOf = (input: Input) => computeTransition(input).graph.synapses.map(({ action }) => action);
 
-  test('in maintenance is recorded so, in numbers and apart from parameters', () => {
+  test('has its maintenance state recorded as 0 or 1, separately from the action attributes', () => {
     const recorded = (value: string) => {
       const input = withGuest();
       const nodes = input.status.nodes.map((node) =>
@@ -268,7 +268,7 @@ describe('a guest node', () => {
     expect(recorded('true')?.attributes).toEqual({});
   });
 
-  test('goes down with its host only if there was a connection into it', () => {
+  test('is marked down with its fenced host only if its connection was active', () => {
     const device = primitive('fence', {}, { class: 'stonith', type: 'test' });
     const downed = (connected: boolean) => {
       const histories = { vm: started('vm'), ...(connected ? { g: started('g') } : {}) };
@@ -284,7 +284,7 @@ describe('a guest node', () => {
     expect(downed(false)).toEqual(['n1']);
   });
 
-  test('is lost with the member that its host was on, whatever the role of that', () => {
+  test('is fenced with the node that ran its VM, whatever the role of the VM', () => {
     const device = primitive('fence', {}, { class: 'stonith', type: 'test' });
     const fenced = (host: OperationRecord[]) => {
       const nodes: SmallNode[] = [
@@ -299,7 +299,7 @@ describe('a guest node', () => {
   });
 });
 
-test('a guest whose host is no longer configured is no place for what is', () => {
+test('does not allow configured resources on a guest node whose VM is orphaned', () => {
   const input = withGuest({ resources: [clone] });
   const { scores } = computeTransition(input);
   const lines = formatScores(scores)
@@ -309,7 +309,7 @@ test('a guest whose host is no longer configured is no place for what is', () =>
   expect(lines.filter((line) => line.includes(' on g:'))).toEqual([]);
 });
 
-test('the connection to a guest has its place before resources of negative priority', () => {
+test('assigns a guest connection before resources with negative priority', () => {
   const remote = primitive('r', { priority: '-5' }, { provider: 'pacemaker', type: 'remote' });
   const nodes: SmallNode[] = [{ name: 'n1' }, { name: 'n2' }];
   const { state } = computeTransition(cluster({ nodes, resources: [vm, remote] }));
@@ -320,18 +320,21 @@ test('the connection to a guest has its place before resources of negative prior
 test.each([
   ['fencing', []],
   ['quorum', ['Stop a']],
-])('what requires %s runs on where fencing is off and a guest cannot be reset', (requires, stops) => {
-  const failedStop = { ...operation('vm', 'stop', 3, 1, 0), id: 'vm_last_failure_0' };
-  const nodes: SmallNode[] = [{ name: 'n1', histories: { vm: [failedStop], a: started('a') } }];
-  const home = { kind: 'location' as const, id: 'l', resource: 'a', node: 'n1', score: 'INFINITY' };
-  const constraints: Constraint[] = [{ ...home, sets: [], rules: [] }];
-  const input = cluster({ nodes, resources: [vm, primitive('a', { requires })], constraints });
-  const { decisions } = computeTransition(input);
-  const stopped = decisions.filter(({ verb }) => verb === 'Stop');
-  expect(stopped.map(({ verb, subject }) => `${verb} ${subject}`)).toEqual(stops);
-});
+])(
+  'with fencing disabled and a guest that failed to stop, only requires=fencing keeps running (%s)',
+  (requires, stops) => {
+    const failedStop = { ...operation('vm', 'stop', 3, 1, 0), id: 'vm_last_failure_0' };
+    const nodes: SmallNode[] = [{ name: 'n1', histories: { vm: [failedStop], a: started('a') } }];
+    const home = { kind: 'location' as const, id: 'l', resource: 'a', node: 'n1', score: 'INFINITY' };
+    const constraints: Constraint[] = [{ ...home, sets: [], rules: [] }];
+    const input = cluster({ nodes, resources: [vm, primitive('a', { requires })], constraints });
+    const { decisions } = computeTransition(input);
+    const stopped = decisions.filter(({ verb }) => verb === 'Stop');
+    expect(stopped.map(({ verb, subject }) => `${verb} ${subject}`)).toEqual(stops);
+  },
+);
 
-test('remote nodes that were never seen are no common place in a running cluster', () => {
+test('treats never-seen remote nodes as distinct in colocations only with RUNNING_CLUSTER', () => {
   const connections = ['r1', 'r2'].map((id) => primitive(id, {}, { provider: 'pacemaker', type: 'remote' }));
   const prefers = (resource: string, node: string, score: string): Constraint => ({
     kind: 'location',
@@ -361,7 +364,7 @@ test('remote nodes that were never seen are no common place in a running cluster
   expect(places(HOLDFAST)).toEqual(['r1', 'r1']);
 });
 
-test('a resource whose attributes live on the host of its guest is on that host to what is placed with it', () => {
+test("assigns the dependent of a resource with container-attribute-target=host to the guest's host", () => {
   const inside = primitive('a', { 'container-attribute-target': 'host' });
   const together: Constraint = {
     kind: 'colocation',
@@ -386,12 +389,12 @@ test('a resource whose attributes live on the host of its guest is on that host 
   expect(at).toEqual(['g', 'n1']);
 });
 
-test('a remote node that was removed is asked for nothing once its connection could not be made', () => {
+test('does not probe on an orphaned remote node whose connection failed to start', () => {
   const probed = (task: string, removed: string) => {
     const input = cluster({
       nodes: [{ name: 'n1', histories: { r: [operation('r', task, 1, 1, 0)] } }],
       resources: [primitive('a')],
-      // Without a device nothing is managed, so the connection is left as it is.
+      // Without a fence device all resources are unmanaged, so the connection is not stopped.
       options: { 'fencing-enabled': 'true', 'stop-removed-resources': removed },
     });
     const withConnection = withAgents(input, { r: { provider: 'pacemaker', type: 'remote' } });
@@ -403,7 +406,7 @@ test('a remote node that was removed is asked for nothing once its connection co
   expect(probed('stop', 'false').sort()).toEqual(['n1', 'r']);
 });
 
-test('a guest whose executor was out of reach once has its connection recovered', () => {
+test('recovers the connection to a guest after an operation could not reach its executor', () => {
   const input = withGuest();
   const unreached = { ...operation('a', 'start', 2, 1, 0), opStatus: 8 };
   const history = { id: 'a', class: 'ocf', provider: 'test', type: 'Dummy', operations: [unreached] };

@@ -4,7 +4,7 @@ import { computeTransition } from '../src/index.ts';
 import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, operation, primitive, type SmallNode, started, stopped } from './small-cluster.ts';
 
-/** Decisions about a resource of which n2 has handed over to n1, which has not taken over yet. */
+/** Returns the actions for a resource whose `migrate_to` succeeded on n2 but whose `migrate_from` has not run on n1. */
 function decided(
   multipleActive: string,
   options = PACEMAKER,
@@ -32,20 +32,20 @@ function decided(
   return synapses.map(({ action }) => `${action.operationKey} ${action.onNode}`).sort();
 }
 
-describe('a live migration half done', () => {
-  test('counts as active twice, as with the reference', () => {
+describe('a partial live migration', () => {
+  test('counts as multiply active in Pacemaker mode', () => {
     expect(decided('block')).toEqual([]);
     expect(decided('stop_only')).toEqual(['a_stop_0 n1', 'a_stop_0 n2']);
   });
 
-  test('goes on in a running cluster', () => {
+  test('is completed with RUNNING_CLUSTER, regardless of multiple-active', () => {
     const asUsual = decided('stop_start', HOLDFAST);
     expect(asUsual).not.toEqual([]);
     expect(decided('block', HOLDFAST)).toEqual(asUsual);
     expect(decided('stop_only', HOLDFAST)).toEqual(asUsual);
   });
 
-  test('is given up if a third node has the resource, too', () => {
+  test('is aborted if the resource is also active on a third node', () => {
     const third = [{ name: 'n3', histories: { a: started('a') } }];
     expect(decided('stop_start').filter((key) => key.includes('migrate'))).toEqual(['a_migrate_from_0 n1']);
     for (const options of [PACEMAKER, HOLDFAST]) {
@@ -59,7 +59,7 @@ describe('a live migration half done', () => {
     }
   });
 
-  test('that was given up leaves the resource where it came from, unless another node is better', () => {
+  test('restarts on the source when aborted, unless another node has a higher score', () => {
     const third = [{ name: 'n3', histories: { a: started('a') } }];
     for (const options of [PACEMAKER, HOLDFAST]) {
       expect(decided('stop_start', options, third, '0')).toContain('a_start_0 n2');
@@ -68,7 +68,7 @@ describe('a live migration half done', () => {
   });
 });
 
-test('what is active on a third node goes to the source of a live migration half done, all else being equal', () => {
+test('on a tie, a resource also active on a third node starts on the source of its partial migration', () => {
   const handedOver = { ...operation('a', 'migrate_to', 2), migrateSource: 'n2', migrateTarget: 'n3' };
   const input = cluster({
     nodes: [
@@ -83,7 +83,7 @@ test('what is active on a third node goes to the source of a live migration half
   expect(starts.map(({ action }) => action.onNode)).toEqual(['n2']);
 });
 
-test('a start under way on the target of a live migration is newer than that, whenever it began', () => {
+test('a pending start on the migration target counts as newer than the migration, whatever its timestamp', () => {
   const startsAt = (lastRcChange: number): (string | undefined)[] => {
     const pending = { ...operation('a', 'start', -1, 193), opStatus: -1, lastRcChange, onNode: 'n1' };
     const ends = { migrateSource: 'n2', migrateTarget: 'n1' };
@@ -101,7 +101,10 @@ test('a start under way on the target of a live migration is newer than that, wh
   expect(startsAt(500)).toEqual(['n1']);
 });
 
-/** Where a resource is stopped that n1 failed to take over from n2, while n2 has a monitor that found it stopped. */
+/**
+ * Returns the nodes that get a stop after `migrate_from` failed on n1 and a monitor found the resource stopped on the
+ * source, n2.
+ */
 function stoppedOn(migration: Partial<OperationRecord>, monitor: Partial<OperationRecord>): string[] {
   const failed = {
     ...operation('a', 'migrate_from', 3, 1, 0),
@@ -125,21 +128,21 @@ function stoppedOn(migration: Partial<OperationRecord>, monitor: Partial<Operati
     .sort();
 }
 
-describe('a monitor tells that the source of a failed migration has nothing any more', () => {
-  test('if it came later, by the time where each has counted its own calls', () => {
+describe('a monitor result makes the stop on the source of a failed migration unnecessary', () => {
+  test('if it is newer by timestamp, when the records are from different nodes', () => {
     expect(stoppedOn({ onNode: 'n1' }, { onNode: 'n2' })).toEqual(['n1']);
     expect(stoppedOn({ onNode: 'n1' }, { onNode: 'n2', lastRcChange: 500 })).toEqual(['n1', 'n2']);
     expect(stoppedOn({ onNode: 'n1' }, {})).toEqual(['n1']);
   });
 
-  test('if it came later, by the call number where nobody is named', () => {
+  test('if it is newer by call ID, when the records name no node', () => {
     expect(stoppedOn({}, {})).toEqual(['n1', 'n2']);
     expect(stoppedOn({}, { callId: 5 })).toEqual(['n1']);
-    // Then nothing tells that these are two records.
+    // With equal IDs and no node, the two records cannot be distinguished.
     expect(stoppedOn({ id: 'a_last_0' }, { id: 'a_last_0', callId: 5 })).toEqual(['n1', 'n2']);
   });
 
-  test('but not if the migration has no call number, as one under way', () => {
+  test('unless the migration is pending and has no call ID', () => {
     expect(stoppedOn({ onNode: 'n1', callId: -1 }, { onNode: 'n2' })).toEqual(['n1', 'n2']);
   });
 });

@@ -18,17 +18,17 @@ const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const { provider: _none, ...FENCE } = primitive('fence', {}, { class: 'stonith', type: 'fence_test' });
 
 interface Scene {
-  /** @default `a` to `e`, all by themselves */
+  /** @default the primitives `a` to `e` */
   readonly resources?: readonly Resource[];
   readonly constraints?: readonly Constraint[];
-  /** Operations on m2 beside the starts of `c`, `d` and `e`. */
+  /** Histories on m2, which add to or replace the starts of `c`, `d` and `e`. */
   readonly onM2?: Readonly<Record<string, readonly OperationRecord[]>>;
   readonly m2?: Partial<SmallNode>;
 }
 
 /**
- * Stops on machines that are there, each with its inputs. The lost m1 ran `a` and `b`, and m3 nothing: the plan moves
- * some of what m2 runs there.
+ * Returns the stops on online nodes with their inputs. The lost node m1 ran `a` and `b`, and m3 is empty, so the
+ * transition moves some resources from m2 to m3.
  */
 function stops(scene: Scene, options = HOLDFAST, task = 'stop'): Record<string, string[]> {
   const probed = Object.fromEntries(NAMES.map((id) => [id, stopped(id)]));
@@ -53,7 +53,7 @@ function stops(scene: Scene, options = HOLDFAST, task = 'stop'): Record<string, 
   );
 }
 
-/** The resources that are to stop on m2, and whether each goes on until m1 is fenced. */
+/** Returns, for each resource that stops on m2, whether its stop waits for the fencing of m1. */
 function goOn(scene: Scene): Record<string, boolean> {
   const waits = Object.entries(stops(scene)).map(([id, inputs]) => [
     id,
@@ -66,8 +66,8 @@ const failed = (id: string): OperationRecord[] => [...started(id), operation(id,
 const changed = (id: string): OperationRecord[] =>
   started(id).map((each) => ({ ...each, opDigest: 'other' }));
 
-describe('while a lost machine is not fenced', () => {
-  test('what would move for balance only goes on; the reference stops it at once', () => {
+describe('while a lost node is not yet fenced', () => {
+  test('a resource that moves only for load balancing keeps running, unlike in Pacemaker mode', () => {
     expect(stops({})).toEqual({ c: ['stonith-m1-reboot'], e: ['stonith-m1-reboot'] });
     expect(stops({}, PACEMAKER)).toEqual({ c: [], e: [] });
   });
@@ -77,35 +77,35 @@ describe('while a lost machine is not fenced', () => {
     ['a ban', { constraints: [location('c', 'm2', '-INFINITY')] }],
     ['its removal', { resources: ['a', 'b', 'd', 'e'].map((id) => primitive(id)) }],
     ['a changed definition', { onM2: { c: changed('c') } }],
-  ])('%s stops a resource at once, and no other', (_cause, scene) => {
+  ])('%s stops only the affected resource immediately', (_cause, scene) => {
     const { c, ...others } = goOn(scene);
     expect(c).toBe(false);
     expect(Object.values(others)).toEqual([true]);
   });
 
-  test.each(['standby', 'shutdown'])('a node in %s is left at once', (name) => {
+  test.each(['standby', 'shutdown'])('resources on a node in %s stop immediately', (name) => {
     const values: Record<string, string> = { standby: 'on', shutdown: '1999' };
     const m2 = { attributes: { [name]: values[name] ?? '' } };
     expect(goOn({ m2 })).toEqual({ c: false, d: false, e: false });
   });
 
-  test('a group goes on as a whole, or stops as a whole', () => {
+  test('a group keeps running or stops as a whole', () => {
     const resources = [primitive('a'), primitive('b'), group('g', 'c', 'd'), primitive('e')];
     expect(goOn({ resources })).toEqual({ c: true, d: true });
     expect(goOn({ resources, onM2: { d: failed('d') } })).toEqual({ c: false, d: false });
   });
 
-  test('what depends on a resource that goes on does, too, unless something else stops that it needs', () => {
+  test('the dependent of a deferred resource keeps running unless another of its prerequisites stops', () => {
     expect(goOn({ constraints: [order('c', 'd')] })).toEqual({ c: true, d: true, e: true });
     const constraints = [order('c', 'd'), order('e', 'd'), location('e', 'm2', '-INFINITY')];
     expect(goOn({ constraints })).toEqual({ c: true, d: false, e: false });
   });
 
-  test('what needs a resource that was lost stops at once', () => {
+  test('the dependent of a lost resource stops immediately', () => {
     expect(goOn({ constraints: [order('a', 'c')] })).toMatchObject({ c: false });
   });
 
-  test('instances that restart for a resource that goes on do not, and are told nothing of it', () => {
+  test('instances that restart for a deferred resource keep running and are not notified yet', () => {
     const meta = attributes({ notify: 'true' });
     const clone: Resource = { kind: 'clone', id: 'd-clone', meta, params: [], child: primitive('d') };
     const resources = [primitive('a'), primitive('b'), primitive('c'), clone, primitive('e')];
@@ -115,7 +115,7 @@ describe('while a lost machine is not fenced', () => {
     expect(stops(scene, PACEMAKER, 'pre_notify_stop').d).not.toContain('stonith-m1-reboot');
   });
 
-  test('what must be together goes on together, and what must be apart is parted', () => {
+  test('colocated resources are deferred together, but a stop for an anti-colocation is not deferred', () => {
     expect(goOn({ constraints: [colocation('d', 'c')] })).toEqual({ c: true, d: true });
     expect(goOn({ constraints: [colocation('d', 'c'), location('d', 'm2', '-INFINITY')] })).toEqual({
       c: false,

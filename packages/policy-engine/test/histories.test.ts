@@ -5,7 +5,7 @@ import { attributes, cluster, operation, primitive, started } from './small-clus
 
 type Cluster = ReturnType<typeof cluster>;
 
-/** Keys and nodes of the actions in the graph, sorted. */
+/** Returns the keys and nodes of the actions in the graph, sorted. */
 function actions(input: Cluster): string[] {
   const { synapses } = computeTransition(input).graph;
   return synapses.map(({ action }) => `${action.operationKey} ${action.onNode ?? '-'}`).sort();
@@ -17,7 +17,7 @@ function decisions(input: Cluster): string[] {
   );
 }
 
-/** The record of a failure, as it is kept beside the operation's latest result. */
+/** Builds a `last_failure` record, which the history stores in addition to the latest result. */
 function lastFailure(id: string, name: string, more: Partial<OperationRecord> = {}): OperationRecord {
   return { ...operation(id, name, 9, 1, 0), id: `${id}_last_failure_0`, ...more };
 }
@@ -26,13 +26,13 @@ const one = (history: readonly OperationRecord[], more: Partial<Parameters<typeo
   cluster({ nodes: [{ name: 'n1', histories: { a: history } }], resources: [primitive('a')], ...more });
 
 describe('changed definitions', () => {
-  test('a start recorded without digest ran with unknown parameters, so it is restarted', () => {
+  test('restarts a resource whose start was recorded without a digest', () => {
     const { opDigest: _, ...start } = operation('a', 'start', 2);
     const input = one([start], { options: { 'no-quorum-policy': 'stop' } });
     expect(decisions(input)).toEqual(['Restart a: resource definition change']);
   });
 
-  test('what another agent left behind is forgotten where nothing is probed', () => {
+  test('deletes the history of a different agent when probes are disabled', () => {
     const open = { ...operation('a', 'monitor', -1, 193, 7), opStatus: -1 };
     const resources = [primitive('a', {}, { type: 'Other' })];
     const options = { 'enable-startup-probes': 'false' };
@@ -40,17 +40,17 @@ describe('changed definitions', () => {
     expect(actions(one([open], { resources }))).toEqual(['a_monitor_0 n1', 'a_start_0 n1']);
   });
 
-  test('what needs neither fencing nor quorum loses its reason when asked for again', () => {
+  test('gives no reason for the restart of a resource that requires neither fencing nor quorum', () => {
     const { opDigest: _, ...start } = operation('a', 'start', 2);
     expect(decisions(one([start], { options: { 'no-quorum-policy': 'ignore' } }))).toEqual(['Restart a']);
   });
 
-  test('a failure with other parameters is forgotten, counted or not', () => {
+  test('clears a failure recorded with different parameters, even without a fail count', () => {
     const probe = { ...operation('a', 'monitor', 1, 7, 7), id: 'a_last_failure_0', opDigest: 'other' };
     expect(actions(one([probe]))).toEqual(['a_clear_failcount_0 n1', 'a_start_0 n1']);
   });
 
-  test('a fail count that is about to be cleared bans nothing', () => {
+  test('a fail count that is about to be cleared does not ban the node', () => {
     const failure = lastFailure('a', 'start', { opDigest: 'other' });
     const nodes = [
       { name: 'n1', attributes: { 'fail-count-a#start_0': 'INFINITY' }, histories: { a: [failure] } },
@@ -58,7 +58,7 @@ describe('changed definitions', () => {
     expect(decisions(cluster({ nodes, resources: [primitive('a')] }))).toEqual(['Recover a']);
   });
 
-  test('nothing is compared on a node in standby', () => {
+  test('does not compare digests on a node in standby', () => {
     const { opDigest: _, ...monitor } = lastFailure('a', 'monitor', { intervalMs: 10_000 });
     const attributes = { standby: 'on', 'fail-count-a#monitor_10000': '1' };
     const histories = { a: [...started('a'), monitor] };
@@ -85,23 +85,23 @@ describe('expired failures', () => {
   const good = { ...success, id: 'a_monitor_10000', operationKey: 'a_monitor_10000' };
 
   test.each(['a_monitor_10000', 'a_last_failure_0'])(
-    'a monitor known only by a forgotten failure runs again: %s',
+    'reschedules a monitor whose only record is an expired failure: %s',
     (id) => {
       expect(actions(input(id))).toContain('a_monitor_10000 n1');
     },
   );
 
-  test('a monitor with an earlier good result is known to run', () => {
+  test('does not reschedule a monitor that has an earlier successful result', () => {
     expect(actions(input('a_last_failure_0', good))).not.toContain('a_monitor_10000 n1');
   });
 
-  test('a good result from before the start says nothing about a monitor', () => {
+  test('ignores a successful monitor result from before the last start', () => {
     const before = { ...good, callId: 1 };
     expect(actions(input('a_last_failure_0', before))).toContain('a_monitor_10000 n1');
   });
 });
 
-test('a failure with on-fail=block outlasts the failure timeout if it is counted', () => {
+test('a failure with on-fail=block outlasts failure-timeout if it has a fail count', () => {
   const operations = [
     { id: 'm', attributes: { interval: '10s', 'on-fail': 'block' }, name: 'monitor', meta: [], params: [] },
   ];
@@ -119,7 +119,7 @@ test('a failure with on-fail=block outlasts the failure timeout if it is counted
   expect(stops({ 'fail-count-a#monitor_10000': '1' })).toEqual([]);
 });
 
-test('a history of another agent that does not tell the state is deleted where nothing is probed', () => {
+test('deletes the inconclusive history of a different agent when resource-discovery=never', () => {
   const starting = { ...operation('a', 'migrate_from', 2), callId: -1, rcCode: 193, opStatus: -1 };
   const resources = [primitive('a', {}, { type: 'Other' })];
   const never = { resource: 'a', node: 'n1', score: '0', resourceDiscovery: 'never', sets: [], rules: [] };
@@ -128,7 +128,7 @@ test('a history of another agent that does not tell the state is deleted where n
   expect(actions(one([starting], { resources, constraints }))).toEqual(['a_delete_0 n1', 'a_start_0 n1']);
 });
 
-test('a group is active where a member is that is not managed', () => {
+test('a group is active on the node where its unmanaged member runs', () => {
   const members = [primitive('a', { 'is-managed': 'false' })];
   const group = { kind: 'group' as const, id: 'g', meta: [], params: [], members };
   const { state } = computeTransition(one(started('a'), { resources: [group] }));
@@ -137,7 +137,7 @@ test('a group is active where a member is that is not managed', () => {
   ]);
 });
 
-test('what is under way for longer than the failure timeout is probed again', () => {
+test('probes again when an operation has been pending for longer than failure-timeout', () => {
   const start = { ...operation('a', 'start', 2), callId: -1, rcCode: 193, opStatus: -1 };
   const planned = (timeout: string) =>
     actions(one([start], { resources: [primitive('a', { 'failure-timeout': timeout })] }));
@@ -145,7 +145,7 @@ test('what is under way for longer than the failure timeout is probed again', ()
   expect(planned('100000')).toEqual(['a_start_0 n1']);
 });
 
-test('a failure of the beginning of time is over, too, and one without a time is not', () => {
+test('a failure with timestamp 0 expires, but one without a timestamp does not', () => {
   const failure = operation('a', 'stop', 3, 1, 0);
   const { lastRcChange: _none, ...timeless } = failure;
   const planned = (record: OperationRecord) =>
@@ -154,7 +154,7 @@ test('a failure of the beginning of time is over, too, and one without a time is
   expect(planned(timeless)).toEqual([]);
 });
 
-test('a probe that found nothing on the target of a migration counts if newer, whatever its record is called', () => {
+test('a newer probe that found the migration target stopped counts, whatever its record ID', () => {
   const migration = { migrateSource: 'n1', migrateTarget: 'n2' };
   const to = { ...operation('a', 'migrate_to', 2), ...migration, id: 'a_last_0', onNode: 'n1' };
   const probe = { ...operation('a', 'monitor', 1, 7, 7), id: 'a_last_0', onNode: 'n2', lastRcChange: 1500 };
@@ -166,8 +166,8 @@ test('a probe that found nothing on the target of a migration counts if newer, w
   expect(actions(input)).toEqual(['a_start_0 n1', 'a_stop_0 n1']);
 });
 
-test('a probe that found nothing does not count if the target has another monitor, as after a failure', () => {
-  // As crm_simulate 2.1.5 answers.
+test('a probe that found the migration target stopped is ignored if the target has another monitor record', () => {
+  // The expected results are those of `crm_simulate` 2.1.5.
   const migration = { migrateSource: 'n1', migrateTarget: 'n2' };
   const to = { ...operation('a', 'migrate_to', 2, 1, 0), ...migration };
   const probe = { ...operation('a', 'monitor', 2, 7, 7), id: 'a_last_0', lastRcChange: 1500 };
@@ -186,17 +186,20 @@ test('a probe that found nothing does not count if the target has another monito
   expect(stops([probe, failure])).toEqual(['a_stop_0 n1', 'a_stop_0 n2']);
 });
 
-test.each([[], started('a').slice(0, 1)])('nothing frozen for the lack of a ticket starts', (...history) => {
-  const nodes = [{ name: 'n1', histories: { a: history } }];
-  const constraints = [
-    { kind: 'ticket' as const, id: 't', ticket: 'T', resource: 'a', lossPolicy: 'freeze', sets: [] },
-  ];
-  const input = cluster({ nodes, resources: [primitive('a')], constraints });
-  const known = { ...input, status: { ...input.status, tickets: [{ id: 'T', granted: 'false' }] } };
-  expect([...decisions(input), ...decisions(known)]).toEqual([]);
-});
+test.each([[], started('a').slice(0, 1)])(
+  'does not start a resource with loss-policy=freeze while its ticket is not granted',
+  (...history) => {
+    const nodes = [{ name: 'n1', histories: { a: history } }];
+    const constraints = [
+      { kind: 'ticket' as const, id: 't', ticket: 'T', resource: 'a', lossPolicy: 'freeze', sets: [] },
+    ];
+    const input = cluster({ nodes, resources: [primitive('a')], constraints });
+    const known = { ...input, status: { ...input.status, tickets: [{ id: 'T', granted: 'false' }] } };
+    expect([...decisions(input), ...decisions(known)]).toEqual([]);
+  },
+);
 
-test('a lost node takes no instance from a clone unless there is exactly one for every node', () => {
+test('an instance on a lost node becomes an extra orphan unless clone-max equals the number of nodes', () => {
   const instances = (max: string) => {
     const child = primitive('a', { requires: 'quorum' });
     const meta = attributes({ 'clone-max': max });
@@ -211,7 +214,7 @@ test('a lost node takes no instance from a clone unless there is exactly one for
   expect([instances('1'), instances('2'), instances('3')]).toEqual([2, 2, 4]);
 });
 
-test('a history under the name of a clone is of something removed', () => {
+test('treats a history under the ID of a clone as an orphan', () => {
   const clone = { kind: 'clone' as const, id: 'a', meta: [], params: [], child: primitive('child') };
   const input = cluster({
     nodes: [{ name: 'n1', histories: { a: [...started('a'), operation('a', 'stop', 3)] } }],
@@ -228,26 +231,26 @@ describe('a fail count', () => {
     return cluster({ nodes, resources: [a] });
   };
 
-  test('is forgotten after its timeout, not at it', () => {
+  test('expires after failure-timeout, not exactly at it', () => {
     expect(decisions(failedAt(1990))).toEqual(['Stop a: node availability']);
     expect(decisions(failedAt(1989))).toEqual([]);
   });
 
-  test('is looked at again when it will be forgotten', () => {
+  test('sets recheck-by to its expiry time', () => {
     const input = failedAt(1995);
     expect(computeTransition(input).graph.header['recheck-by']).toBe('2006');
     expect(decisions({ ...input, header: { ...input.header, 'execution-date': '2006' } })).toEqual([]);
   });
 });
 
-test('a start that ends degraded and promoted failed, and leaves the resource promoted', () => {
+test('a start that returns degraded-promoted fails and leaves the resource promoted', () => {
   const histories = { a: [operation('a', 'start', 1, 191, 0)] };
   const resources = [primitive('a', { 'target-role': 'Stopped' })];
   const [stop] = computeTransition(cluster({ nodes: [{ name: 'n1', histories }], resources })).decisions;
   expect([stop?.verb, stop?.fromRole]).toEqual(['Stop', 'Promoted']);
 });
 
-test('a history is not about an instance of which another member is under way elsewhere', () => {
+test('does not match a history to a group instance that has an operation pending on another node', () => {
   const pending = (id: string): OperationRecord => ({
     ...operation(id, 'stop', -1, 193, 0),
     opStatus: -1,
@@ -269,7 +272,7 @@ test('a history is not about an instance of which another member is under way el
   expect(known).toEqual(['b:0', 'a:1']);
 });
 
-test('what ran inside a guest and on its host is compared by time, since each counts its calls for itself', () => {
+test('orders results from a guest and its host by timestamp, because call IDs are per node', () => {
   const start: OperationRecord = { ...operation('a', 'start', 8), onNode: 'n1', lastRcChange: 1000 };
   const failure = (lastRcChange: number) =>
     lastFailure('a', 'monitor', { intervalMs: 10_000, callId: 10, onNode: 'guest', lastRcChange });
@@ -277,7 +280,7 @@ test('what ran inside a guest and on its host is compared by time, since each co
   expect(decisions(one([start, failure(1100)]))).toEqual(['Recover a']);
 });
 
-test('of a clone one instance is probed where another agent left something open, and the others forget it', () => {
+test('after a pending operation of a different agent, probes one instance and deletes the history for others', () => {
   const open = { ...operation('a', 'stop', -1, 193, 0), opStatus: -1 };
   const clone: Clone = {
     kind: 'clone',

@@ -23,8 +23,8 @@ function decisions(input: ClusterInformation, options = PACEMAKER): string[] {
   );
 }
 
-describe('instances of a clone', () => {
-  test('one on a lost node uses up no other if nothing is fenced, whatever the devices provide', () => {
+describe('clone instances', () => {
+  test('with fencing disabled, an instance on a lost node does not count towards clone-max, even with unfencing', () => {
     const nodes = [
       { name: 'n1' },
       { name: 'n2', online: false, histories: { web: started('web') } },
@@ -32,13 +32,13 @@ describe('instances of a clone', () => {
     ];
     const device = primitive('power', { provides: 'unfencing' }, { class: 'stonith', type: 'fence_test' });
     const resources = [cloneOf(primitive('web'), { 'clone-max': '2' }), device];
-    // With locks the histories of members that are gone are read, too.
+    // With `shutdown-lock`, the histories of offline nodes are also unpacked.
     expect(decisions(cluster({ nodes, resources, options: { 'shutdown-lock': 'true' } }))).toEqual(
       expect.arrayContaining(['Start web:0 n1', 'Start web:1 n3']),
     );
   });
 
-  test('with clone-max=0 there are none, so nothing is probed for them, nor for members of a group', () => {
+  test('clone-max=0 creates no instances and no probes, also for a cloned group', () => {
     const group: Group = { kind: 'group', id: 'g', meta: [], params: [], members: [primitive('a')] };
     for (const child of [primitive('a'), group]) {
       const probed = (max: string): number => {
@@ -50,7 +50,7 @@ describe('instances of a clone', () => {
     }
   });
 
-  test('of groups one whose members a node in maintenance holds is the last to keep its place', () => {
+  test('a group instance on a node in maintenance is the last to keep its node', () => {
     const histories = { a: started('a'), b: started('b') };
     const nodes = [
       { name: 'n1', histories, attributes: { maintenance: 'true' } },
@@ -58,13 +58,13 @@ describe('instances of a clone', () => {
     ];
     const members = [primitive('a'), primitive('b')];
     const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
-    // Without a device what has its place stays as it is.
+    // Without a fence device, an instance that has been assigned is left unchanged.
     const options = { 'fencing-enabled': 'true' };
     const resources = [cloneOf(pair, { 'clone-max': '1' })];
     expect(decisions(cluster({ nodes, resources, options }))).toEqual([]);
   });
 
-  test('one that nobody manages counts before one that has to leave, whatever its own node is worth', () => {
+  test('keeps an unmanaged instance rather than one on a node that shuts down, regardless of node score', () => {
     const histories = { web: started('web') };
     const input = cluster({
       nodes: [
@@ -81,7 +81,7 @@ describe('instances of a clone', () => {
     expect(decisions({ ...input, configuration })).toEqual(['Stop web:0 n1']);
   });
 
-  test('one in maintenance has its place while its node is up, whatever the node of the other is worth', () => {
+  test("keeps an instance in maintenance only while its node is online, regardless of the other node's score", () => {
     const histories = { web: started('web') };
     const place = (online: boolean) => {
       const nodes = [
@@ -100,7 +100,7 @@ describe('instances of a clone', () => {
     expect(place(false)).toEqual([]);
   });
 
-  test('a group is not active where its members are in maintenance on a node that is down', () => {
+  test('a group instance in maintenance on an offline node does not count as active', () => {
     const histories = { a: started('a'), b: started('b') };
     const members = [primitive('a'), primitive('b')];
     const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
@@ -122,7 +122,7 @@ describe('instances of a clone', () => {
     expect(place(false, HOLDFAST)).toEqual([]);
   });
 
-  test('one on a node whose own score is negative has no right to stay there before the others are placed', () => {
+  test('an instance on a node with a negative node score is not assigned early to its current node', () => {
     const nodes = [
       { name: 'n1', histories: { web: started('web') } },
       { name: 'n2', attributes: { 'master-web': '9' } },
@@ -147,7 +147,7 @@ describe('instances of a clone', () => {
     expect(place('-30')).toEqual(['Move web:0 n2', 'Start web:1 n1']);
   });
 
-  test('none starts in a running cluster beside one that failed to stop', () => {
+  test('with RUNNING_CLUSTER, no instance starts on a node where another failed to stop', () => {
     const failed = [...started('web'), operation('web', 'stop', 3, 1, 0)];
     const nodes = [
       { name: 'n1', histories: { web: failed } },
@@ -158,7 +158,7 @@ describe('instances of a clone', () => {
     expect(decisions(input)).toEqual(['Start web:1 n1']);
   });
 
-  test('those of two interleaved clones that must be apart do not move on and on in a running cluster', () => {
+  test('with RUNNING_CLUSTER, instances of anti-colocated interleaved clones do not keep moving', () => {
     const nodes = ['n1', 'n2', 'n3'].map((name, at) => ({
       name,
       histories: {
@@ -178,11 +178,11 @@ describe('instances of a clone', () => {
     const resources = [store, cloneOf(primitive('web'), { interleave: 'true' })];
     const input = cluster({ nodes, resources, constraints: [apart] });
     expect(decisions(input, HOLDFAST)).toEqual([]);
-    // The reference starts one beside a copy of the store.
+    // Pacemaker starts an instance on a node that runs an instance of `store`.
     expect(decisions(input)).toEqual(['Start web:1 n2']);
   });
 
-  test('two on nodes whose own score is negative do not change places in a running cluster', () => {
+  test('with RUNNING_CLUSTER, instances on nodes with negative node scores do not swap nodes', () => {
     const histories = { web: started('web') };
     const constraints = ['500', '600'].map(
       (score, at): Constraint => ({
@@ -209,7 +209,7 @@ describe('instances of a clone', () => {
     expect(decisions(input)).toEqual(['Move web:0 n2', 'Move web:1 n1']);
   });
 
-  test('of instances that cannot move, one beyond the limit keeps a place that a location opened', () => {
+  test('among unmanaged instances above clone-max, keeps the one on a node enabled by a location', () => {
     const histories = { web: started('web') };
     const nodes = [
       { name: 'n1', histories },
@@ -231,7 +231,7 @@ describe('instances of a clone', () => {
     ]);
   });
 
-  test('one where something likes to be that it has to avoid leaves first, though its clone likes that node, too', () => {
+  test('stops first the instance on a node that an anti-colocated primary prefers more than the clone does', () => {
     const histories = { web: started('web') };
     const nodes = [
       { name: 'n1', histories },
@@ -257,7 +257,7 @@ describe('instances of a clone', () => {
     const place = (score: string) => {
       const constraints = [apart, prefers('web-clone', '50'), prefers('a', score)];
       const resources = [primitive('a'), cloneOf(primitive('web'), { 'clone-max': '1' })];
-      // Without a device none moves, so that the order of the instances alone decides.
+      // Without a fence device no instance moves, so only the sort order of the instances decides.
       const options = { 'fencing-enabled': 'true' };
       return decisions(cluster({ nodes, resources, constraints, options }));
     };
@@ -265,7 +265,7 @@ describe('instances of a clone', () => {
     expect(place('40')).toEqual(['Stop web:1 n2']);
   });
 
-  test('in an opt-in cluster maintenance keeps the place of one only while its node is up', () => {
+  test('in an opt-in cluster, keeps an instance in maintenance only while its node is online', () => {
     const histories = { web: started('web') };
     const place = (online: boolean) => {
       const nodes = [
@@ -281,7 +281,7 @@ describe('instances of a clone', () => {
     expect(place(false)).toEqual([]);
   });
 
-  test('one on a remote node without connection keeps its place before one on a lost node', () => {
+  test('keeps an instance on a disconnected remote node rather than one on a lost node', () => {
     const histories = { web: started('web') };
     const connection = primitive('far', {}, { provider: 'pacemaker', type: 'remote' });
     const resources = [connection, cloneOf(primitive('web'), { 'clone-max': '1' })];
@@ -303,7 +303,7 @@ describe('instances of a clone', () => {
   });
 });
 
-test('what a group must stay away from does not take its later members from a first one that nobody manages', () => {
+test('an anti-colocation of a cloned group does not separate later members from an unmanaged first member', () => {
   const members = [primitive('a', { 'is-managed': 'false' }), primitive('b')];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
   const histories = { a: started('a'), b: started('b'), c: started('c') };
@@ -320,7 +320,7 @@ test('what a group must stay away from does not take its later members from a fi
   expect(decisions(cluster({ nodes, resources, constraints: [apart] }))).toEqual([]);
 });
 
-test('in a clone of mixed agents a member keeps its name, so that nothing stops for it in a running cluster', () => {
+test('with RUNNING_CLUSTER, a member of a mixed-agent cloned group keeps its name and is not stopped', () => {
   const members = [primitive('a'), primitive('b', {}, { class: 'lsb' })];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
   const place = (meta: Record<string, string>, options = PACEMAKER) => {
@@ -331,13 +331,13 @@ test('in a clone of mixed agents a member keeps its name, so that nothing stops 
   };
   const several = { 'clone-node-max': '2' };
   expect(place(several, HOLDFAST)).toEqual(['Start a:1 n2']);
-  // The reference tells the members of one instance apart, and takes what runs for another resource.
+  // Pacemaker makes the members of one instance unique, and treats the running resource as an orphan.
   expect(place(several)).toEqual(['Start a:0 n1', 'Start a:1 n2', 'Stop a n1']);
   expect(place({ 'globally-unique': 'true' })).toEqual(['Start a:1 n2']);
   expect(place({ 'globally-unique': 'true', 'clone-max': '1' })).toEqual(['Start a:0 n1', 'Stop a n1']);
 });
 
-test('in a clone of mixed agents what histories tell of beyond its limit belongs to it, whatever number it had', () => {
+test('a mixed-agent clone adopts histories above clone-max as orphan instances, whatever their number', () => {
   const members = [primitive('a'), primitive('b', {}, { class: 'lsb' })];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
   const nodes = [
@@ -353,7 +353,7 @@ test('in a clone of mixed agents what histories tell of beyond its limit belongs
   ]);
 });
 
-test('in a clone of mixed agents a later history is of the instance, not of what another node has left under its name', () => {
+test('a mixed-agent clone matches a later history to the instance, not to a same-named orphan of another node', () => {
   const members = [primitive('a', {}, { class: 'lsb' }), primitive('b')];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
   const nodes = [
@@ -365,7 +365,7 @@ test('in a clone of mixed agents a later history is of the instance, not of what
   expect(decisions(cluster({ nodes, resources, options }))).toContain('Stop b:1 n2');
 });
 
-test('what is kept locked of a remote connection without an operation is no node that an instance could go to', () => {
+test('a locked remote connection history without operations does not create a node for an instance', () => {
   const connection = { id: 'r', class: 'ocf', provider: 'pacemaker', type: 'remote' };
   const { status, ...rest } = cluster({
     nodes: [{ name: 'n1', online: false, histories: { a: started('a') } }],
@@ -383,7 +383,7 @@ test('what is kept locked of a remote connection without an operation is no node
   expect(stops(stopped('r'))).toEqual(['Stop a:1 n1']);
 });
 
-test('one beyond the limit keeps its place on a disliked node as long as it sticks there enough', () => {
+test('keeps an instance on a node with a negative score if its stickiness makes up for that score', () => {
   const stops = (stickiness: string): string[] => {
     const { configuration, ...rest } = cluster({
       nodes: [
@@ -400,7 +400,7 @@ test('one beyond the limit keeps its place on a disliked node as long as it stic
   expect(stops('30')).toEqual(['Stop a:0 n1']);
 });
 
-test('a group promoted in part is demoted without quorum, and in a running cluster nothing of it stops', () => {
+test('demotes a partly promoted group without quorum, and with RUNNING_CLUSTER stops no member', () => {
   const members = [primitive('a'), primitive('b')];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
   const promoted = [...started('a'), operation('a', 'promote', 3)];
@@ -414,7 +414,7 @@ test('a group promoted in part is demoted without quorum, and in a running clust
   expect(decisions(input)).toEqual(['Demote a:0 n1', 'Stop b:0 n1']);
 });
 
-test('a clone goes where it leaves a place to what must be away from it, unless it says itself that it is sticky', () => {
+test('a clone prefers nodes that its anti-colocated dependent avoids, unless it has explicit stickiness', () => {
   const constraints: Constraint[] = [
     { kind: 'location', id: 'l', resource: 'app', node: 'n2', score: '-1', sets: [], rules: [] },
     { kind: 'colocation', id: 'c', resource: 'app', withResource: 'web-clone', score: '-INFINITY', sets: [] },
@@ -430,14 +430,14 @@ test('a clone goes where it leaves a place to what must be away from it, unless 
   expect(scores({ 'resource-stickiness': '1' })).toEqual([0, 0]);
 });
 
-test('one beyond the limit keeps its place if only its stickiness is negative', () => {
+test('keeps an instance above clone-max on its node if only its stickiness is negative', () => {
   const sticky = primitive('a', { 'resource-stickiness': '-10' });
   const apart = colocation('b', 'a-clone', '-INFINITY');
   const input = cluster({
     nodes: ['n1', 'n2'].map((name) => ({ name, histories: { a: started('a') } })),
     resources: [primitive('b'), cloneOf(sticky, { 'clone-max': '1' })],
     constraints: [apart, location('b', 'n2', '-100')],
-    // Without a device nothing is managed.
+    // With fencing enabled and no fence device, all resources are unmanaged.
     options: { 'fencing-enabled': 'true' },
   });
   expect(decisions(input)).toContain('Stop a:0 n1');

@@ -5,8 +5,8 @@ import type { ClusterState } from '../src/state/cluster-state.ts';
 import { numbers, primitive } from './cib-text.ts';
 
 /*
- * Inputs larger than any real one, of one shape each: what they cost may grow with their size, and not with its square
- * or cube. Work is counted, not timed.
+ * These tests use unrealistically large inputs of one shape each, and check that the cost grows linearly with their
+ * size. They count steps instead of measuring time.
  */
 
 const started = (id: string, callId: number): string =>
@@ -16,7 +16,7 @@ const started = (id: string, callId: number): string =>
 interface Parts {
   readonly resources: string;
   readonly constraints?: string;
-  /** Histories by number of the node, from 1. */
+  /** Returns the history XML for a node number, starting at 1. */
   readonly histories?: (node: number) => string;
 }
 
@@ -33,7 +33,7 @@ function compute({ resources, constraints = '', histories = () => '' }: Parts): 
   return computeTransition(parseCib(text), { scores: false }).state;
 }
 
-/** Factor by which the work grows with twice the size. */
+/** Returns the factor by which the work grows when the size doubles. */
 function growth(shape: (size: number) => Parts, size: number, work: (state: ClusterState) => number): number {
   return work(compute(shape(2 * size))) / work(compute(shape(size)));
 }
@@ -41,8 +41,8 @@ function growth(shape: (size: number) => Parts, size: number, work: (state: Clus
 const orderingSteps = (state: ClusterState): number => state.orderingSteps;
 
 /**
- * Steps for each ordering, if there are more orderings than resources: probes come before each stop that may depend on
- * them.
+ * Returns the steps per ordering, for inputs that have more orderings than resources because each probe precedes every
+ * stop that may depend on it.
  */
 const stepsPerOrdering = (state: ClusterState): number =>
   state.orderingSteps / state.actions.reduce((sum, { before }) => sum + before.length, 0);
@@ -59,16 +59,16 @@ describe('the orderings of a large group', () => {
           .join('')
       : '';
 
-  it('are resolved in proportion to its length when it starts', () => {
+  it('are resolved in linear time when the group starts', () => {
     expect(growth((size) => ({ resources: group(size) }), 100, orderingSteps)).toBeLessThan(2.2);
   });
 
-  it('and when all of it is restarted', () => {
+  it('take a constant number of steps each when the whole group restarts', () => {
     const restarted = (size: number): Parts => ({ resources: group(size), histories: running(size) });
     expect(growth(restarted, 100, stepsPerOrdering)).toBeLessThan(1.2);
   });
 
-  it('and when it moves', () => {
+  it('take a constant number of steps each when the group moves', () => {
     const moved = (size: number): Parts => ({
       resources: group(size),
       constraints: '<rsc_location id="l" rsc="g" node="n2" score="INFINITY"/>',
@@ -77,14 +77,14 @@ describe('the orderings of a large group', () => {
     expect(growth(moved, 100, stepsPerOrdering)).toBeLessThan(1.2);
   });
 
-  it('and when it is cloned', () => {
+  it('are resolved in linear time when the group is cloned', () => {
     const cloned = (size: number): Parts => ({ resources: `<clone id="c">${group(size)}</clone>` });
     expect(growth(cloned, 50, orderingSteps)).toBeLessThan(2.2);
   });
 });
 
-describe('the orderings of surplus instances', () => {
-  it('of a cloned group are resolved in proportion to their number', () => {
+describe('the orderings of orphan instances', () => {
+  it('of a cloned group are resolved in linear time', () => {
     const surplus = (size: number): Parts => ({
       resources: `<clone id="c"><group id="g">${primitive('a')}${primitive('b')}</group></clone>`,
       histories: () =>
@@ -96,8 +96,8 @@ describe('the orderings of surplus instances', () => {
   });
 });
 
-describe('sets of which each must wait for each of another', () => {
-  it('are resolved in proportion to the orderings there are', () => {
+describe('orderings between two non-sequential resource sets', () => {
+  it('take a constant number of steps each', () => {
     const refs = (from: number, count: number): string =>
       numbers(count)
         .map((i) => `<resource_ref id="r${from + i}"/>`)
@@ -118,13 +118,13 @@ describe('sets of which each must wait for each of another', () => {
   });
 });
 
-describe('constraints that relate many with few words', () => {
+describe('short constraints that expand to many resource pairs', () => {
   const refs = (from: number, count: number): string =>
     numbers(count)
       .map((i) => `<resource_ref id="r${from + i}"/>`)
       .join('');
 
-  it('are refused as a whole where memory would not suffice', () => {
+  it('are rejected if the expansion would exhaust memory', () => {
     const parts = {
       resources: numbers(3000)
         .map((i) => primitive(`r${i}`))
@@ -136,7 +136,7 @@ describe('constraints that relate many with few words', () => {
     expect(() => compute(parts)).toThrow(/with t, the constraints relate more than 2000000/);
   });
 
-  it('by patterns compare each resource once for each pattern', () => {
+  it('test each resource once per rsc-pattern', () => {
     const patterns = (size: number): Parts => ({
       resources: numbers(size)
         .map((i) => primitive(`r${i}`))
@@ -151,7 +151,7 @@ describe('constraints that relate many with few words', () => {
 });
 
 describe('thousands of colocations between a few resources', () => {
-  it('are not each followed along thousands, with a warning', () => {
+  it('are followed only up to a limit, with a warning', () => {
     const state = compute({
       resources: numbers(10)
         .map((i) => primitive(`r${i}`))

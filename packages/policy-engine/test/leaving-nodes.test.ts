@@ -12,7 +12,7 @@ const decided = (init: Parameters<typeof cluster>[0]): string[] =>
 test.each([
   ['shuts down is worth no more than one on a node that is down', { shutdown: '1500' }, 's:0'],
   ['is in standby comes first, as it can still be moved', { standby: 'on' }, 's:1'],
-])('of instances that must go, one on a node that %s', (_text, why, moved) => {
+])('when instances must move, one on a node that %s', (_text, why, moved) => {
   const nodes: SmallNode[] = [
     { name: 'n1', online: false, histories: running },
     { name: 'n2', attributes: why, histories: running },
@@ -28,21 +28,21 @@ test.each([
 test.each([
   ['shuts down', { shutdown: '1500' }, 'Stop s:1'],
   ['is in standby', { standby: 'on' }, 'Stop s:0'],
-])('of instances that nothing may move, one too many on a node that %s', (_text, why, stop) => {
+])('among unmanaged instances above clone-max, chooses which to stop when a node %s', (_text, why, stop) => {
   const banned = { kind: 'location' as const, id: 'l', resource: 'c', node: 'n1', score: '-INFINITY' };
   const nodes: SmallNode[] = [
     { name: 'n1', histories: running },
     { name: 'n2', attributes: why, histories: running },
   ];
   const constraints = [{ ...banned, sets: [], rules: [] }];
-  // Without a fence device everything stays where it is, save what is beyond the limit.
+  // Without a fence device nothing moves. Only instances above `clone-max` are stopped.
   const options = { 'fencing-enabled': 'true' };
   expect(
     decided({ nodes, resources: [clone('c', primitive('s'), { 'clone-max': '1' })], constraints, options }),
   ).toEqual([stop]);
 });
 
-test('of instances that nothing may move, the one on a node with the lower score of its own is too many', () => {
+test('among unmanaged instances above clone-max, stops the one on the node with the lower node score', () => {
   const nodes: SmallNode[] = ['n1', 'n2'].map((name) => ({ name, histories: running }));
   const options = { 'fencing-enabled': 'true' };
   const { configuration, ...rest } = cluster({

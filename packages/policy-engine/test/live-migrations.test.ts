@@ -22,7 +22,7 @@ function planned(input: ReturnType<typeof cluster>, options?: ComputeOptions): s
   return synapses.map(({ action }) => `${action.operationKey} ${action.onNode ?? ''}`.trim());
 }
 
-test('a monitor that the source of a live migration has already is not scheduled there again', () => {
+test('does not reschedule a monitor that is already active on the source of a live migration', () => {
   const moves = (allowMigrate: string): string[] =>
     planned(
       cluster({
@@ -38,7 +38,7 @@ test('a monitor that the source of a live migration has already is not scheduled
   expect(moves('true')).not.toContain('a_monitor_10000 n1');
 });
 
-test('an instance that is promoted before and after migrates alive, but not in a running cluster', () => {
+test('live-migrates a promoted instance, except with RUNNING_CLUSTER', () => {
   const clone: Clone = {
     kind: 'clone',
     id: 'c',
@@ -60,7 +60,7 @@ test('an instance that is promoted before and after migrates alive, but not in a
   expect(planned(input, HOLDFAST)).toContain('a_demote_0 n1');
 });
 
-test('what a lost node was handing over is not monitored as stopped at the target while nobody manages it', () => {
+test('schedules no Stopped-role monitor on the target of an unmanaged migration from a lost node', () => {
   const pending: OperationRecord = {
     ...operation('a', 'migrate_to', -1, 193),
     opStatus: -1,
@@ -70,13 +70,13 @@ test('what a lost node was handing over is not monitored as stopped at the targe
   const input = cluster({
     nodes: [{ name: 'n1' }, { name: 'n2', online: false, histories: { a: [pending] } }],
     resources: [primitive('a', {}, { operations: [AS_STOPPED] })],
-    // Without a fence device nothing is managed.
+    // With fencing enabled and no fence device, all resources are unmanaged.
     options: { 'fencing-enabled': 'true' },
   });
   expect(planned(input)).toEqual(['a_monitor_0 n1']);
 });
 
-test('in a running cluster nothing leaves for a guest whose connection cannot be made, neither alive nor by a start there', () => {
+test('with RUNNING_CLUSTER, neither migrates to nor starts on a guest whose connection cannot start', () => {
   const prefers: Constraint = {
     kind: 'location',
     id: 'l',
@@ -95,7 +95,7 @@ test('in a running cluster nothing leaves for a guest whose connection cannot be
           primitive('a', { 'allow-migrate': allowMigrate }),
         ],
         constraints: [prefers],
-        // So that nothing can have the connection.
+        // In an opt-in cluster no node is allowed to run the connection.
         options: { 'symmetric-cluster': 'false' },
       }),
       HOLDFAST,
@@ -104,7 +104,7 @@ test('in a running cluster nothing leaves for a guest whose connection cannot be
     expect(moves(allowMigrate, stopped('g'))).toEqual(['a_stop_0 n1']);
 });
 
-test('containers of bundles do not migrate alive in a running cluster', () => {
+test('does not live-migrate bundle containers with RUNNING_CLUSTER', () => {
   const bundle: Bundle = {
     kind: 'bundle',
     id: 'b',
@@ -130,7 +130,7 @@ test('containers of bundles do not migrate alive in a running cluster', () => {
   expect(planned(input, HOLDFAST)).toContain('b-podman-0_start_0 n2');
 });
 
-test('what came from elsewhere is monitored as stopped at the source while nobody manages it', () => {
+test('schedules a Stopped-role monitor on the source after an unmanaged resource has migrated', () => {
   const ends = { migrateSource: 'n1', migrateTarget: 'n2' };
   const input = cluster({
     nodes: [

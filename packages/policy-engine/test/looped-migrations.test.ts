@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { cluster, primitive, started, stopped } from './small-cluster.ts';
 
-// Found by simulation: the reference makes a plan here that can never be walked, and so the site stayed down.
-test('what would wait for its own live migration is stopped and started instead', () => {
+// Found by simulation: Pacemaker's graph for this input has a cycle, so the group stayed down.
+test('replaces a live migration that would wait for itself with a stop and a start', () => {
   const { decisions, graph } = computeTransition(
     cluster({
       nodes: [
@@ -47,7 +47,7 @@ test('what would wait for its own live migration is stopped and started instead'
   expect(walkable(graph.synapses)).toBe(graph.synapses.length);
 });
 
-/** Number of actions that a leader which walks the graph comes to. */
+/** Returns the number of actions that the leader can reach when it executes the graph. */
 function walkable(synapses: ReturnType<typeof computeTransition>['graph']['synapses']): number {
   const done = new Set<number>();
   for (let before = -1; before !== done.size; ) {

@@ -7,8 +7,8 @@ import { cluster, operation, primitive, started, stopped } from './small-cluster
 const REMOTE = { class: 'ocf', provider: 'pacemaker', type: 'remote' };
 
 /**
- * Operations with what they wait for, where `a` migrates alive between a member and the node `far`. The connection to
- * that restarts for the sake of other parameters.
+ * Returns the inputs of each action when `a` live-migrates between a cluster node and the remote node `far`, whose
+ * connection restarts because its parameters changed.
  */
 function plan(from: 'n1' | 'far', host: Primitive, options?: ComputeOptions): Map<string, string[]> {
   const connection = [...stopped('far'), { ...operation('far', 'start', 2), opDigest: 'another' }];
@@ -53,7 +53,7 @@ function plan(from: 'n1' | 'far', host: Primitive, options?: ComputeOptions): Ma
   );
 }
 
-test('a live migration to a remote node that is connected anew begins after that in a running cluster only', () => {
+test('a live migration to a remote node waits for its reconnection only with RUNNING_CLUSTER', () => {
   const reference = plan('n1', primitive('far', {}, REMOTE), PACEMAKER);
   expect([...reference.keys()]).not.toContain('a_migrate_to_0');
   expect(reference.get('far_stop_0')).toContain('a_migrate_from_0');
@@ -62,7 +62,7 @@ test('a live migration to a remote node that is connected anew begins after that
   expect(ours.get('a_migrate_from_0')).toContain('a_migrate_to_0');
 });
 
-test('what leaves a guest whose connection ends migrates alive before that', () => {
+test('live-migrates a resource off a guest node before the connection stops', () => {
   for (const options of [PACEMAKER, HOLDFAST]) {
     const actions = plan('far', primitive('vm', { 'remote-node': 'far' }), options);
     expect(actions.get('far_stop_0')).toEqual(expect.arrayContaining(['a_migrate_to_0', 'a_stop_0']));

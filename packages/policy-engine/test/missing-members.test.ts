@@ -10,7 +10,7 @@ function sets(...members: string[][]): ResourceSet[] {
   return members.map((each, index) => ({ id: `s${index}`, members: each, attributes: {} }));
 }
 
-/** Each resource with the node it starts on. */
+/** Returns the node on which each resource starts. */
 function placed(
   constraint: Parameters<typeof cluster>[0]['constraints'],
 ): Record<string, string | undefined> {
@@ -20,12 +20,12 @@ function placed(
   );
 }
 
-test('a ticket is needed by what its sets name before something that does not exist', () => {
+test('a ticket constraint applies only to the set members listed before a missing resource', () => {
   const constraint = { kind: 'ticket' as const, id: 't', ticket: 'T', sets: sets(['a', 'gone', 'b'], ['c']) };
   expect(Object.keys(placed([constraint]))).toEqual(['b', 'c', 'd']);
 });
 
-test('a location holds for what its sets name before something that does not exist', () => {
+test('a location constraint applies only to the set members listed before a missing resource', () => {
   const constraint = {
     kind: 'location' as const,
     id: 'l',
@@ -37,17 +37,17 @@ test('a location holds for what its sets name before something that does not exi
   expect(placed([constraint])).toMatchObject({ a: 'n3', b: 'n1', c: 'n2' });
 });
 
-test('a chain of resources that are together ends at one that does not exist', () => {
+test('a colocation set ends at a missing resource', () => {
   const together = (...members: string[][]) => [
     { kind: 'colocation' as const, id: 'c', score: 'INFINITY', sets: sets(...members) },
   ];
   expect(placed(together(['a', 'b', 'gone', 'c']))).toMatchObject({ a: 'n1', b: 'n1', c: 'n2' });
-  // Sets are joined by their ends, if those exist.
+  // Adjacent sets are linked through their first or last members, if those exist.
   expect(placed(together(['a', 'gone'], ['b', 'c']))).toMatchObject({ a: 'n1', b: 'n1', c: 'n1' });
   expect(placed(together(['gone', 'a'], ['b', 'c']))).toMatchObject({ a: 'n1', b: 'n2', c: 'n2' });
 });
 
-test('an order ends before a set with something that does not exist', () => {
+test('an ordering ignores the rest of the constraint from a set that names a missing resource', () => {
   const input = cluster({
     nodes: NODES,
     resources: RESOURCES,
@@ -62,7 +62,7 @@ test('an order ends before a set with something that does not exist', () => {
   expect(warnings).toEqual(["Ignoring the rest of constraint 'o' because 'gone' does not exist"]);
 });
 
-test('a tag or template with something that does not exist stands for nothing in a set', () => {
+test('a tag with a missing member is treated as a missing resource in a set', () => {
   const withTag = (members: string[]): string[] => {
     const constraint = { kind: 'ticket' as const, id: 't', ticket: 'T', sets: sets(['a', 'tag', 'b']) };
     const input = cluster({ nodes: NODES, resources: RESOURCES, constraints: [constraint] });
@@ -73,26 +73,26 @@ test('a tag or template with something that does not exist stands for nothing in
   expect(withTag(['c', 'gone'])).toEqual(['b', 'c', 'd']);
 });
 
-describe('a resource of a template that does not exist', () => {
+describe('a resource whose template does not exist', () => {
   const odd = primitive('x', {}, { template: 'gone' });
   const starts = (resource: Resource): string[] =>
     computeTransition(cluster({ nodes: [{ name: 'n1' }], resources: [resource] })).decisions.map(
       ({ subject }) => subject,
     );
 
-  test('is none, alone and cloned', () => {
+  test('is ignored, whether or not it is cloned', () => {
     expect(starts(odd)).toEqual([]);
     expect(starts({ kind: 'clone', id: 'c', meta: [], params: [], child: odd })).toEqual([]);
   });
 
-  test('is missing in its group', () => {
+  test('is omitted from its group', () => {
     const group = { kind: 'group' as const, id: 'g', meta: [], params: [] };
     expect(starts({ ...group, members: [odd, primitive('a')] })).toEqual(['a']);
     expect(starts({ ...group, members: [odd] })).toEqual([]);
   });
 });
 
-test('a promotable clone of a group has those members that can be promoted', () => {
+test('a promotable clone of a group keeps only the members that can be promoted', () => {
   const members = [primitive('a'), primitive('b', {}, { class: 'lsb' })];
   const child = { kind: 'group' as const, id: 'g', meta: [], params: [], members };
   const clone = {
@@ -106,7 +106,7 @@ test('a promotable clone of a group has those members that can be promoted', () 
   expect(computeTransition(input).decisions.map(({ subject }) => subject)).toEqual(['a:0']);
 });
 
-test('what is cloned hosts no guest node', () => {
+test('a cloned resource does not create a guest node', () => {
   const child = primitive('vm', { 'remote-node': 'guest' });
   const input = cluster({
     nodes: [{ name: 'n1' }],
@@ -117,7 +117,7 @@ test('what is cloned hosts no guest node', () => {
   expect(decisions.map(({ subject }) => subject)).toEqual(['vm:0', 'a']);
 });
 
-test('a live migration to a node that is no longer configured is completed', () => {
+test('completes a live migration to a node that is no longer configured', () => {
   const ends = { migrateSource: 'n1', migrateTarget: 'n2' };
   const to = { ...operation('v', 'migrate_to', 3), ...ends };
   const from = { ...operation('v', 'migrate_from', 4), ...ends };

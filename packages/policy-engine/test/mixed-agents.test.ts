@@ -4,7 +4,7 @@ import { clone } from './containers.ts';
 import { PACEMAKER, plannedActions } from './planned.ts';
 import { cluster, primitive, started, stopped } from './small-cluster.ts';
 
-test('a member that is told apart keeps its own name where an instance of another number was found stopped', () => {
+test('a unique member of a mixed-agent clone keeps its ID on a node where another instance was probed', () => {
   const members = [primitive('a'), primitive('b', {}, { class: 'lsb' })];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
   const found = { 'a:0': stopped('a:0') };

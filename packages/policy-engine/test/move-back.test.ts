@@ -7,7 +7,7 @@ import { attributes, cluster, operation, primitive, started, stopped } from './s
 /** 2026-12-23 14:00 UTC. */
 const NOW = 1_798_034_400;
 
-/** n1 is back since `agoSeconds`; everything runs on n2. */
+/** Builds a cluster in which n1 rejoined `agoSeconds` ago and all resources run on n2. */
 function back(
   agoSeconds: number,
   init: { resources: readonly Resource[]; constraints: readonly Constraint[]; running?: readonly string[] },
@@ -41,7 +41,7 @@ const plan = (input: ClusterInformation) => {
 const WEB = primitive('web', { 'move-back-after': '10min' });
 const constraints = [location('web', 'n1', '100')];
 
-test('a resource goes back to its preferred node once that was well for so long, and says when', () => {
+test('fails back once the preferred node has been healthy for move-back-after, and reports when', () => {
   const early = plan(back(240, { resources: [WEB], constraints }));
   expect(early.moves).toEqual([]);
   expect(early.whyNot).toEqual(['moves back to n1 at 14:06 (move-back-after=10min)']);
@@ -50,12 +50,12 @@ test('a resource goes back to its preferred node once that was well for so long,
   expect(plan(back(240, { resources: [primitive('web')], constraints })).moves).toEqual(['Move web n1']);
 });
 
-test('the time is that of the cluster, with the date when it is another day', () => {
+test("reports the failback time in the cluster's time zone, with the date if it is not today", () => {
   const input = back(0, { resources: [primitive('web', { 'move-back-after': '1d' })], constraints });
   expect(plan({ ...input, utcOffsetSeconds: 3600 }).whyNot[0]).toContain('at 2026-12-24 15:00 ');
 });
 
-test('what has to move does not wait, and neither does a move by hand nor a ban', () => {
+test('does not delay a failover, a manual move or a ban', () => {
   const input = back(10, { resources: [WEB], constraints });
   const isOff = { inCcm: 'false', crmd: 'offline', join: 'down', expected: 'down' };
   const nodes = input.status.nodes.map((node) => (node.name === 'n2' ? { ...node, ...isOff } : node));
@@ -66,7 +66,7 @@ test('what has to move does not wait, and neither does a move by hand nor a ban'
   expect(plan(back(10, { resources: [WEB], constraints: [banned] })).moves).toEqual(['Move web n1']);
 });
 
-test('a preference without end waits, too, and so does a node that would merely have less to do', () => {
+test('also delays a move for an INFINITY preference or for load balancing', () => {
   expect(
     plan(back(10, { resources: [WEB], constraints: [location('web', 'n1', 'INFINITY')] })).moves,
   ).toEqual([]);
@@ -76,20 +76,20 @@ test('a preference without end waits, too, and so does a node that would merely 
   expect(plan(back(600, { resources: others, constraints: [], running })).moves).toHaveLength(1);
 });
 
-test('it does not stay where an opt-in cluster does not allow it any more', () => {
+test('does not keep a resource on a node that an opt-in cluster no longer allows', () => {
   const input = back(10, { resources: [WEB], constraints: [location('web', 'n1', '0')] });
   const options = attributes({ 'symmetric-cluster': 'false', 'stonith-enabled': 'false' });
   const configuration = { ...input.configuration, options };
   expect(plan({ ...input, configuration }).moves).toEqual(['Move web n1']);
 });
 
-test('a machine that joined while the clock was wrong by years is no newcomer for years', () => {
+test('ignores a join time that lies years in the future', () => {
   expect(plan(back(-100_000_000, { resources: [WEB], constraints })).moves).toEqual(['Move web n1']);
-  // The clock of the next leader may be a little behind.
+  // A small skew is tolerated, because the clock of the next leader may be slightly behind.
   expect(plan(back(-5, { resources: [WEB], constraints })).moves).toEqual([]);
 });
 
-test('groups and clones wait as their members do', () => {
+test('delays the failback of groups and clones like that of their members', () => {
   const group: Resource = {
     kind: 'group',
     id: 'site',
@@ -99,11 +99,11 @@ test('groups and clones wait as their members do', () => {
   };
   const input = { resources: [group], constraints: [location('site', 'n1', '100')], running: ['ip', 'web'] };
   expect(plan(back(10, input)).moves).toEqual([]);
-  // Each member says it.
+  // The reason is reported for each member.
   const later = 'moves back to n1 at 14:10 (move-back-after=10min)';
   expect(plan(back(10, input)).whyNot).toEqual([later, later]);
   expect(plan(back(600, input)).moves).toEqual(['Move ip n1', 'Move web n1']);
-  // Without a preference it has less to do on n1.
+  // Without a location preference, the group moves to n1 for load balancing.
   const beside = { resources: [primitive('other', { 'resource-stickiness': '1' }), group], constraints: [] };
   const running = ['ip', 'web', 'other'];
   expect(plan(back(10, { ...beside, running })).moves).toEqual([]);
@@ -120,7 +120,7 @@ test('groups and clones wait as their members do', () => {
   expect(plan(back(600, cloned)).moves).toEqual(['Move web:0 n1']);
 });
 
-test('the promoted role waits, too', () => {
+test('also delays the failback of the promoted role', () => {
   const clone: Resource = {
     kind: 'clone',
     id: 'dbs',
@@ -149,7 +149,7 @@ test('the promoted role waits, too', () => {
   expect(plan(late).moves).toEqual(expect.arrayContaining([expect.stringMatching(/^Promote /)]));
 });
 
-test('a node is well since the check that the resource needs beside it runs there', () => {
+test('counts the delay from the start of a colocated health check on the node', () => {
   const check: Resource = { kind: 'clone', id: 'checks', meta: [], params: [], child: primitive('check') };
   const beside: Constraint = {
     kind: 'colocation',

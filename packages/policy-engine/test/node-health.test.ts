@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { cluster, primitive } from './small-cluster.ts';
 
-/** Node of a resource that prefers neither, if n1 has this health. */
+/** Returns the node assigned to a resource when the only online node, n1, has the given health. */
 function place(
   strategy: string,
   health: string,
@@ -23,12 +23,12 @@ test.each([
   ['only-green', { green: 'n1', yellow: undefined, red: undefined }],
   ['progressive', { green: 'n1', yellow: 'n1', red: undefined }],
   ['custom', { green: 'n1', yellow: 'n1', red: undefined }],
-])('under the strategy %s a node may have these colours', (strategy, expected) => {
+])('node-health-strategy=%s allows a node only with the expected health colors', (strategy, expected) => {
   const found = Object.fromEntries(Object.keys(expected).map((colour) => [colour, place(strategy, colour)]));
   expect(found).toEqual(expected);
 });
 
-test('progressive adds a base, and what each colour is worth, to the score', () => {
+test('progressive adds node-health-base and the value of each color to the score', () => {
   const score = (health: string, options: Record<string, string>): number | undefined => {
     const nodes = [{ name: 'n1', attributes: { '#health-disk': health, '#health-cpu': '-3' } }];
     const all = { 'node-health-strategy': 'progressive', ...options };
@@ -40,7 +40,7 @@ test('progressive adds a base, and what each colour is worth, to the score', () 
   expect(score('green', { 'node-health-green': '5' })).toBe(2);
 });
 
-test('a resource that is allowed on unhealthy nodes does not mind', () => {
+test('allow-unhealthy-nodes lets a resource run on a red node', () => {
   const meta = { 'allow-unhealthy-nodes': 'true' };
   expect(place('migrate-on-red', 'red', { meta })).toBe('n1');
   expect(place('migrate-on-red', 'red')).toBeUndefined();

@@ -5,7 +5,7 @@ import { clone } from './containers.ts';
 import { HOLDFAST, PACEMAKER, plannedActions } from './planned.ts';
 import { attributes, cluster, primitive, started, stopped, up } from './small-cluster.ts';
 
-/** A clone with notifications is up on n1 and can start on n2. */
+/** Builds a cluster with a notifying clone that by default runs on n1 and can start on n2. */
 function input(notify = 'true', up = ['n1'], standby: readonly string[] = []): ClusterInformation {
   const clone: Clone = {
     kind: 'clone',
@@ -22,7 +22,7 @@ function input(notify = 'true', up = ['n1'], standby: readonly string[] = []): C
   return cluster({ nodes, resources: [clone] });
 }
 
-/** Notifications of instances: their kind, operation and node. */
+/** Returns the notify actions of the instances as `TYPE OPERATION NODE`. */
 const notified = (given: ClusterInformation): string[] =>
   plannedActions(given)
     .filter(({ operation, kind }) => operation === 'notify' && kind === 'resource')
@@ -33,11 +33,11 @@ const notified = (given: ClusterInformation): string[] =>
     .sort();
 
 describe('notifications', () => {
-  test('before a start go to what is active, after it to all', () => {
+  test('go to the active instances before a start, and to all instances after it', () => {
     expect(notified(input())).toEqual(['post start n1', 'post start n2', 'pre start n1']);
   });
 
-  test('before a stop go to all, after it to what is left', () => {
+  test('go to all instances before a stop, and to the remaining instances after it', () => {
     expect(notified(input('true', ['n1', 'n2'], ['n2']))).toEqual([
       'post stop n1',
       'pre stop n1',
@@ -45,20 +45,20 @@ describe('notifications', () => {
     ]);
   });
 
-  test('after a start also go to where an instance would be that cannot leave a lost node', () => {
+  test('go to the started instances after a start, even if another instance is stuck on a lost node', () => {
     const [notifying] = input().configuration.resources;
     const nodes = [
       { name: 'n1', histories: { a: stopped('a') } },
       { name: 'n2', histories: { a: stopped('a') } },
       { name: 'n3', online: false, histories: { a: started('a') } },
     ];
-    // So what is left on a lost node counts without fencing.
+    // With `shutdown-lock`, the history of a lost node is unpacked even though fencing is disabled.
     const options = { 'shutdown-lock': 'true' };
     const given = cluster({ nodes, resources: [notifying as Clone], options });
     expect(notified(given)).toEqual(['post start n1', 'post start n2']);
   });
 
-  test('after a stop do not go to the same instance where it stays, although it is there unexpectedly', () => {
+  test('do not go after a stop to a multiply active instance that stays on its expected node', () => {
     const meta = { notify: 'true', 'globally-unique': 'true' };
     const child = primitive('a', { 'multiple-active': 'stop_unexpected' });
     const nodes = ['n1', 'n2'].map((name) => ({ name, histories: up('a:0') }));
@@ -67,12 +67,12 @@ describe('notifications', () => {
     );
   });
 
-  test('are sent only if asked for, and only if something happens', () => {
+  test('are sent only with notify=true, and only if an instance changes state', () => {
     expect(notified(input('false'))).toEqual([]);
     expect(notified(input('true', ['n1', 'n2']))).toEqual([]);
   });
 
-  test('come around the operation: it waits for those before, those after wait for it', () => {
+  test('are ordered before (pre) and after (post) the operation', () => {
     const { synapses } = computeTransition(input()).graph;
     const names = new Map(synapses.map(({ action }) => [action.id, action]));
     const waits = (operationKey: string): string[] =>
@@ -86,7 +86,7 @@ describe('notifications', () => {
     expect(waits('c_post_notify_running_0')).toEqual(expect.arrayContaining(['c_running_0']));
   });
 
-  test('tell who is active, who starts and where', () => {
+  test('list the active and starting instances and their nodes', () => {
     const before = plannedActions(input()).find(
       ({ kind, attributes: told }) => kind === 'resource' && told['CRM_meta_notify_type'] === 'pre',
     );
@@ -104,7 +104,7 @@ describe('notifications', () => {
   });
 });
 
-test('a start that cannot be is announced for a cloned group, but not in a running cluster', () => {
+test('sends a pre-notify for the unrunnable start of a cloned group, except with RUNNING_CLUSTER', () => {
   const group = { kind: 'group' as const, id: 'g', meta: [], params: [], members: [primitive('a')] };
   const c: Clone = { kind: 'clone', id: 'c', meta: attributes({ notify: 'true' }), params: [], child: group };
   const resources = [c, primitive('b', { 'target-role': 'Stopped' })];

@@ -6,17 +6,17 @@ import { sortOperations } from '../src/unpack/sort-operations.ts';
 import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, operation, primitive, started } from './small-cluster.ts';
 
-test('a result whose text is malformed is not compared with one that has no call number', () => {
+test('does not order a result with malformed transition magic against one without a call ID', () => {
   const malformed = { transitionMagic: '0:0:uuid' };
   const start = { ...operation('a', 'start', 5), ...malformed };
   const monitor = { ...operation('a', 'monitor', 6), ...malformed };
   const notify = { ...operation('a', 'notify', -1), transitionMagic: '0:0;9:6:0:other' };
   const sorted = sortOperations([start, notify, monitor]);
-  // All three count as equal then, which leaves them as they were found: from the last one back.
+  // All three compare as equal, so they keep the order in which they are read: last to first.
   expect(sorted.map(({ operation: name }) => name)).toEqual(['monitor', 'notify', 'start']);
 });
 
-/** A repeated monitor that ran with another password, and with these values besides. */
+/** Builds the record of a recurring monitor that ran with an old password and the given public parameters. */
 function monitored(open: Readonly<Record<string, string>>): OperationRecord {
   return {
     ...operation('a', 'monitor', 3),
@@ -29,7 +29,7 @@ function monitored(open: Readonly<Record<string, string>>): OperationRecord {
   };
 }
 
-describe('a value that an operation has of its own', () => {
+describe('a parameter set on an operation', () => {
   const [params, own] = [
     { login: 'admin', password: 'new' },
     { login: 'guest', verbose: '2' },
@@ -44,16 +44,16 @@ describe('a value that an operation has of its own', () => {
     return computeTransition(input, options).graph.synapses.length > 0;
   };
 
-  test('is compared, unless the resource has another one', () => {
+  test('is compared in Pacemaker mode only if the resource does not set it too', () => {
     expect([isRepeated('admin'), isRepeated('guest')]).toEqual([false, true]);
   });
 
-  test('is what it ran with in a running cluster, so that nothing is done anew without end', () => {
+  test("overrides the resource's value with RUNNING_CLUSTER, so the operation is not rescheduled forever", () => {
     expect([isRepeated('admin', HOLDFAST), isRepeated('guest', HOLDFAST)]).toEqual([true, false]);
   });
 });
 
-test('older versions left out of the digest without secrets what is not for the agent', () => {
+test('before feature set 3.16, the secure digest omits parameters that are not for the agent', () => {
   const values = {
     login: 'admin',
     password: 'new',

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { cluster, primitive, started, stopped } from './small-cluster.ts';
 
-/** Settings that Pacemaker 3 has no more; configurations of older clusters have them. */
+/** Pacemaker 3 dropped these settings, but the configurations of older clusters still contain them. */
 
-test('remove-after-stop deletes what is recorded of a stopped resource', () => {
+test('remove-after-stop deletes the history of a stopped resource', () => {
   const { synapses } = computeTransition(
     cluster({
       nodes: [{ name: 'n1', histories: { a: started('a') } }],
@@ -19,7 +19,7 @@ test('remove-after-stop deletes what is recorded of a stopped resource', () => {
 test.each([
   ['2100-01-01', 'n2'],
   ['1960-01-01', 'n1'],
-])('a constraint with a lifetime until %s leads to %s', (end, node) => {
+])('a location constraint with a lifetime until %s starts the resource on %s', (end, node) => {
   const expressions = [{ kind: 'date', operation: 'lt', end }] as const;
   const lifetime: Rule[] = [{ kind: 'rule', expressions }];
   const [decision] = computeTransition(

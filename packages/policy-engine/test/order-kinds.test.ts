@@ -6,7 +6,7 @@ import { group } from './containers.ts';
 import { inputsOf } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped, up } from './small-cluster.ts';
 
-test('a mandatory order holds beside one that only keeps the same two from changing at once', () => {
+test('a mandatory ordering still applies alongside a Serialize ordering of the same resources', () => {
   const order = (id: string, orderKind: string): OrderConstraint => ({
     kind: 'order',
     id,
@@ -24,7 +24,7 @@ test('a mandatory order holds beside one that only keeps the same two from chang
   ]);
 });
 
-test('what follows a tag, or is one, starts unless another action is named', () => {
+test('then-action defaults to start in an ordering with a tag', () => {
   const follows = (then: string) => {
     const order: OrderConstraint = {
       kind: 'order',
@@ -43,11 +43,12 @@ test('what follows a tag, or is one, starts unless another action is named', () 
     const { decisions } = computeTransition({ ...input, configuration: { ...input.configuration, tags } });
     return decisions.filter(({ blocked }) => blocked).map(({ subject }) => subject);
   };
-  // Nothing can be promoted here: with the name itself another promotion would wait for that, and a start does not.
+  // `store` cannot be promoted. With a resource ID, `then-action` defaults to promote, so the start is not blocked.
+  // With a tag it is.
   expect([follows('web'), follows('tag')]).toEqual([[], ['web']]);
 });
 
-test('a promotion that is ordered after what is still looked for waits for that on the way down, too', () => {
+test('a demote waits for the probe of a resource that the promotion is ordered after', () => {
   const copies: Clone = {
     kind: 'clone',
     id: 'c',
@@ -71,7 +72,7 @@ test.each([
   { ordered: 'false', waits: true },
   { ordered: 'true', waits: false },
 ])(
-  'the stop of a group with ordered=$ordered waits for probes of what the group follows: $waits',
+  'the stop of a group with ordered=$ordered waits for the probes of its prerequisite: $waits',
   ({ ordered, waits }) => {
     const meta = attributes({ ordered, 'target-role': 'Stopped' });
     const input = cluster({
@@ -83,7 +84,7 @@ test.each([
   },
 );
 
-test('members of a tag that is serialized with something do not start at once either', () => {
+test('a Serialize ordering of a tag also serializes the members of the tag', () => {
   const input = cluster({
     nodes: [{ name: 'n1' }],
     resources: [primitive('a'), primitive('b'), primitive('web')],

@@ -6,7 +6,7 @@ import { attributes, cluster, primitive } from './small-cluster.ts';
 
 const meta = (values: Record<string, string>) => attributes({ interleave: 'true', ...values });
 
-test('without a partner to be with, a cloned group loses one member by the reference and all in a running cluster', () => {
+test('a group instance without an interleaved primary loses its first member, or all with RUNNING_CLUSTER', () => {
   const group: Group = {
     kind: 'group',
     id: 'pair',

@@ -6,7 +6,7 @@ import { bundle, clone } from './containers.ts';
 import { PACEMAKER } from './planned.ts';
 import { cluster, primitive, up } from './small-cluster.ts';
 
-describe('what is placed with a role', () => {
+describe('a resource colocated with a role', () => {
   const store = clone('store-clone', primitive('store'), { promotable: 'true' });
   const nodes = [{ name: 'n1' }, { name: 'n2', attributes: { 'master-store': '3' } }];
   const place = (score: string, role: string, withRole: string): string | undefined => {
@@ -25,15 +25,15 @@ describe('what is placed with a role', () => {
     return state.allResources.find(({ id }) => id === 'web')?.assignedTo?.name;
   };
 
-  test('goes there whatever role it is to have itself', () => {
+  test("follows the primary's role regardless of its own role in the constraint", () => {
     expect(place('100', 'Unpromoted', 'Promoted')).toBe('n2');
     expect(place('INFINITY', 'Unpromoted', 'Promoted')).toBe('n2');
     expect(place('100', 'Promoted', 'Promoted')).toBe('n2');
     expect(place('-INFINITY', 'Promoted', 'Unpromoted')).toBe('n2');
   });
 
-  test('is not kept from one of two nodes by what would keep it from both', () => {
-    // An unpromoted instance on each.
+  test('ignores a negative score that would apply to every node', () => {
+    // Each node gets an unpromoted instance.
     const constraint: Constraint = {
       kind: 'colocation',
       id: 'c',
@@ -53,11 +53,11 @@ describe('what is placed with a role', () => {
     expect(web?.allowed.scores.slice(0, 2)).toEqual([0, 0]);
   });
 
-  test('does not if only promoted ones must be together', () => {
+  test('does not follow the primary if the mandatory colocation applies only to its own promoted role', () => {
     expect(place('INFINITY', 'Promoted', 'Promoted')).toBe('n1');
   });
 
-  test('is not held where a copy is that nobody manages: that one has not chosen its node', () => {
+  test('is not held on its node by an unmanaged instance, which did not choose that node', () => {
     const unmanaged = primitive('store', { 'is-managed': 'false' });
     const input = cluster({
       nodes: [
@@ -74,7 +74,7 @@ describe('what is placed with a role', () => {
     expect(state.allResources.find(({ id }) => id === 'web')?.assignedTo?.name).toBe('n1');
   });
 
-  test('is worth on a node what the first member of the instance there is worth, of groups', () => {
+  test('takes its score on a node from the first member of the group instance there', () => {
     const first = primitive('first', { 'target-role': 'Unpromoted', 'resource-stickiness': '5' });
     const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members: [first] };
     const constraint: Constraint = {
@@ -100,7 +100,7 @@ describe('what is placed with a role', () => {
   });
 });
 
-test('a copy inside a container that has no place waits for it, although its clone must be promoted with that bundle', () => {
+test('keeps an instance assigned to a replica that has no host when its promoted role is colocated with the bundle', () => {
   const input = cluster({
     nodes: [{ name: 'n1' }],
     resources: [

@@ -13,7 +13,7 @@ function places(input: ReturnType<typeof cluster>): Record<string, string | unde
 
 const two = [{ name: 'n1' }, { name: 'n2' }];
 
-test('exclusive discovery by a rule that holds on no node means no node', () => {
+test('resource-discovery=exclusive with a rule that matches no node leaves the resource unassigned', () => {
   const expressions = [{ kind: 'attribute' as const, id: 'e', attribute: 'x', operation: 'defined' }];
   const rules = [{ kind: 'rule' as const, id: 'r', score: '10', expressions }];
   const exclusive: Constraint = { kind: 'location', id: 'l', resource: 'a', sets: [], rules };
@@ -30,7 +30,7 @@ test('exclusive discovery by a rule that holds on no node means no node', () => 
 });
 
 describe('node choice', () => {
-  test('the higher score wins, then fewer resources, then the name', () => {
+  test('prefers the higher score, then the node with fewer resources, then the lower name', () => {
     const resources = [primitive('a'), primitive('b'), primitive('c')];
     expect(places(cluster({ nodes: two, resources, constraints: [location('c', 'n2', '10')] }))).toEqual({
       a: 'n1',
@@ -49,7 +49,7 @@ describe('node choice', () => {
     });
   });
 
-  test('in an opt-in cluster only the connection to a container follows it unnamed', () => {
+  test('in an opt-in cluster, only the guest connection follows its container without a location constraint', () => {
     const options = { 'symmetric-cluster': 'false' };
     const inside = { container: 'host' };
     const connection = primitive('guest', inside, { provider: 'pacemaker', type: 'remote' });
@@ -62,7 +62,7 @@ describe('node choice', () => {
     });
   });
 
-  test('an opt-in cluster uses named nodes only', () => {
+  test('an opt-in cluster uses only the nodes named in location constraints', () => {
     const options = { 'symmetric-cluster': 'false' };
     const resources = [primitive('a'), primitive('b')];
     const constraints = [location('a', 'n2', '0')];
@@ -72,7 +72,7 @@ describe('node choice', () => {
     });
   });
 
-  test('standby and failures beyond the migration threshold keep a resource away', () => {
+  test('bans a node that is in standby or has reached migration-threshold', () => {
     const nodes = [
       { name: 'n1', attributes: { standby: 'on' } },
       { name: 'n2', attributes: { 'fail-count-a#start_0': '2', 'last-failure-a#start_0': '1999' } },
@@ -82,27 +82,27 @@ describe('node choice', () => {
   });
 });
 
-describe('locations with a role', () => {
+describe('location constraints with a role', () => {
   const placed = (role: string, more: Partial<LocationConstraint> = {}) => {
     const constraint = { ...location('a', 'n1', '-INFINITY'), role, ...more } as Constraint;
     return places(cluster({ nodes: two, resources: [primitive('a')], constraints: [constraint] })).a;
   };
 
-  test('Started and Unpromoted are about every instance, Promoted only about what is promoted', () => {
+  test('Started and Unpromoted apply to every instance, Promoted only to promoted instances', () => {
     expect(placed('Started')).toBe('n2');
     expect(placed('Unpromoted')).toBe('n2');
     expect(placed('Slave')).toBe('n2');
     expect(placed('Promoted')).toBe('n1');
   });
 
-  test('exclusive discovery holds whatever the role, so that no node is left', () => {
+  test('resource-discovery=exclusive applies regardless of role, which can leave no allowed node', () => {
     expect(placed('Promoted', { score: '10', resourceDiscovery: 'exclusive' })).toBeUndefined();
     expect(placed('Started', { score: '10', resourceDiscovery: 'exclusive' })).toBe('n1');
   });
 });
 
-test('a rule has a role of its own: that of its constraint is about a node and score named there', () => {
-  // As crm_simulate 2.1.5 answers: a role that a plain resource never has keeps it from being placed by the rule.
+test('a rule uses its own role; the role of the constraint applies only to its node and score', () => {
+  // Matches `crm_simulate` 2.1.5: a rule for the promoted role does not affect a non-promotable resource.
   const rule = (role?: string) => ({
     kind: 'rule' as const,
     id: 'r',
@@ -121,7 +121,7 @@ test('a rule has a role of its own: that of its constraint is about a node and s
   expect(placed({ node: 'n2', score: '10' })).toEqual({ a: 'n1' });
 });
 
-test('without quorum the start of a frozen instance is told of, whatever role is wanted', () => {
+test('with no-quorum-policy=freeze, reports the start of an instance as blocked for any target-role', () => {
   const started = (role: string) => {
     const meta = attributes({ promotable: 'true', 'target-role': role });
     const resources = [{ kind: 'clone' as const, id: 'c', meta, params: [], child: primitive('a') }];
@@ -136,7 +136,7 @@ test('without quorum the start of a frozen instance is told of, whatever role is
 });
 
 describe('colocation', () => {
-  test('a mandatory one follows its primary, an anti-colocation avoids it', () => {
+  test('a mandatory dependent follows its primary, and an anti-colocated one avoids it', () => {
     const resources = [primitive('a'), primitive('b'), primitive('c')];
     const constraints = [
       location('b', 'n2', '100'),
@@ -146,7 +146,7 @@ describe('colocation', () => {
     expect(places(cluster({ nodes: two, resources, constraints }))).toEqual({ a: 'n2', b: 'n2', c: 'n1' });
   });
 
-  test('the wishes of a dependent move its primary, scaled by the score', () => {
+  test('the preferences of a dependent influence its primary, scaled by the colocation score', () => {
     const resources = [primitive('a'), primitive('b')];
     const constraints = [location('a', 'n2', '100'), colocation('a', 'b', 'INFINITY')];
     expect(places(cluster({ nodes: two, resources, constraints }))).toEqual({ a: 'n2', b: 'n2' });
@@ -179,7 +179,7 @@ describe('clones', () => {
     expect(places(cluster({ nodes: two, resources: [clone] }))).toEqual({ 'a:0': 'n1', 'a:1': 'n2' });
   });
 
-  test('the instance with the best promotion score is promoted, none without a score', () => {
+  test('promotes the instance with the highest promotion score, and none without a score', () => {
     const meta = attributes({ promotable: 'true' });
     const clone = { kind: 'clone' as const, id: 'c', meta, params: [], child: primitive('a') };
     const scored = [
@@ -208,12 +208,12 @@ test('the explanation names the constraint that bans a node', () => {
   ]);
 });
 
-test('names of equal nodes are compared character by character', () => {
+test('breaks a tie between nodes by comparing their names lexically', () => {
   const nodes = [{ name: 'n2' }, { name: 'n10' }];
   expect(places(cluster({ nodes, resources: [primitive('a')] }))).toEqual({ a: 'n10' });
 });
 
-test('what must be with a clone of a group avoids the instance of which a member is blocked', () => {
+test('the dependent of a cloned group avoids an instance that has a blocked member', () => {
   const failed = [
     ...started('x'),
     {
@@ -256,7 +256,7 @@ test('what must be with a clone of a group avoids the instance of which a member
   expect(places(input)['d']).toBe('n2');
 });
 
-test('what a group must be with holds for the members after one that is not managed, wherever that is', () => {
+test("a group's colocation applies to the members after an unmanaged member, wherever that member runs", () => {
   const nodes = [{ name: 'n1', histories: { a: started('a') } }, { name: 'n2' }];
   const place = (meta: Record<string, string>) => {
     const members = [primitive('a', meta), primitive('b')];

@@ -4,7 +4,7 @@ import { type ComputeOptions, computeTransition } from '../src/index.ts';
 export const HOLDFAST: ComputeOptions = { pacemakerCompatible: false };
 export const PACEMAKER: ComputeOptions = { pacemakerCompatible: true };
 
-/** Parts of the next plan, as tests look at them: its decisions as `VERB SUBJECT`. */
+/** Returns the decisions of the next transition as `VERB SUBJECT`. */
 export function decided(input: ClusterInformation, options?: ComputeOptions): string[] {
   return computeTransition(input, options).decisions.map(({ verb, subject }) => `${verb} ${subject}`);
 }
@@ -13,7 +13,7 @@ export function plannedActions(input: ClusterInformation, options?: ComputeOptio
   return computeTransition(input, options).graph.synapses.map(({ action }) => action);
 }
 
-/** Keys of the actions that one waits for. */
+/** Returns the keys of the actions that the action `key` waits for. */
 export function inputsOf(input: ClusterInformation, key: string): string[] {
   const { synapses } = computeTransition(input).graph;
   const keys = new Map(synapses.map(({ action }) => [action.id, action.operationKey]));

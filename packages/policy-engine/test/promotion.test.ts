@@ -19,7 +19,7 @@ function promotionScores(input: ReturnType<typeof cluster>): string[] {
 const colocation = (more: Partial<Constraint>): Constraint =>
   ({ kind: 'colocation', id: 'x', sets: [], resource: 'c', role: 'Promoted', ...more }) as Constraint;
 
-/** Two nodes with an unpromoted instance of `s` each, and `p` on the second one. */
+/** Two nodes that each run an unpromoted instance of `s`. The second also runs `p`. */
 const nodes = [
   { name: 'n1', attributes: { 'master-s': '100' }, histories: { s: started('s') } },
   { name: 'n2', attributes: { 'master-s': '50' }, histories: { s: started('s'), p: started('p') } },
@@ -32,14 +32,14 @@ describe('promotion scores and placement', () => {
       .split('\n')
       .filter((line) => line.startsWith('pcmk__clone_assign: s:'));
 
-  test('a negative one is no reason against running there', () => {
+  test('a negative promotion score does not lower the allocation score', () => {
     const one = [{ name: 'n1', attributes: { 'master-s': '-5' }, histories: { s: started('s') } }];
     expect(placement(cluster({ nodes: one, resources: [c] }))).toEqual([
       'pcmk__clone_assign: s:0 allocation score on n1: 0',
     ]);
   });
 
-  test('one on an avoided node does not make up for that', () => {
+  test('a promotion score does not offset a negative location score', () => {
     const avoid = [
       {
         kind: 'location',
@@ -56,7 +56,7 @@ describe('promotion scores and placement', () => {
     ]);
   });
 
-  test('an instance without history reads the attribute of its own number', () => {
+  test('an instance without history reads the promotion score attribute for its own instance number', () => {
     const two = [
       { name: 'n1', histories: { s: started('s') } },
       { name: 'n2', attributes: { 'master-s:1': '9' } },
@@ -70,7 +70,7 @@ describe('promotion scores and placement', () => {
 describe('colocation of the promoted role', () => {
   const s = promotable(primitive('s'));
 
-  test('an optional one counts once, on the node of the primary', () => {
+  test('an optional colocation counts once, on the node of the primary', () => {
     const constraints = [colocation({ withResource: 'p', score: '30' })];
     const sticky = primitive('p', { 'resource-stickiness': '1' });
     expect(promotionScores(cluster({ nodes, resources: [s, sticky], constraints }))).toEqual([
@@ -79,14 +79,14 @@ describe('colocation of the promoted role', () => {
     ]);
   });
 
-  test('it does not decide where an instance runs that is not going to be promoted', () => {
+  test('does not affect the placement of an instance that will not be promoted', () => {
     const constraints = [colocation({ withResource: 'p', score: 'INFINITY' })];
     const { state } = computeTransition(cluster({ nodes, resources: [s, primitive('p')], constraints }));
     const clone = state.resources.find(({ id }) => id === 'c');
     expect(clone?.children.map(({ assignedTo }) => assignedTo?.name).sort()).toEqual(['n1', 'n2']);
   });
 
-  test('a mandatory one leaves the order of the instances to their own scores', () => {
+  test('a mandatory colocation leaves the instances sorted by their own promotion scores', () => {
     const d: Clone = { ...promotable(primitive('t')), id: 'd' };
     const both = ['n1', 'n2'].map((name, at) => ({
       name,
@@ -100,7 +100,7 @@ describe('colocation of the promoted role', () => {
     );
   });
 
-  test('with something that runs nowhere, a mandatory one forbids promotion', () => {
+  test('a mandatory colocation with a stopped resource prevents promotion', () => {
     const constraints = [colocation({ withResource: 'p', score: 'INFINITY' })];
     const resources = [s, primitive('p', { 'target-role': 'Stopped' })];
     expect(promotionScores(cluster({ nodes, resources, constraints }))).toEqual([
@@ -109,7 +109,7 @@ describe('colocation of the promoted role', () => {
     ]);
   });
 
-  test('an instance that is blocked is no partner, neither wanted nor avoided', () => {
+  test('a blocked instance does not count as a primary, for positive or negative scores', () => {
     const d: Clone = { ...promotable(primitive('t')), id: 'd' };
     const failedStop = [operation('t', 'promote', 2), operation('t', 'stop', 3, 1, 0)];
     const both = [{ ...nodes[0], name: 'n1', histories: { s: started('s'), t: failedStop } }];
@@ -124,7 +124,7 @@ describe('colocation of the promoted role', () => {
     expect(scores).toEqual([own('-INFINITY'), own('100'), own('100')]);
   });
 
-  test('what runs nowhere counts for a node without the attribute to compare, whatever its role', () => {
+  test('a stopped primary matches a node that lacks the node-attribute, whatever the role', () => {
     const stoppedOne = primitive('p', { 'target-role': 'Stopped' });
     const scores = ['Started', 'Promoted'].map((withRole) => {
       const more = { withResource: 'p', withRole, score: '30', nodeAttribute: 'site' };
@@ -146,7 +146,7 @@ describe('colocation of the promoted role', () => {
   });
 });
 
-test('a member of a promotable group that no ocf agent runs is left out, the others run', () => {
+test('omits a non-OCF member from a promotable group and runs the other members', () => {
   const lsb: Primitive = { ...primitive('t'), class: 'lsb' };
   const members = [primitive('s'), lsb];
   const decided = (child: Primitive | Group): string[] => {
@@ -169,7 +169,7 @@ describe('members of a cloned group', () => {
   const clone = promotable(group);
   const up = { s: started('s'), t: started('t') };
 
-  test('scores of members add up, except for a member that may not run there', () => {
+  test('their promotion scores add up, except for a member that is banned from the node', () => {
     const attributes = { 'master-s': '7', 'master-t': '9' };
     const one = [{ name: 'n1', attributes, histories: up }];
     expect(promotionScores(cluster({ nodes: one, resources: [clone] }))).toEqual([
@@ -187,7 +187,7 @@ describe('members of a cloned group', () => {
     ]);
   });
 
-  test('members that find no node while it is tried to keep them are stopped', () => {
+  test('are stopped if they cannot be assigned to their current node', () => {
     const avoid = {
       kind: 'location',
       id: 'l',
@@ -205,16 +205,16 @@ describe('members of a cloned group', () => {
   });
 });
 
-test('of instances that are never promoted one without a node counts first for what is placed with the clone', () => {
+test('if no instance can be promoted, an unassigned one is considered first for a dependent of the clone', () => {
   const c = promotable(primitive('s', { 'target-role': 'Unpromoted' }), { 'clone-max': '2' });
   const constraints = [colocation({ resource: 'p', role: undefined, withResource: 'c', score: '10' })];
   const input = cluster({ nodes: [{ name: 'n1' }], resources: [c, primitive('p')], constraints });
   const scores = formatScores(computeTransition(input).scores).split('\n');
-  // Alone it would leave no node: so it is passed over, and the other one adds its score.
+  // The unassigned instance alone would leave no allowed node, so it is skipped and the other adds its score.
   expect(scores).toContain('pcmk__primitive_assign: p allocation score on n1: 10');
 });
 
-test('of instances that can be promoted alike the first is where what they are placed with likes to be', () => {
+test('among equally promotable instances, sorts first the one on the node that the primary prefers', () => {
   const d: Clone = { kind: 'clone', id: 'd', meta: [], params: [], child: primitive('t') };
   const both = ['n1', 'n2'].map((name) => ({ name, histories: { s: started('s'), t: started('t') } }));
   const likes = { kind: 'location', id: 'l', resource: 'd', node: 'n2', score: '500', sets: [], rules: [] };
@@ -226,8 +226,8 @@ test('of instances that can be promoted alike the first is where what they are p
   ]);
 });
 
-describe('order of placement among instances', () => {
-  test('an instance whose node the dependent avoids is not put behind the others for it', () => {
+describe('assignment order of instances', () => {
+  test('does not sort an instance last because a dependent avoids its node', () => {
     const avoid = [
       { kind: 'location', id: 'l', resource: 'p', node: 'n1', score: '-INFINITY', sets: [], rules: [] },
       { kind: 'colocation', id: 'x', sets: [], resource: 'p', withResource: 'c', score: 'INFINITY' },
@@ -249,7 +249,7 @@ describe('order of placement among instances', () => {
 });
 
 describe('unmanaged instances', () => {
-  test('one that was started keeps its promotion score, one that a monitor found unpromoted is not considered', () => {
+  test('a started instance keeps its promotion score, but one that a monitor found unpromoted is not promotable', () => {
     const unmanaged = promotable(primitive('s'), { 'is-managed': 'false' });
     const found = { ...started('s')[0], rcCode: 0, opStatus: 4 } as ReturnType<typeof started>[number];
     const both = [
@@ -263,21 +263,21 @@ describe('unmanaged instances', () => {
   });
 });
 
-describe('priority of the actions of promotable clones', () => {
+describe('the action priority of a promotable clone', () => {
   const synapses = (input: ReturnType<typeof cluster>): string[] =>
     computeTransition(input).graph.synapses.map(
       ({ action, priority }) => `${action.operationKey} ${priority ?? 0}`,
     );
   const one = [{ name: 'n1', attributes: { 'master-s': '100' }, histories: { s: stopped('s') } }];
 
-  test('is that of the clone: the own one of an instance has become its promotion priority', () => {
+  test("comes from the clone, because an instance's own priority is replaced by its promotion priority", () => {
     const own = promotable(primitive('s', { priority: '3' }));
     expect(synapses(cluster({ nodes: one, resources: [own] }))).toContain('s_start_0 0');
     const ofClone = promotable(primitive('s'), { priority: '4' });
     expect(synapses(cluster({ nodes: one, resources: [ofClone] }))).toContain('s_start_0 4');
   });
 
-  test('of the first member of a group is raised by a colocation of the promoted role', () => {
+  test('is raised for the first member of a group by a colocation of the promoted role', () => {
     const members = [primitive('s'), primitive('t')];
     const group: Group = { kind: 'group', id: 'g', meta: [], params: [], members };
     const up = { s: started('s'), t: started('t'), p: started('p') };
@@ -301,7 +301,7 @@ describe('orderings of promotable clones', () => {
   };
   const promoted = (id: string) => [...started(id), operation(id, 'promote', 3)];
 
-  test('an instance that is demoted and promoted again is promoted after the demotion', () => {
+  test('orders the promote of a recovered instance after its demote', () => {
     const failed = { ...operation('s', 'monitor', 4, 1, 8), id: 's_monitor_10000', intervalMs: 10_000 };
     const one = [
       { name: 'n1', attributes: { 'master-s': '5' }, histories: { s: [...promoted('s'), failed] } },
@@ -311,7 +311,7 @@ describe('orderings of promotable clones', () => {
     );
   });
 
-  test('members of a group with ordered=false do not wait for each other; the clone hands the option down', () => {
+  test('members of a group do not wait for each other when it inherits ordered=false from the clone', () => {
     const members = [primitive('s'), primitive('t')];
     const group: Group = { kind: 'group', id: 'g', meta: [], params: [], members };
     const stop = promotable(group, { ordered: 'false', 'target-role': 'Stopped' });
@@ -320,7 +320,7 @@ describe('orderings of promotable clones', () => {
   });
 });
 
-test('the number that an old history gives a stopped instance is not taken over', () => {
+test('does not reuse the instance number from the old history of a stopped instance', () => {
   const old = Object.fromEntries(['s:0', 's:1'].map((id) => [id, stopped(id)]));
   const one = [{ name: 'n1', histories: old }];
   const { synapses } = computeTransition(
@@ -330,7 +330,7 @@ test('the number that an old history gives a stopped instance is not taken over'
   expect(start?.operationKey).toBe('s:0_start_0');
 });
 
-test('a member that was merely started is said to become unpromoted when it is recovered with its group', () => {
+test('reports a started member as becoming unpromoted when it is recovered with its group', () => {
   const failed = [...started('t'), { ...operation('t', 'monitor', 3, 1, 0), id: 't_last_failure_0' }];
   const histories = { s: [...started('s'), operation('s', 'promote', 3)], t: failed };
   const members = [primitive('s'), primitive('t')];

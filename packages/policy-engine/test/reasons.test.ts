@@ -12,8 +12,8 @@ function decisions(input: ReturnType<typeof cluster>): string[] {
   );
 }
 
-describe('reasons', () => {
-  test('what a change means inside a group is followed up before the next member is reached', () => {
+describe('action reasons', () => {
+  test('propagates a change inside a group before the outer ordering reaches the next member', () => {
     const up = Object.fromEntries(['g1', 'g2'].map((id) => [id, started(id)]));
     const resources = [primitive('a', { 'target-role': 'Stopped' }), group('g', 'g1', 'g2')];
     const nodes = [{ name: 'n1', histories: { ...up, a: stopped('a') } }];
@@ -23,7 +23,7 @@ describe('reasons', () => {
     ]);
   });
 
-  test('a changed definition is no reason where a start needs nothing from the cluster', () => {
+  test('omits the definition change as a reason when the start requires neither quorum nor fencing', () => {
     const start = { ...operation('a', 'start', 2), opDigest: 'of other parameters' };
     const nodes = [{ name: 'n1', histories: { a: [start] } }];
     const resources = [primitive('a')];
@@ -32,7 +32,7 @@ describe('reasons', () => {
     expect(decisions(ignoring)).toEqual(['Restart a: undefined']);
   });
 
-  test('a reaction to failure that makes no sense for an operation is not handed to the agent', () => {
+  test('does not pass the agent an on-fail value that is invalid for the operation', () => {
     const op = (name: string, onFail: string): OperationDefinition => ({
       attributes: { id: `op-${name}`, name, interval: '0', 'on-fail': onFail },
       meta: [],
@@ -49,7 +49,7 @@ describe('reasons', () => {
     expect(Object.fromEntries(onFail)).toEqual({ a_stop_0: undefined, b_start_0: 'standby' });
   });
 
-  test('an operation recorded without digest counts as run with other parameters, except in standby', () => {
+  test('treats an operation recorded without a digest as a definition change, except in standby', () => {
     const { opDigest: _left, ...start } = operation('a', 'start', 2);
     const history = { a: [start] };
     const resources = [primitive('a')];
@@ -60,7 +60,7 @@ describe('reasons', () => {
   });
 });
 
-describe('what must be with something that cannot start', () => {
+describe('a resource colocated with a clone that cannot start', () => {
   const clone = (id: string, child: string, meta: Record<string, string> = {}): Resource =>
     ({ kind: 'clone', id, meta: attributes(meta), params: [], child: primitive(child) }) as Resource;
   const together = (resource: string, withResource: string): Constraint =>
@@ -74,7 +74,7 @@ describe('what must be with something that cannot start', () => {
     }) as Constraint;
   const nodes = [{ name: 'n1', histories: { vm: started('vm'), fs: stopped('fs') } }];
 
-  test('is stopped if no instance of a clone can start, and kept if one can', () => {
+  test('is stopped if no instance can start, and keeps running if one can', () => {
     const resources = [primitive('vm'), clone('fs-clone', 'fs')];
     const constraints = [together('vm', 'fs-clone')];
     const possible = cluster({ nodes, resources, constraints });
@@ -90,7 +90,7 @@ describe('what must be with something that cannot start', () => {
   });
 });
 
-test('without quorum under no-quorum-policy=freeze an active resource keeps running, but a restart only stops it', () => {
+test('no-quorum-policy=freeze keeps active resources running, but turns a restart into a stop', () => {
   const { opDigest: _left, ...start } = operation('a', 'start', 2);
   const nodes = [{ name: 'n1', histories: { a: [start], b: started('b') } }];
   const resources = [primitive('a'), primitive('b')];
@@ -98,7 +98,7 @@ test('without quorum under no-quorum-policy=freeze an active resource keeps runn
   expect(decisions(frozen)).toEqual(['Stop a: resource definition change']);
 });
 
-test('what must be with a clone of which no instance can start is held back by that', () => {
+test('reports the colocation as the reason when no instance of the primary clone can start', () => {
   const clone: Resource = { kind: 'clone', id: 'c', meta: [], params: [], child: primitive('a') };
   const together: Constraint = {
     kind: 'colocation',
@@ -117,7 +117,7 @@ test('what must be with a clone of which no instance can start is held back by t
   ]);
 });
 
-test('of something active in two places the stop is said to be blocked if the other one is, except in a running cluster', () => {
+test('reports a stop as blocked if the stop on another node is, except with RUNNING_CLUSTER', () => {
   const unclear = { ...operation('a', 'monitor', 1, 4, 7), opStatus: 0 };
   const nodes = [
     { name: 'n1', histories: { a: started('a') } },

@@ -20,7 +20,7 @@ function keys(input: ReturnType<typeof cluster>): string[] {
 const nodes = [{ name: 'n1', histories: { a: stopped('a') } }];
 
 describe('recurring operations', () => {
-  test('operations of one name and interval cannot be told apart and none is scheduled, whatever the roles', () => {
+  test('schedules neither of two operations with the same name and interval, whatever their roles', () => {
     const operations = [
       monitor('one', '5', { role: 'Promoted' }),
       monitor('two', '5'),
@@ -31,7 +31,7 @@ describe('recurring operations', () => {
     ]);
   });
 
-  test('nothing unmanaged is monitored as stopped where it runs', () => {
+  test('schedules no Stopped-role monitor on a node where an unmanaged resource is active', () => {
     const operations = [monitor('one', '5', { role: 'Stopped' })];
     const on = (...names: string[]) => names.map((name) => ({ name, histories: { a: started('a') } }));
     const planned = (meta: Record<string, string>) =>
@@ -40,7 +40,7 @@ describe('recurring operations', () => {
     expect(planned({})).toEqual(['a_monitor_5000']);
   });
 
-  test("a resource's own operation replaces the template's of its name and role, whatever the interval", () => {
+  test("a resource's operation overrides a template operation of the same name and role, whatever the interval", () => {
     const { kind: _, ...base } = primitive('t', {}, { operations: [monitor('t-monitor', '10')] });
     const own = primitive('a', {}, { template: 't', operations: [monitor('a-monitor', '20')] });
     const input = cluster({ nodes, resources: [own] });
@@ -48,9 +48,9 @@ describe('recurring operations', () => {
     expect(keys({ ...input, configuration })).toEqual(['a_monitor_20000']);
   });
 
-  test('that go on have rules among the defaults looked at again in time, whatever they say themselves', () => {
+  test('an active monitor sets recheck-by from rules in the operation defaults, even if it overrides them', () => {
     const operations = [monitor('one', '10', { timeout: '20' })];
-    // Digest of no parameters but a timeout of 20 s: nothing has changed, so nothing is to be done.
+    // This is the digest of no parameters and a timeout of 20 s, so the definition counts as unchanged.
     const opDigest = '4811cef7f7f94e3a35a70be7916cb2fd';
     const running = [...started('a'), { ...operation('a', 'monitor', 9), intervalMs: 10_000, opDigest }];
     const input = cluster({

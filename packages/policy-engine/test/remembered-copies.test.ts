@@ -18,7 +18,7 @@ function actions(input: ClusterInformation, options = HOLDFAST): GraphAction[] {
   return plannedActions(input, options);
 }
 
-/** The history of a resource on n1 with what its member says beside the records. */
+/** Returns the input with extra node-reported fields added to every resource history. */
 function saying(input: ClusterInformation, more: Partial<ResourceHistory>): ClusterInformation {
   const nodes = input.status.nodes.map((node) => ({
     ...node,
@@ -27,7 +27,7 @@ function saying(input: ClusterInformation, more: Partial<ResourceHistory>): Clus
   return { ...input, status: { ...input.status, nodes } };
 }
 
-describe('what members are to remember of a copy', () => {
+describe('the options that a node stores for an instance', () => {
   const web = primitive(
     'web',
     {},
@@ -38,21 +38,21 @@ describe('what members are to remember of a copy', () => {
   );
   const input = cluster({ nodes: [{ name: 'n1', histories: { web: stopped('web') } }], resources: [web] });
 
-  test('goes along with its start: options for its end, and which parameters are of the start alone', () => {
+  test('are attached to the start: the stop options and the names of start-only parameters', () => {
     const start = actions(input).find((each) => each.operation === 'start');
     expect(start?.copyOptions).toEqual({ stop: { timeout: '90000', 'on-fail': 'block' } });
     expect(start?.ownParameters).toEqual(['OCF_CHECK_LEVEL']);
     expect(start?.attributes).toMatchObject({ port: '80', OCF_CHECK_LEVEL: '1' });
   });
 
-  test('is no part of the plan of the reference', () => {
+  test('are omitted in Pacemaker mode', () => {
     for (const action of actions(input, PACEMAKER)) {
       expect(action.copyOptions).toBeUndefined();
       expect(action.ownParameters).toBeUndefined();
     }
   });
 
-  test('holds for the stop of what is not configured any more', () => {
+  test('apply to the stop of an orphaned resource', () => {
     const removed = cluster({ nodes: [{ name: 'n1', histories: { web: started('web') } }], resources: [] });
     const copy = { options: { stop: { timeout: '90000', 'on-fail': 'block' } } };
     const stop = actions(saying(removed, { copy })).find((each) => each.operation === 'stop');
@@ -60,7 +60,7 @@ describe('what members are to remember of a copy', () => {
   });
 });
 
-describe('what never ran and failed', () => {
+describe('a resource that failed without ever running', () => {
   const failed = [operation('web', 'monitor', 1, 5, 7)];
   const web = (port: string) => primitive('web', {}, { params: attributes({ port }) });
   const triedWith = parameterDigest(new Map([['port', '80']]));
@@ -71,12 +71,12 @@ describe('what never ran and failed', () => {
     );
   };
 
-  test('stays down until its parameters change, and is probed then', () => {
+  test('stays stopped until its parameters change, and is then probed', () => {
     expect(plan('80', true)).toEqual([]);
     expect(plan('81', true)).toContain('monitor');
   });
 
-  test('is started at once with what has been put right, however often it failed before', () => {
+  test('starts as soon as its parameters are corrected, regardless of its fail count', () => {
     const counts = { 'fail-count-web#start_0': 'INFINITY' };
     const node = { name: 'n1', histories: { web: [operation('web', 'start', 1, 5)] }, attributes: counts };
     const planned = (port: string) =>
@@ -87,7 +87,7 @@ describe('what never ran and failed', () => {
     expect(planned('81')).toEqual(expect.arrayContaining(['monitor', 'clear_failcount', 'start']));
   });
 
-  test('is not probed again where it may run', () => {
+  test('is not probed again on a node where it may be active', () => {
     expect(plan('81', false)).not.toContain('monitor');
   });
 });

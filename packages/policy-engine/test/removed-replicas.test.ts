@@ -11,7 +11,7 @@ function history(id: string, provider: string, type: string, container?: string)
 
 const APP = history('app', 'test', 'Dummy');
 
-/** State of the guest node that a replica is. */
+/** Builds the node state of a replica's bundle node. */
 const replica = (name: string): NodeState => ({
   id: name,
   name,
@@ -21,7 +21,7 @@ const replica = (name: string): NodeState => ({
   resources: [APP],
 });
 
-/** Where what is left of the resource inside stops, for each part that is left, if one replica of three is wanted. */
+/** Returns the active nodes of each orphan of the bundled resource after scaling from three replicas to one. */
 function leftOvers(guests: readonly string[], onMember: readonly ResourceHistory[] = []): string[][] {
   const web = bundle('web', primitive('app'), { replicas: '1' });
   const { status, ...rest } = cluster({ nodes: [{ name: 'n1' }], resources: [web] });
@@ -38,13 +38,13 @@ function leftOvers(guests: readonly string[], onMember: readonly ResourceHistory
   return left.map(({ runningOn }) => runningOn.map(({ name }) => name));
 }
 
-test('each replica too many leaves a resource of its own, once one that stays is known', () => {
+test('creates a separate orphan for each removed replica once a remaining replica has been unpacked', () => {
   expect(leftOvers(['web-0', 'web-1', 'web-2'])).toEqual([['web-1'], ['web-2']]);
   expect(leftOvers(['web-1', 'web-0', 'web-2'])).toEqual([['web-1', 'web-0', 'web-2']]);
   expect(leftOvers(['web-0', 'web-1'], [APP])).toEqual([['n1', 'web-0', 'web-1']]);
 });
 
-test('nothing is looked for inside a container too many, on whichever member its connection was seen first', () => {
+test('does not probe inside an orphaned container, whichever node lists its connection first', () => {
   const connection = history('web-0', 'pacemaker', 'remote', 'web-podman-0');
   const running = [history('web-podman-0', 'heartbeat', 'podman'), connection];
   const { status, ...rest } = cluster({

@@ -19,7 +19,7 @@ test.each([
   [[null, null, 'start'], 'Started'],
   [['stop', null], 'Started'],
   [['start', 'start'], 'Starting'],
-])('copies with the operations %j under way are together %s', (operations, role) => {
+])('summarizes instances with pending operations %j as %s', (operations, role) => {
   const copies = operations.map((operation, at) => copy(`n${at + 1}`, operation));
   expect(summarizeResource('web', ['webs'], copies).role).toBe(role);
 });

@@ -4,7 +4,9 @@ import { computeTransition } from '../src/index.ts';
 import { Role } from '../src/state/role.ts';
 import { attributes, cluster, primitive, started } from './small-cluster.ts';
 
-/** The nodes of `a` and `b`, where `b` prefers that of `a` and is colocated with it in a role. */
+/**
+ * Returns the nodes of `a` and `b` when `b` is colocated with `a` in `role` and has the opposite location preference.
+ */
 function placed(score: string, role: string): (string | undefined)[] {
   const location = { kind: 'location' as const, node: 'n2', sets: [], rules: [] };
   const { state } = computeTransition(
@@ -22,18 +24,18 @@ function placed(score: string, role: string): (string | undefined)[] {
 }
 
 test.each(['Unpromoted', 'Promoted', 'Stopped'])(
-  'a colocation of what is not promotable in the role %s places nothing',
+  'ignores a colocation of a non-promotable resource in role %s',
   (role) => {
     expect(placed('-INFINITY', role)).toEqual(['n2', 'n2']);
     expect(placed('INFINITY', role)).toEqual(['n2', 'n1']);
   },
 );
 
-test('one in the role Started keeps it away', () => {
+test('applies an anti-colocation in role Started', () => {
   expect(placed('-INFINITY', 'Started')).toEqual(['n2', 'n1']);
 });
 
-test('a role that a resource cannot have keeps nobody else from being promoted elsewhere', () => {
+test('a colocation with a role that the primary cannot have does not prevent promotion elsewhere', () => {
   const clone: Clone = {
     kind: 'clone',
     id: 'c',

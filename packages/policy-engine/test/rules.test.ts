@@ -26,15 +26,15 @@ const withA = (a?: string, more: Partial<RuleContext> = {}): RuleContext => ({
   ...more,
 });
 
-it('no attribute is set where no node is looked at', () => {
+it('treats every node attribute as undefined when a rule is evaluated without a node', () => {
   const holds = (operation: string, value?: string): boolean =>
     evaluateRule(attribute(operation, value), { nowSeconds: NOW });
   expect([holds('not_defined'), holds('ne', 'x')]).toEqual([true, true]);
   expect([holds('defined'), holds('eq', 'x'), holds('lt', '1')]).toEqual([false, false, false]);
 });
 
-describe('times', () => {
-  it('reads calendar, ordinal and week dates with offsets', () => {
+describe('time parsing', () => {
+  it('parses calendar, ordinal and week dates with offsets', () => {
     for (const text of [
       '2005-01-20 10:30:00 +02:00',
       '2005-020T08:30',
@@ -49,7 +49,7 @@ describe('times', () => {
     expect(formatUtc(4_102_444_800)).toBe('2100-01-01 00:00:00Z');
   });
 
-  it('reads intervals', () => {
+  it('parses intervals', () => {
     expect(['10', '10s', '500ms', '2min', '1h', 'PT1M30S', 'P1D', 'x'].map(parseDurationMs)).toEqual([
       10_000,
       10_000,
@@ -73,7 +73,7 @@ describe('date expressions', () => {
     return [result, times];
   };
 
-  it('include both ends of a range and exclude the time of gt and lt', () => {
+  it('include both ends for in_range and exclude the boundary for gt and lt', () => {
     expect(changes({ start: '2024-02-29 12:30:00Z' })).toEqual([true, []]);
     expect(changes({ operation: 'in_range', end: '2024-02-29 12:30:00Z' })).toEqual([
       true,
@@ -87,15 +87,15 @@ describe('date expressions', () => {
     expect(changes({ operation: 'lt', end: '2024-03-01' })).toEqual([true, ['2024-03-01 00:00:00Z']]);
   });
 
-  it('add durations by the calendar', () => {
+  it('add durations using calendar arithmetic', () => {
     expect(changes({ start: '2024-01-31', duration: { id: 'd', months: '1', hours: '13' } })[1]).toEqual([
       '2024-02-29 13:00:01Z',
     ]);
     expect(changes({ start: '2024-01-31', duration: { days: '1' } })).toEqual([false, []]);
   });
 
-  it('are in local time where they name no zone', () => {
-    // 23:30 UTC on the last of the year is 18:30 in New York and half past midnight in Paris.
+  it('use local time unless they specify a time zone', () => {
+    // 23:30 UTC on December 31 is 18:30 in New York and 00:30 in Paris.
     const nowSeconds = Date.UTC(2030, 11, 31, 23, 30) / 1000;
     const holds = (hours: number, expression: Omit<DateExpression, 'kind'>): boolean =>
       evaluateRule(date(expression), { nowSeconds, utcOffsetSeconds: hours * 3600 });
@@ -103,14 +103,14 @@ describe('date expressions', () => {
     expect([holds(0, evening), holds(-5, evening)]).toEqual([false, true]);
     const atMidnight = { operation: 'gt', start: '2031-01-01 00:00' } as const;
     expect([holds(0, atMidnight), holds(1, atMidnight)]).toEqual([false, true]);
-    // A date alone begins in UTC everywhere.
+    // A date without a time means midnight UTC in every time zone.
     expect(holds(1, { operation: 'gt', start: '2031-01-01' })).toBe(false);
     const before = { operation: 'lt', end: '2030-12-31 19:00' };
     expect([holds(0, before), holds(-5, before)]).toEqual([false, true]);
     expect(holds(-5, { operation: 'lt', end: '2030-12-31 19:00Z' })).toBe(false);
   });
 
-  it('add months by the calendar of the zone in which the start is written', () => {
+  it('add months in the time zone of the start date', () => {
     const end = (start: string, now: string, hours: number): string => {
       let next = 0;
       evaluateRule(date({ start, duration: { months: '1' } }), {
@@ -144,7 +144,7 @@ describe('date expressions', () => {
 });
 
 describe('attribute expressions', () => {
-  it('treat an attribute that is not set as unequal to everything', () => {
+  it('treat an undefined attribute as unequal to every value', () => {
     const results = ['defined', 'not_defined', 'eq', 'ne', 'lt', 'gte'].map((op) =>
       evaluateRule(attribute(op, '1'), withA()),
     );
@@ -159,14 +159,14 @@ describe('attribute expressions', () => {
     expect(evaluateRule(attribute('eq', 'ABC'), withA('abc'))).toBe(true);
   });
 
-  it('compare unusual numbers as the reference does', () => {
+  it('compare unusual numbers as Pacemaker does', () => {
     const order = (type: ValueType, ...pair: [string, string]): number => compareValues(...pair, type);
-    // Each part of a version has 32 bits, which the id of a node may exceed, and a sign begins one.
+    // Each version component has 32 bits, which a node ID can overflow. A sign starts a new component.
     expect(order('version', '3232235521', '10.1')).toBe(-1);
     expect([order('version', '1.2-4', '1.2-3'), order('version', '1.2-3', '1.2')]).toEqual([-1, -1]);
     expect([order('version', '', '0'), order('version', '.1', '0.1')]).toEqual([-1, 0]);
     expect(order('integer', '9007199254740993', '9007199254740992')).toBe(1);
-    // Too large for a number, so texts.
+    // These values overflow a 64-bit integer, so they are compared as strings.
     expect(order('integer', '99999999999999999999', '9223372036854775808')).toBe(1);
     expect(order('integer', '99999999999999999999', '100000000000000000000')).toBe(1);
     expect([order('number', '0x10', '16'), order('number', '-inf', '-9e99')]).toEqual([0, -1]);
@@ -184,7 +184,7 @@ describe('attribute expressions', () => {
 });
 
 describe('rules', () => {
-  it('nest, refer to each other, and end in loops', () => {
+  it('support nesting and references, and terminate on a reference cycle', () => {
     const loop: Rule = {
       kind: 'rule',
       id: 'loop',
@@ -199,7 +199,7 @@ describe('rules', () => {
     expect([evaluateRule(rule([]), context), evaluateRule(rule([], 'or'), context)]).toEqual([true, false]);
   });
 
-  it('test the agent and the operation', () => {
+  it('match the resource agent and the operation', () => {
     const context: RuleContext = {
       nowSeconds: NOW,
       resource: { standard: 'ocf', provider: 'heartbeat', agent: 'IPaddr2' },
@@ -215,8 +215,8 @@ describe('rules', () => {
   });
 });
 
-describe('attribute blocks', () => {
-  it('are taken by score, the named block first, the first value winning', () => {
+describe('attribute sets', () => {
+  it('are evaluated with the named set first and then by score, and the first value wins', () => {
     const block = (id: string, score: string, rules: Rule[], ...names: string[]) => ({
       id,
       score,
@@ -238,14 +238,14 @@ describe('attribute blocks', () => {
   });
 });
 
-describe('values that come from a resource', () => {
+describe('value-source', () => {
   const compared = (valueSource: string, more: Partial<RuleContext> = {}): boolean =>
     evaluateRule(
       rule([{ kind: 'attribute', attribute: 'a', operation: 'eq', value: 'disk', valueSource }]),
       withA('disk', more),
     );
 
-  it('are its parameters or meta attributes, and none where it is not known', () => {
+  it("reads the resource's parameters or meta-attributes, and matches nothing without a resource", () => {
     expect(compared('param', { params: new Map([['disk', 'sda']]) })).toBe(false);
     expect(compared('param', { params: new Map([['disk', 'disk']]) })).toBe(true);
     expect([compared('param'), compared('meta')]).toEqual([false, false]);

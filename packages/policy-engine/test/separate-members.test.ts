@@ -24,8 +24,8 @@ function compute(constraints: readonly Constraint[]) {
   return { at, scores, warnings };
 }
 
-describe('a group that is not collocated', () => {
-  test('has its locations for every member', () => {
+describe('a group with collocated=false', () => {
+  test('applies its location constraints to every member', () => {
     expect(compute([location('row', 'birch', '-INFINITY')]).at('m1', 'm2', 'm3')).toEqual([
       'ash',
       'cedar',
@@ -38,7 +38,7 @@ describe('a group that is not collocated', () => {
     ]);
   });
 
-  test('attracts by each of its members, and binds nothing to one of them', () => {
+  test('attracts an optional dependent to each member, and ignores a mandatory colocation', () => {
     const apart = [location('m2', 'birch', '100'), location('m3', 'birch', '100')];
     expect(compute([...apart, colocation('x', 'row', '50')]).scores('x')).toEqual([50, 100, 0]);
     const { scores, warnings } = compute([...apart, colocation('x', 'row', 'INFINITY', { id: 'c' })]);
@@ -46,7 +46,7 @@ describe('a group that is not collocated', () => {
     expect(warnings).toEqual([expect.stringMatching(/'c' because the members of 'row'/)]);
   });
 
-  test('has no member that goes where another one belongs', () => {
+  test('does not apply the colocation of one member to the others', () => {
     const there = location('x', 'birch', '100');
     expect(compute([there, colocation('m2', 'x', 'INFINITY')]).at('m1', 'm2', 'm3')).toEqual([
       'ash',
@@ -60,13 +60,13 @@ describe('a group that is not collocated', () => {
     ]);
   });
 
-  test('is not counted by a clone: an instance too many of what is left as it is stays', () => {
+  test('does not count towards clone-max, so a surplus unmanaged instance keeps running', () => {
     const nodes = ['ash', 'birch'].map((name) => ({ name, histories: { m1: started('m1') } }));
     const instances = (collocated: string): Clone => {
       const child: Group = { ...row, members: [primitive('m1')], meta: attributes({ collocated }) };
       return { kind: 'clone', id: 'c', meta: attributes({ 'clone-max': '1' }), params: [], child };
     };
-    // Fencing without a device: nothing is managed.
+    // With fencing enabled and no fence device, all resources are unmanaged.
     const options = { 'fencing-enabled': 'true' };
     const decide = (collocated: string) =>
       computeTransition(cluster({ nodes, resources: [instances(collocated)], options }), PACEMAKER).decisions;
@@ -74,7 +74,7 @@ describe('a group that is not collocated', () => {
     expect(decide('true')).toEqual([expect.objectContaining({ verb: 'Stop', subject: 'm1:1' })]);
   });
 
-  test('has the copies of a node that is left started beside others only by the reference', () => {
+  test('starts a second instance on the remaining node only in Pacemaker mode', () => {
     const clone: Clone = {
       kind: 'clone',
       id: 'c',
@@ -95,7 +95,7 @@ describe('a group that is not collocated', () => {
     expect(decided(HOLDFAST)).toEqual([]);
   });
 
-  test('is on no node, as an instance of a clone, for what must be with it', () => {
+  test('has no node as a clone instance, as seen by a colocated resource', () => {
     const clone: Clone = {
       kind: 'clone',
       id: 'c',

@@ -7,7 +7,7 @@ import { cluster, idle, operation, primitive, started, stopped, up } from './sma
 const placed = (input: ClusterInformation): string | undefined =>
   computeTransition(input).state.allResources.find(({ id }) => id === 'a')?.assignedTo?.name;
 
-/** n1 was shut down cleanly; a ran there and stopped with it. Now it is 2000. */
+/** Builds a cluster in which `a` stopped on n1 during a clean shutdown. The current time is 2000. */
 function afterShutdown(options: Record<string, string>, lockedSince?: string): ClusterInformation {
   const gone = [...started('a'), operation('a', 'stop', 3)];
   const input = cluster({
@@ -33,16 +33,16 @@ function afterShutdown(options: Record<string, string>, lockedSince?: string): C
 describe('a shutdown lock', () => {
   const locks = { 'shutdown-lock': 'true' };
 
-  test('keeps a resource for the node that was shut down', () => {
+  test('keeps a resource locked to the node that was shut down', () => {
     expect(placed(afterShutdown(locks, '1900'))).toBeUndefined();
   });
 
-  test('holds only with the option, and only for what has one', () => {
+  test('applies only with shutdown-lock=true, and only to a resource with a recorded lock', () => {
     expect(placed(afterShutdown({}, '1900'))).toBe('n2');
     expect(placed(afterShutdown(locks))).toBe('n2');
   });
 
-  test('ends after its limit, not at it; the history that tells of it is then deleted', () => {
+  test('expires after shutdown-lock-limit, not exactly at it, and its history is then deleted', () => {
     const limited = { ...locks, 'shutdown-lock-limit': '100' };
     expect(placed(afterShutdown(limited, '1900'))).toBeUndefined();
     expect(placed(afterShutdown(limited, '1899'))).toBe('n2');
@@ -52,7 +52,7 @@ describe('a shutdown lock', () => {
     expect(keys).toContain('a_lrm_delete_0 n1');
   });
 
-  test('is looked at again when its limit is reached', () => {
+  test('sets recheck-by to its expiry time', () => {
     const { header } = computeTransition(
       afterShutdown({ ...locks, 'shutdown-lock-limit': '1000' }, '1900'),
     ).graph;
@@ -60,7 +60,7 @@ describe('a shutdown lock', () => {
   });
 });
 
-test('a stop on a node that shuts down carries the time at which that began', () => {
+test('a stop on a node that is shutting down carries the time of the shutdown request', () => {
   const nodes = [
     { name: 'n1', attributes: { shutdown: '1990' }, histories: { a: started('a') } },
     { name: 'n2', histories: { a: stopped('a') } },
@@ -73,7 +73,7 @@ test('a stop on a node that shuts down carries the time at which that began', ()
   expect(stop({})?.shutdownLock).toBeUndefined();
 });
 
-test('a lost copy stops no other one where fencing is off, also if it is required', () => {
+test('with RUNNING_CLUSTER and no fencing, requires=fencing on a lost node does not stop the healthy instance', () => {
   const nodes = [
     { name: 'n1', online: false, histories: { a: started('a') } },
     { name: 'n2', histories: { a: started('a') } },
@@ -86,7 +86,7 @@ test('a lost copy stops no other one where fencing is off, also if it is require
   expect(keys(PACEMAKER)).toContain('a_stop_0');
 });
 
-test('an instance on a lost node is one for each node, also if an unknown remote node is found later', () => {
+test('clone-max still equals the node count for a lost instance when an unknown remote node is found later', () => {
   const clone: Clone = { kind: 'clone', id: 'c', meta: [], params: [], child: primitive('a') };
   const input = cluster({
     nodes: [
@@ -109,7 +109,7 @@ test('an instance on a lost node is one for each node, also if an unknown remote
   expect(active.map(({ id }) => id)).toEqual(['a:0']);
 });
 
-test('a shutdown lock is not that of a guest whose machine has failed and is removed', () => {
+test('does not lock a resource to an orphaned guest node whose VM has failed', () => {
   const ofRemoved = (id: string, container?: string) => ({
     id,
     class: 'ocf',

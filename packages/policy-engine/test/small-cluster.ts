@@ -9,7 +9,7 @@ import type {
 } from '@holdfast/model';
 import { EMPTY_CONFIGURATION } from '@holdfast/model';
 
-/** A block of attributes without rule. */
+/** Builds an attribute set without a rule. */
 export function attributes(values: Record<string, string>): AttributeBlock[] {
   return [{ rules: [], pairs: Object.entries(values).map(([name, value]) => ({ name, value })) }];
 }
@@ -36,7 +36,7 @@ export function primitive(
 /** Digest of an empty parameter set. */
 const NO_PARAMETERS = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
 
-/** One executed operation; later ones need higher call ids. */
+/** Builds the record of a completed operation. Later operations need higher call IDs. */
 export function operation(id: string, name: string, callId: number, rc = 0, expected = rc): OperationRecord {
   return {
     id: `${id}_${name}_0`,
@@ -52,7 +52,7 @@ export function operation(id: string, name: string, callId: number, rc = 0, expe
   };
 }
 
-/** A history that says the resource was probed and found stopped. */
+/** Returns the history of a resource that was probed and found stopped. */
 export function stopped(id: string): OperationRecord[] {
   return [operation(id, 'monitor', 1, 7, 7)];
 }
@@ -61,12 +61,12 @@ export function started(id: string): OperationRecord[] {
   return [...stopped(id), operation(id, 'start', 2)];
 }
 
-/** Histories of resources that were probed and found stopped. */
+/** Returns the histories of resources that were probed and found stopped. */
 export function idle(...ids: readonly string[]): Record<string, OperationRecord[]> {
   return Object.fromEntries(ids.map((id) => [id, stopped(id)]));
 }
 
-/** Histories of resources that run. */
+/** Returns the histories of running resources. */
 export function up(...ids: readonly string[]): Record<string, OperationRecord[]> {
   return Object.fromEntries(ids.map((id) => [id, started(id)]));
 }
@@ -79,7 +79,7 @@ export interface SmallNode {
   readonly histories?: Record<string, readonly OperationRecord[]>;
 }
 
-/** A cluster with fencing off unless asked for. */
+/** Builds a cluster. Fencing is disabled unless `options` enables it. */
 export function cluster(init: {
   nodes: readonly SmallNode[];
   resources: readonly Resource[];

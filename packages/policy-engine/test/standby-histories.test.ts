@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
 
-/** Rules that comparing generated clusters with the reference brought to light. */
+/** These tests cover behavior that was found by comparing generated clusters with Pacemaker. */
 
 function keys(input: ClusterInformation): string[] {
   const { synapses } = computeTransition(input).graph;
@@ -11,7 +11,7 @@ function keys(input: ClusterInformation): string[] {
 }
 
 describe('a node in standby', () => {
-  test('keeps the histories of removed resources', () => {
+  test('keeps the histories of orphaned resources', () => {
     const histories = { gone: stopped('gone') };
     const nodes = [
       { name: 'n1', attributes: { standby: 'on' }, histories },
@@ -20,7 +20,7 @@ describe('a node in standby', () => {
     expect(keys(cluster({ nodes, resources: [] }))).toEqual(['gone_delete_0 n2']);
   });
 
-  test('keeps recurring operations that are not configured any more', () => {
+  test('does not cancel recurring operations that are no longer configured', () => {
     const monitor = {
       ...started('a')[1],
       id: 'a_monitor_10000',
@@ -37,7 +37,7 @@ describe('a node in standby', () => {
   });
 });
 
-test('a remote node whose maintenance is not what is recorded of it is updated', () => {
+test('updates the recorded maintenance state of a remote node when it differs from the attribute', () => {
   const remote = primitive('far', {}, { class: 'ocf', provider: 'pacemaker', type: 'remote' });
   const base = cluster({ nodes: [{ name: 'n1', histories: { far: started('far') } }], resources: [remote] });
   const state = (recorded: string, maintenance: string): ClusterInformation => ({

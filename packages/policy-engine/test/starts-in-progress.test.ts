@@ -13,7 +13,7 @@ const SITE: Resource = {
 };
 const AFTER_SITE: Constraint = { kind: 'order', id: 'after-site', first: 'site', then: 'web', sets: [] };
 
-/** Inputs of `web` while the start of `address`, the last of a group before it, is in progress. */
+/** Returns the inputs of the start of `web` while the last member of the preceding group is starting. */
 function inputsOfWeb(options: ComputeOptions): string[] {
   const starting = { ...operation('address', 'start', 2), opStatus: -1, rcCode: 193, callId: -1 };
   const input = cluster({
@@ -37,10 +37,10 @@ function inputsOfWeb(options: ComputeOptions): string[] {
   return web.inputs.map((id) => keys.get(id) ?? String(id));
 }
 
-test('what depends on a start that is in progress waits for its end, where that is asked for', () => {
+test('with awaitStarts, a dependent waits for a pending start to finish', () => {
   expect(inputsOfWeb(HOLDFAST)).toEqual(['address_start_0']);
 });
 
-test('the graph of the reference has no such input', () => {
+test('in Pacemaker mode, a dependent does not wait for a pending start', () => {
   expect(inputsOfWeb(PACEMAKER)).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { location } from './constraints.ts';
 import { bundle, clone, group } from './containers.ts';
 import { attributes, cluster, operation, primitive, type SmallNode, started } from './small-cluster.ts';
 
-/** Keys of what an action waits for. */
+/** Returns the keys of the actions that the action `key` on `node` waits for. */
 function inputsOf(key: string, input: ReturnType<typeof cluster>, node?: string): (string | undefined)[] {
   const { synapses } = computeTransition(input).graph;
   const found = synapses.find(({ action }) => action.operationKey === key && action.onNode === node);
@@ -25,7 +25,7 @@ const banned = (resource: Resource, nodes: readonly SmallNode[]) =>
   cluster({ nodes, resources: [resource], constraints: [location(resource.id, 'n1', '-100')] });
 const unordered: Group = { ...sticky, meta: attributes({ ordered: 'false' }) };
 
-test('a member of a group that stays down waits for the probes of others; of a cloned one only if it is unordered', () => {
+test('the stop of a group member waits for the probes of other members; in a clone, only if ordered=false', () => {
   const active = [{ name: 'n1', histories: { 'm2:1': started('m2:1') } }];
   const plain = [{ name: 'n1', histories: { m2: started('m2') } }];
   expect(inputsOf('m2_stop_0', banned(sticky, plain), 'n1')).toContain('m1_monitor_0');
@@ -34,7 +34,7 @@ test('a member of a group that stays down waits for the probes of others; of a c
   expect(ofClone(unordered)).toContain('m1:0_monitor_0');
 });
 
-test('of a container that is active twice one stop waits for the fencing of the lost member, and the start does', () => {
+test('for a multiply active container, one stop and the start wait for the fencing of the lost node', () => {
   const up = { 'web-podman-0': [operation('web-podman-0', 'start', 1)] };
   const { status, ...rest } = cluster({
     nodes: [

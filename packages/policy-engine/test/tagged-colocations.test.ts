@@ -4,7 +4,7 @@ import { computeTransition } from '../src/index.ts';
 import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive } from './small-cluster.ts';
 
-test('a colocation by a node attribute is one of a tag, too, in a running cluster', () => {
+test('honors node-attribute in a colocation with a tag only with RUNNING_CLUSTER', () => {
   const prefers = (resource: string, node: string): Constraint => ({
     kind: 'location',
     id: `${resource}-${node}`,
@@ -43,6 +43,6 @@ test('a colocation by a node attribute is one of a tag, too, in a running cluste
   };
   expect(place('disk')).toBe('n2');
   expect(place('storage', HOLDFAST)).toBe('n2');
-  // The reference forgets the attribute.
+  // Pacemaker drops `node-attribute` when it expands the tag.
   expect(place('storage')).toBe('n1');
 });

@@ -14,7 +14,7 @@ const ticket = (more: Partial<TicketConstraint>): TicketConstraint => ({
 
 const { provider: _none, ...device } = primitive('fence', {}, { class: 'stonith', type: 'fence_test' });
 
-/** Something runs on n1 and depends on a ticket in this state. */
+/** Builds a cluster in which a resource runs on n1 and depends on a ticket in the given state. */
 function input(
   constraint: TicketConstraint,
   state: { granted: string; standby?: string },
@@ -41,14 +41,14 @@ const decisions = (...given: Parameters<typeof input>): string[] =>
     .decisions.map(({ verb, subject }) => `${verb} ${subject}`)
     .filter((each) => !each.endsWith(' fence'));
 
-describe('a ticket that is lost', () => {
-  test('stops by default, and with loss-policy=stop', () => {
+describe('a revoked ticket', () => {
+  test('stops the resource by default and with loss-policy=stop', () => {
     expect(decisions(ticket({}), LOST)).toEqual(['Stop a']);
     expect(decisions(ticket({ lossPolicy: 'stop' }), LOST)).toEqual(['Stop a']);
     expect(decisions(ticket({}), { granted: 'true' })).toEqual([]);
   });
 
-  test('is named as the reason', () => {
+  test('is reported as the reason', () => {
     const why = (state: { granted: string; standby?: string }) =>
       computeTransition(input(ticket({}), state))
         .explanation.find(({ resource }) => resource === 'a')
@@ -57,7 +57,7 @@ describe('a ticket that is lost', () => {
     expect(why({ granted: 'true', standby: 'true' })).toEqual(['the ticket T is in standby']);
   });
 
-  test('leaves what runs alone with loss-policy=freeze', () => {
+  test('leaves the resource running with loss-policy=freeze', () => {
     expect(decisions(ticket({ lossPolicy: 'freeze' }), LOST)).toEqual([]);
   });
 
@@ -65,7 +65,7 @@ describe('a ticket that is lost', () => {
     expect(decisions(ticket({ lossPolicy: 'fence' }), LOST)).toEqual(['Fence (reboot) n1', 'Stop a']);
   });
 
-  test('demotes by default if it is for the promoted role, or with loss-policy=demote', () => {
+  test('demotes the resource by default if rsc-role=Promoted, and with loss-policy=demote', () => {
     const clone: Clone = {
       kind: 'clone',
       id: 'c',
@@ -81,12 +81,12 @@ describe('a ticket that is lost', () => {
   });
 });
 
-test('a ticket in standby takes down what depends on it', () => {
+test('a ticket in standby stops the resources that depend on it', () => {
   expect(decisions(ticket({}), { granted: 'true', standby: 'true' })).toEqual(['Stop a']);
 });
 
 test.each(['freeze', 'fence'])(
-  'without a ticket for the unpromoted role nothing starts with loss-policy=%s',
+  'a revoked ticket for the unpromoted role prevents the start with loss-policy=%s',
   (lossPolicy) => {
     const clone: Clone = {
       kind: 'clone',

@@ -11,14 +11,14 @@ import {
   stopped,
 } from './small-cluster.ts';
 
-test.each(['never', '', '2', 'Started'])('a resource that is managed "%s" is left alone', (isManaged) => {
+test.each(['never', '', '2', 'Started'])('treats is-managed="%s" as false', (isManaged) => {
   const resources = [primitive('a', { 'is-managed': isManaged })];
   expect(decided(cluster({ nodes: [{ name: 'n1', histories: { a: stopped('a') } }], resources }))).toEqual(
     [],
   );
 });
 
-test('only a clear yes makes a member critical for the place of its group', () => {
+test('only a valid true value of critical lets a member influence the placement of its group', () => {
   const withCritical = (critical: string): string[] => {
     const members = [primitive('a'), primitive('b', { critical })];
     const place = { kind: 'location' as const, node: 'n1', sets: [], rules: [] };
@@ -46,17 +46,17 @@ describe('a clone', () => {
       }),
     );
 
-  test.each(['foo', '', 'INFINITY'])('of "%s" instances has none', (text) => {
+  test.each(['foo', '', 'INFINITY'])('has no instances if clone-max or clone-node-max is "%s"', (text) => {
     expect(instances({ 'clone-max': text })).toEqual([]);
     expect(instances({ 'clone-node-max': text })).toEqual([]);
   });
 
-  test('has as many instances as the number says that the text begins with', () => {
+  test('uses the leading integer of clone-max', () => {
     expect(instances({ 'clone-max': '1.9' })).toEqual(['Start a:0']);
   });
 });
 
-test('a fail count counts for a resource by its whole name, with the operation that failed', () => {
+test('a fail count attribute applies only with the exact resource name, an operation and an interval', () => {
   const after = (name: string): string[] => {
     const nodes: SmallNode[] = [
       { name: 'n1', histories: { a: started('a') }, attributes: { [name]: '1' } },
@@ -69,7 +69,7 @@ test('a fail count counts for a resource by its whole name, with the operation t
     expect(after(other), other).toEqual([]);
 });
 
-test('a score is the number that the value of an attribute begins with', () => {
+test('score-attribute uses the leading number of the attribute value', () => {
   const expression = { kind: 'attribute' as const, id: 'e', attribute: 'weight', operation: 'defined' };
   const rule = { kind: 'rule' as const, id: 'r', scoreAttribute: 'weight', expressions: [expression] };
   const input = cluster({
@@ -90,14 +90,14 @@ describe('a recurring operation', () => {
     return synapses.map(({ action }) => action.operationKey);
   };
 
-  test('may be any but those that change the state of the resource', () => {
+  test('may be any action except those that change the state of the resource', () => {
     for (const name of ['monitor', 'notify', 'reload', 'status'])
       expect(scheduled(name)).toEqual([`a_${name}_10000`]);
     for (const name of ['start', 'stop', 'promote', 'demote', 'migrate_to'])
       expect(scheduled(name)).toEqual([]);
   });
 
-  test('goes on where the resource is not managed', () => {
+  test('is also scheduled for an unmanaged resource', () => {
     const operations = [{ id: 'o', name: 'status', attributes: { interval: '10s' }, params: [], meta: [] }];
     const nodes = [{ name: 'n1', histories: { a: started('a') } }];
     const resources = [primitive('a', { 'is-managed': 'false' }, { operations })];
@@ -105,17 +105,17 @@ describe('a recurring operation', () => {
     expect(synapses.map(({ action }) => action.operationKey)).toEqual(['a_status_10000']);
   });
 
-  test('is enabled unless it says that it is not', () => {
+  test('is enabled unless enabled is a valid false value', () => {
     expect(scheduled('monitor', { enabled: 'maybe' })).toEqual(['a_monitor_10000']);
     expect(scheduled('monitor', { enabled: 'off' })).toEqual([]);
   });
 
-  test('of a role that does not exist is never due', () => {
+  test('is never scheduled for a role that the resource cannot have', () => {
     expect(scheduled('monitor', { role: 'Master' })).toEqual([]);
     expect(scheduled('monitor', { role: 'Leader' })).toEqual([]);
   });
 
-  test('of any name starts anew if the parameters have changed', () => {
+  test('is rescheduled when its parameters change, whatever its name', () => {
     const operations = [{ id: 'o', name: 'status', attributes: { interval: '10s' }, params: [], meta: [] }];
     const ran = { ...operation('a', 'status', 3), operationKey: 'a_status_10000', intervalMs: 10_000 };
     const input = cluster({
@@ -128,7 +128,7 @@ describe('a recurring operation', () => {
   });
 });
 
-describe('a member', () => {
+describe('a cluster node', () => {
   const withState = (more: object, nodeAttributes: Record<string, string> = {}): string[] => {
     const input = cluster({
       nodes: [{ name: 'n1' }, { name: 'n2', attributes: nodeAttributes }],
@@ -141,18 +141,18 @@ describe('a member', () => {
     );
   };
 
-  test('that should be there and does not say that it takes part is fenced', () => {
+  test('is fenced if it is expected to be a member but has no join state', () => {
     expect(withState({ join: undefined })).toEqual(['Fence (reboot) n2']);
     expect(withState({ join: 'down' })).toEqual([]);
   });
 
-  test('is fenced on request, which is any number above 0', () => {
+  test('is fenced if its terminate attribute is a number above 0', () => {
     expect(withState({}, { terminate: '1min' })).toEqual(['Fence (reboot) n2']);
     expect(withState({}, { terminate: '0' })).toEqual([]);
     expect(withState({}, { terminate: 'INFINITY' })).toEqual([]);
   });
 
-  test('is probed, whatever it says of earlier probes', () => {
+  test('is probed regardless of its probe_complete attribute', () => {
     const input = cluster({
       nodes: [{ name: 'n1', attributes: { probe_complete: 'false' } }],
       resources: [primitive('a')],

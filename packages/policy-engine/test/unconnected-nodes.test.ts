@@ -4,7 +4,10 @@ import { computeTransition } from '../src/index.ts';
 import { bundle, clone } from './containers.ts';
 import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
-/** A member where `z` runs, one that is down, and a remote node without connection that has these histories. */
+/**
+ * Builds a cluster with one node that runs `z`, one offline node, and a disconnected remote node that has the given
+ * histories.
+ */
 function withRemote(
   resources: readonly Resource[],
   histories: Record<string, readonly OperationRecord[]>,
@@ -38,7 +41,7 @@ function withRemote(
   return { ...rest, status: { ...status, nodes: [...status.nodes, node] } };
 }
 
-test('a bundle that nobody manages is not active where its container is out of reach: others are placed before it', () => {
+test('an unmanaged bundle on an unreachable node does not count as active, so it is assigned later', () => {
   const input = withRemote(
     [bundle('web', primitive('app'), { replicas: '1' }, { maintenance: 'true' }), primitive('z')],
     { 'web-podman-0': [operation('web-podman-0', 'monitor', 1, 0, 7)] },
@@ -48,7 +51,7 @@ test('a bundle that nobody manages is not active where its container is out of r
   expect(order.indexOf('z')).toBeLessThan(order.indexOf('web'));
 });
 
-test('what is known of an instance too many on a lost node does not save the probe of one that starts there', () => {
+test('the history of an orphan instance on a lost node does not replace the probe of one that starts there', () => {
   const members = [primitive('a'), primitive('b', { requires: 'quorum' })];
   const pair = { kind: 'group', id: 'pair', meta: [], params: [], members } as const;
   const input = withRemote(

@@ -26,14 +26,14 @@ function unfencingDigests(featureSet: string): string[] {
   return ['all', 'secure'].map((name) => unfence?.action.attributes[`CRM_meta_digests_${name}`] ?? '-');
 }
 
-describe('digests of a device that unfences', () => {
-  test('secrets are left out of the secure digest', () => {
+describe('digests of a fence device that provides unfencing', () => {
+  test('the secure digest omits secrets', () => {
     const [all, secure] = unfencingDigests('3.19.0');
     expect(secure).not.toBe(all);
     expect(secure).not.toContain(NOTHING);
   });
 
-  test('up to feature set 3.16 so are the parameters that are for the cluster', () => {
+  test('before feature set 3.16, the secure digest also omits cluster parameters', () => {
     expect(unfencingDigests('3.15.9')[1]).toBe(`fence:fence_scsi:${NOTHING},`);
   });
 });
@@ -50,7 +50,7 @@ test('fencing-action is reboot unless it is off', () => {
   expect(action('poweroff')).toBe('Fence (reboot)');
 });
 
-test('without fencing no guest is unfenced either', () => {
+test('does not unfence a guest node when fencing is disabled', () => {
   const device = primitive('fence', { provides: 'unfencing' }, { class: 'stonith', type: 'fence_scsi' });
   const fenced = (enabled: string) => {
     const resources = [device, primitive('vm', { 'remote-node': 'guest' }), primitive('a')];
@@ -62,7 +62,7 @@ test('without fencing no guest is unfenced either', () => {
   expect(fenced('false')).toEqual([]);
 });
 
-test('where nodes are unfenced nothing starts beside a guest that may have it, also with fencing off', () => {
+test('with unfencing in use, does not start a resource that may be active in a guest, even with fencing disabled', () => {
   const startsOnHost = (requires: string) => {
     const vm = { vm: [...started('vm'), operation('vm', 'stop', 3, 1, 0)] };
     const input = cluster({
@@ -80,7 +80,7 @@ test('where nodes are unfenced nothing starts beside a guest that may have it, a
   expect(startsOnHost('unfencing')).toBe(false);
 });
 
-describe('a fence device with other parameters', () => {
+describe('a fence device whose parameters changed', () => {
   const device = primitive('fence', { provides: 'unfencing' }, {
     class: 'stonith',
     provider: undefined,
@@ -89,7 +89,7 @@ describe('a fence device with other parameters', () => {
   } as never);
   const options = { 'fencing-enabled': 'true' };
   const unfenced = { '#node-unfenced': '1' };
-  /** Histories are of that very device. */
+  /** Builds a cluster whose resource histories name the agent of the fence device. */
   const deviceCluster = (nodes: Nodes): ClusterInformation => {
     const input = cluster({ nodes, resources: [device], options });
     const agent = { class: 'stonith', provider: '', type: 'fence_scsi' };
@@ -104,7 +104,7 @@ describe('a fence device with other parameters', () => {
     return decisions.filter(({ verb }) => verb === 'Fence (on)').map(({ subject }) => subject);
   };
 
-  test('on a node that cannot be unfenced has all others unfenced, but not in a running cluster', () => {
+  test('on a node that cannot be unfenced causes all other nodes to be unfenced, except with RUNNING_CLUSTER', () => {
     const leaving = { ...unfenced, maintenance: 'true', shutdown: '1' };
     const nodes = [
       { name: 'n1', attributes: leaving, histories: { fence: started('fence') } },
@@ -114,7 +114,7 @@ describe('a fence device with other parameters', () => {
     expect(fenced(nodes, HOLDFAST)).toEqual([]);
   });
 
-  test('has nodes unfenced without a word, except in a running cluster', () => {
+  test('causes unfencing, which is listed among the decisions only with RUNNING_CLUSTER', () => {
     const digests = { '#digests-all': 'fence:fence_scsi:old,', '#digests-secure': 'fence:fence_scsi:old,' };
     const nodes = [
       { name: 'n1', attributes: { ...unfenced, ...digests }, histories: { fence: stopped('fence') } },
@@ -126,7 +126,7 @@ describe('a fence device with other parameters', () => {
   });
 });
 
-test('a device with another agent unfences also the nodes where it was only looked for', () => {
+test('a change of fence agent also unfences the nodes where the device was only probed', () => {
   const device = primitive('fence', { provides: 'unfencing' }, { class: 'stonith', type: 'fence_scsi' });
   const attributes = { '#node-unfenced': '1' };
   const nodes = [

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
-/** Nodes that are fenced, of a cluster with a resource on a remote node whose connection is managed or not. */
+/** Returns the nodes to be fenced, given the histories of a remote connection and of a resource on its node. */
 function fenced(managed: boolean, connection: OperationRecord[], resource: OperationRecord[]): string[] {
   const remote = { class: 'ocf', provider: 'pacemaker', type: 'remote' };
   const { status, ...rest } = cluster({
@@ -31,20 +31,20 @@ function fenced(managed: boolean, connection: OperationRecord[], resource: Opera
   );
 }
 
-test('what fails to stop on a remote node has it fenced, also if the connection is not managed', () => {
+test('fences a remote node after a failed stop on it, even if its connection is unmanaged', () => {
   const stuck = [...started('a'), operation('a', 'stop', 3, 1, 0)];
   expect(fenced(true, started('far'), stuck)).toEqual(['far']);
   expect(fenced(false, started('far'), stuck)).toEqual(['far']);
 });
 
-test('a remote node is not fenced for a lost connection that is not managed', () => {
+test('does not fence a remote node when its unmanaged connection fails', () => {
   const failed = { ...operation('far', 'monitor', 3, 1, 0), id: 'far_last_failure_0', intervalMs: 10_000 };
   const lost = [...started('far'), failed];
   expect(fenced(true, lost, started('a'))).toEqual(['far']);
   expect(fenced(false, lost, started('a'))).toEqual([]);
 });
 
-test('no operation default for failures applies to a lost connection that is not managed', () => {
+test('ignores on-fail from the operation defaults when an unmanaged connection fails', () => {
   const failed = { ...operation('far', 'monitor', 3, 1, 0), id: 'far_last_failure_0', intervalMs: 10_000 };
   const isOnStandby = (managed: string, more: Partial<Primitive>): boolean => {
     const { configuration, ...rest } = cluster({
@@ -61,7 +61,7 @@ test('no operation default for failures applies to a lost connection that is not
   expect(isOnStandby('false', {})).toBe(true);
 });
 
-test('a connection that waits to be made again ends only after what could not stop behind it', () => {
+test('a connection with reconnect_interval does not stop before a resource that failed to stop on its node', () => {
   const far = primitive(
     'far',
     {},
@@ -95,12 +95,12 @@ test('a connection that waits to be made again ends only after what could not st
     return synapses.some(({ action }) => action.operationKey === 'far_stop_0');
   };
   expect(stops('1500', '0')).toBe(false);
-  // Nobody fenced it, or it is to go anyway.
+  // The connection does stop if the node has not been fenced or is shutting down.
   expect(stops('0', '0')).toBe(true);
   expect(stops('1500', '1900')).toBe(true);
 });
 
-test('a remote node is monitored through a connection that stays up though it could not be made anew', () => {
+test('monitors through an unmanaged connection that is active although its start is unrunnable', () => {
   const monitor = { name: 'monitor', attributes: { interval: '10', role: 'Stopped' }, params: [], meta: [] };
   const remote = { class: 'ocf', provider: 'pacemaker', type: 'remote' };
   const { status, ...rest } = cluster({
@@ -135,7 +135,7 @@ test('a remote node is monitored through a connection that stays up though it co
   );
 });
 
-test('how long a lost connection waits may depend on the time, but on no node', () => {
+test('reconnect_interval may depend on a date rule but not on a node attribute rule', () => {
   const verb = (expression: RuleExpression): string | undefined => {
     const rules: Rule[] = [{ kind: 'rule', expressions: [expression] }];
     const params = attributes({ reconnect_interval: '1h' }).map((block) => ({ ...block, rules }));

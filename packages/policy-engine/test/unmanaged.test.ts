@@ -33,18 +33,18 @@ function decisions(managed: boolean, second: ReturnType<typeof started> = []): s
   return computeTransition(input).decisions.map(({ verb, subject }) => `${verb} ${subject}`);
 }
 
-describe('what needs a failed resource', () => {
-  test('restarts when that is recovered', () => {
+describe('the dependent of a failed resource', () => {
+  test('restarts when that resource is recovered', () => {
     expect(decisions(true)).toEqual(['Recover base', 'Restart web']);
   });
 
-  test('is left alone when that is not managed, also where it is active twice', () => {
+  test('keeps running when that resource is unmanaged, even if it is multiply active', () => {
     expect(decisions(false)).toEqual([]);
     expect(decisions(false, started('base'))).toEqual([]);
   });
 });
 
-test('what is not managed is monitored anew as if it restarted in one place, but not in a running cluster', () => {
+test('reschedules the monitor of an unmanaged, multiply active resource, except with RUNNING_CLUSTER', () => {
   const monitor = { name: 'monitor', attributes: { interval: '10s', timeout: '20s' }, params: [], meta: [] };
   const meta = { 'is-managed': 'false', 'multiple-active': 'stop_unexpected' };
   const result = {
@@ -52,7 +52,7 @@ test('what is not managed is monitored anew as if it restarted in one place, but
     id: 'a_monitor_10000',
     operationKey: 'a_monitor_10000',
     intervalMs: 10_000,
-    // Of the timeout alone.
+    // This digest covers only the timeout.
     opDigest: '4811cef7f7f94e3a35a70be7916cb2fd',
   };
   const histories = { a: [...started('a'), result] };

@@ -13,7 +13,7 @@ import {
 
 const NODE_2: SmallNode = { name: 'n2', histories: { a: stopped('a') } };
 
-/** Actions of a cluster of two nodes: a probe of `a` ended so on the first one, which it prefers. */
+/** Returns the actions of a two-node cluster, given the probe result of `a` on its preferred node, n1. */
 function afterProbe(record: ReturnType<typeof operation>, onFail: string): string[] {
   const { configuration, ...rest } = cluster({
     nodes: [{ name: 'n1', histories: { a: [record] } }, NODE_2],
@@ -28,15 +28,15 @@ function afterProbe(record: ReturnType<typeof operation>, onFail: string): strin
   return synapses.map(({ action }) => `${action.operationKey} ${action.onNode}`).sort();
 }
 
-describe('a probe that failed', () => {
+describe('a failed probe', () => {
   test.each(['ignore', 'block', 'stop'])(
-    'because the agent is not there keeps the resource off the node only, also with on-fail=%s',
+    'with "not installed" only bans the node, even with on-fail=%s',
     (onFail) => {
       expect(afterProbe(operation('a', 'monitor', 1, 5, 7), onFail)).toEqual(['a_start_0 n2']);
     },
   );
 
-  test('because the agent is not there is made again once that has expired, whatever was found before', () => {
+  test('with "not installed" is repeated after it expires, regardless of earlier results', () => {
     const missing = { ...operation('a', 'monitor', 2, 5, 7), id: 'a_last_failure_0' };
     const input = cluster({
       nodes: [{ name: 'n1', histories: { a: [...stopped('a'), missing] } }],
@@ -46,12 +46,12 @@ describe('a probe that failed', () => {
     expect(keys.sort()).toEqual(['a_monitor_0', 'a_start_0']);
   });
 
-  test('because the agent is not there says nothing if it was cancelled', () => {
+  test('with "not installed" is disregarded if it was cancelled', () => {
     const cancelled = { ...operation('a', 'monitor', 1, 5, 7), opStatus: 1 };
     expect(afterProbe(cancelled, 'ignore')).toEqual(['a_monitor_0 n1', 'a_start_0 n1']);
   });
 
-  test('and is ignored is made again, for nobody knows what runs there', () => {
+  test('with on-fail=ignore is repeated, because the state of the resource is still unknown', () => {
     expect(afterProbe(operation('a', 'monitor', 1, 1, 7), 'ignore')).toEqual([
       'a_monitor_0 n1',
       'a_start_0 n1',
@@ -59,7 +59,7 @@ describe('a probe that failed', () => {
   });
 });
 
-test('a stop that the agent does not know leaves the resource alone, even if failures are ignored', () => {
+test('an unimplemented stop blocks the resource, even with on-fail=ignore', () => {
   const history = [operation('a', 'start', 1), operation('a', 'stop', 2, 3, 0)];
   const { configuration, ...rest } = cluster({
     nodes: [{ name: 'n1', histories: { a: history } }],
@@ -70,7 +70,7 @@ test('a stop that the agent does not know leaves the resource alone, even if fai
   expect(computeTransition(input).graph.synapses).toEqual([]);
 });
 
-test('a start for which the node lacks a secret is tried on another one', () => {
+test('retries a start on another node if the first node lacks a secret', () => {
   const start = { ...operation('a', 'start', 1, 1, 0), opStatus: 11 };
   const input = cluster({
     nodes: [{ name: 'n1', histories: { a: [start] } }, NODE_2],
@@ -80,7 +80,7 @@ test('a start for which the node lacks a secret is tried on another one', () => 
   expect(decision).toMatchObject({ verb: 'Recover', fromNode: 'n1', toNode: 'n2' });
 });
 
-test('what ended as expected does not expire, however its execution ended', () => {
+test('a result with the expected exit code does not expire, whatever its execution status', () => {
   const start = { ...operation('a', 'start', 1), opStatus: 8 };
   const input = cluster({
     nodes: [{ name: 'n1', histories: { a: [start] } }],
@@ -89,7 +89,7 @@ test('what ended as expected does not expire, however its execution ended', () =
   expect(computeTransition(input).decisions.map(({ verb }) => verb)).toEqual(['Recover']);
 });
 
-test('a remote node that is still listed, without connection or status, is fenced', () => {
+test('fences a remote node that is still in the node list but has no connection or node state', () => {
   const connection = { id: 'r', class: 'ocf', provider: 'pacemaker', type: 'remote' };
   const input = cluster({
     nodes: [{ name: 'n1' }],
@@ -119,7 +119,7 @@ test('a remote node that is still listed, without connection or status, is fence
 });
 
 test.each(['cancel', 'reload', 'validate-all'])(
-  'a %s says nothing of the resource, however it ended',
+  'a %s result does not affect the state of the resource, whatever its exit code',
   (name) => {
     const after = (history: ReturnType<typeof operation>[]): string[] =>
       computeTransition(
@@ -128,13 +128,13 @@ test.each(['cancel', 'reload', 'validate-all'])(
     for (const record of [operation('a', name, 3), operation('a', name, 3, 1, 0)]) {
       expect(after([operation('a', 'start', 2), record])).toEqual([]);
       expect(after([...stopped('a'), record])).toEqual(['start']);
-      // Where nothing else is known of it, a probe finds out before anything is started.
+      // With no other history, the resource is probed before it is started.
       expect(after([record]).sort()).toEqual(['monitor', 'start']);
     }
   },
 );
 
-test('what is recorded of another agent is deleted once it is known what that left', () => {
+test('deletes the history of a different agent once the state of the resource is known', () => {
   const after = (record: ReturnType<typeof operation>): string[] =>
     computeTransition(
       cluster({
@@ -148,7 +148,7 @@ test('what is recorded of another agent is deleted once it is known what that le
   expect(after({ ...operation('a', 'stop', 1, 193, 0), opStatus: -1 })).toEqual(['monitor', 'start']);
 });
 
-test('a stop that failed has its node fenced though on-fail asks for a demotion', () => {
+test('a failed stop fences the node even with on-fail=demote', () => {
   const stop = {
     id: 's',
     name: 'stop',
@@ -173,7 +173,7 @@ test('a stop that failed has its node fenced though on-fail asks for a demotion'
   ]);
 });
 
-test('a stop that failed starts nothing elsewhere though on-fail asks to restart a container that is not there', () => {
+test('a failed stop with on-fail=restart-container and no container starts nothing elsewhere', () => {
   const attributesOfStop = { interval: '0', 'on-fail': 'restart-container' };
   const stop = { id: 's', name: 'stop', attributes: attributesOfStop, params: [], meta: [] };
   const histories = { a: [...started('a'), operation('a', 'stop', 3, 1, 0)] };
@@ -184,7 +184,7 @@ test('a stop that failed starts nothing elsewhere though on-fail asks to restart
   expect(computeTransition(input).decisions).toEqual([]);
 });
 
-test('a demotion that failed follows the monitor of the promoted role by its own words, not by defaults', () => {
+test('a failed demote inherits on-fail from the promoted monitor itself, not from its operation defaults', () => {
   const managed = (own: Record<string, string>, operationDefaults: AttributeBlock[]): boolean | undefined => {
     const monitor = {
       name: 'monitor',
@@ -207,7 +207,7 @@ test('a demotion that failed follows the monitor of the promoted role by its own
   expect(managed({}, [{ rules, pairs: [{ name: 'on-fail', value: 'block' }] }])).toBe(true);
 });
 
-test('what is active twice stays in its expected place, also with new parameters that need no restart', () => {
+test('stop_unexpected keeps the expected instance running even if reloadable parameters changed', () => {
   const [, start] = started('a');
   const outdated = {
     ...start!,
@@ -227,7 +227,7 @@ test('what is active twice stays in its expected place, also with new parameters
   expect(stops.map(({ action }) => action.onNode)).toEqual(['n2']);
 });
 
-test('a start with older parameters that nobody has seen the end of is done again, whichever parameters changed', () => {
+test('restarts a resource whose pending start has outdated parameters, even reloadable ones', () => {
   const pending = { ...operation('a', 'start', -1, 193, 0), opStatus: -1 };
   const outdated = {
     ...pending,

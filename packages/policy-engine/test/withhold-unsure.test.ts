@@ -6,7 +6,7 @@ import { attributes, cluster, operation, primitive, started, stopped } from './s
 
 type Operations = ResourceHistory['operations'];
 
-/** A group of which the first member is not managed. What is decided about it. */
+/** Returns the decisions for a group whose first member is unmanaged. */
 function decisions(data: Operations, address: Operations, options = HOLDFAST): string[] {
   const input = cluster({
     nodes: [{ name: 'n1', histories: { data, address } }],
@@ -32,37 +32,40 @@ function decided(input: ClusterInformation, options: ComputeOptions): string[] {
 const UNSURE = [operation('data', 'monitor', 1, 1, 7)];
 const STOPPED = [operation('address', 'monitor', 1, 7, 7)];
 
-describe('what needs a failed resource that is not managed', () => {
-  // Seeds of the simulator found it (71216 without fencing, 90025 in maintenance).
-  test('does not start in a running cluster: a probe that ended with an error tells of nothing active', () => {
+describe('the dependent of a failed unmanaged resource', () => {
+  // Found by simulator seeds 71216 (without fencing) and 90025 (in maintenance).
+  test('does not start with RUNNING_CLUSTER, because a failed probe does not prove the resource active', () => {
     expect(decisions(UNSURE, STOPPED)).toEqual(['Start address (blocked)']);
   });
 
-  test('starts in the plan of the reference', () => {
+  test('starts in Pacemaker mode', () => {
     expect(decisions(UNSURE, STOPPED, PACEMAKER)).toEqual(['Start address']);
   });
 
-  test('starts where the resource is well', () => {
+  test('starts if the resource is healthy', () => {
     expect(decisions(started('data'), STOPPED)).toEqual(['Start address']);
   });
 
-  // Another one (101167): a recovery is a start, too.
-  test('is not recovered, if it has failed itself', () => {
+  // Found by simulator seed 101167: a recovery includes a start, so it must also be blocked.
+  test('is stopped instead of recovered if it has also failed', () => {
     const failed = [...started('address'), operation('address', 'monitor', 3, 1, 0)];
     expect(decisions(UNSURE, failed)).toEqual(['Stop address']);
     expect(decisions(UNSURE, failed, PACEMAKER)).toEqual(['Recover address']);
     expect(decisions(started('data'), failed)).toEqual(['Recover address']);
   });
 
-  test('goes on where it runs', () => {
+  test('keeps running if it is already active', () => {
     expect(
       decisions([...started('data'), operation('data', 'monitor', 3, 1, 0)], started('address')),
     ).toEqual([]);
   });
 });
 
-describe('what needs a group of which a member stays blocked', () => {
-  /** The second member runs where nothing may be stopped; the rest of the group and `app` could start on the other. */
+describe('the dependent of a group with a blocked member', () => {
+  /**
+   * Returns the decisions when the second member runs on a node in maintenance, and the rest of the group and `app`
+   * could start on the other node.
+   */
   function inMaintenance(
     app: Operations,
     options: ComputeOptions,
@@ -95,22 +98,22 @@ describe('what needs a group of which a member stays blocked', () => {
     return decided({ ...input, configuration: { ...configuration, nodes } }, options);
   }
 
-  // Seed 103824 of the simulator found it.
-  test('does not start in a running cluster: it would wait for something that is not in the graph', () => {
+  // Found by simulator seed 103824.
+  test('does not start with RUNNING_CLUSTER, because its prerequisite is not in the graph', () => {
     expect(inMaintenance(stopped('app'), HOLDFAST)).toEqual(['Start data (blocked)', 'Start app (blocked)']);
   });
 
-  test('starts in the plan of the reference', () => {
+  test('starts in Pacemaker mode', () => {
     expect(inMaintenance(stopped('app'), PACEMAKER)).toEqual(['Start data (blocked)', 'Start app']);
   });
 
-  // Seed 123558 of the simulator found it: the restart began beside the member that was stopped.
-  test('is stopped where it runs, and stays so until the group can be whole', () => {
+  // Found by simulator seed 123558: the dependent restarted while a group member was stopped.
+  test('is stopped if active, and stays stopped until the whole group can run', () => {
     expect(inMaintenance(started('app'), HOLDFAST)).toEqual(['Start data (blocked)', 'Stop app']);
     expect(inMaintenance(started('app'), PACEMAKER)).toEqual(['Start data (blocked)', 'Restart app']);
   });
 
-  test('does not restart in each transition as a clone either', () => {
+  test('does not restart in every transition if it is a clone', () => {
     const apps: Clone = { kind: 'clone', id: 'apps', meta: [], params: [], child: primitive('app') };
     expect(inMaintenance(started('app'), HOLDFAST, apps)).toEqual(['Start data (blocked)', 'Stop app:0']);
     expect(inMaintenance(started('app'), PACEMAKER, apps)).toEqual(['Start data (blocked)', 'Restart app:0']);
@@ -118,7 +121,7 @@ describe('what needs a group of which a member stays blocked', () => {
 });
 
 test.each(['start', 'stop'])(
-  'what is to %s after a stop that cannot be does not restart for it in each transition',
+  'a resource ordered to %s after an unrunnable stop does not restart in every transition',
   (thenAction) => {
     const nodes = [
       { name: 'n1', histories: { app: started('app') } },
@@ -127,7 +130,7 @@ test.each(['start', 'stop'])(
     const constraints: Constraint[] = [
       { kind: 'order', id: 'o', first: 'old', firstAction: 'stop', then: 'app', thenAction, sets: [] },
     ];
-    // With locks the histories of members that are gone are read, too.
+    // With `shutdown-lock`, the histories of offline nodes are also unpacked.
     const options = { 'shutdown-lock': 'true' };
     const resources = [primitive('old', { 'target-role': 'Stopped' }), primitive('app')];
     const input = cluster({ nodes, resources, constraints, options });

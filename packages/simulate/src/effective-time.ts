@@ -2,14 +2,14 @@ import type { ClusterInformation } from '@holdfast/model';
 import { parseTime } from '@holdfast/policy-engine';
 import type { SimulateOptions } from './simulation.ts';
 
-/** `now`, else the input's execution date, else the fallback; epoch seconds. */
+/** Returns the simulated time in epoch seconds: `now`, else the input's execution date, else the fallback. */
 export function effectiveTime(input: ClusterInformation, options: SimulateOptions): number {
   const fallback = options.fallbackSeconds ?? 0;
   if (options.now !== undefined) return parseTime(options.now, fallback) ?? fallback;
   return executionDate(input) ?? fallback;
 }
 
-/** The time at which the input was recorded, epoch seconds. */
+/** Returns the time at which the input was recorded, in epoch seconds. */
 export function executionDate(input: ClusterInformation): number | undefined {
   const text = input.header['execution-date'];
   return text !== undefined && /^\d{1,15}$/.test(text) ? Number(text) : undefined;

@@ -1,4 +1,4 @@
-/** @holdfast/simulate: imagined events applied to a cluster, and what comes of them. See README.md. */
+/** @holdfast/simulate: applies hypothetical events to a cluster and reports the outcome. See README.md. */
 
 export { effectiveTime, executionDate } from './effective-time.ts';
 export { type ForgottenFailures, forgetFailures } from './events/forget-failures.ts';

@@ -7,9 +7,9 @@ import { formatReportXml } from './report/simulation-xml.ts';
 import { simulate } from './simulate.ts';
 import type { SimulateOptions, Simulation } from './simulation.ts';
 
-/** Events that are imagined of a cluster, and what the report shall show of it. */
+/** The events to simulate on a cluster, and the options for the report. */
 export interface SimulationQuestion extends Omit<ReportOptions, 'modifications'> {
-  /** Effective time as text. @default the input's `execution-date`, else the wall clock */
+  /** The simulated time, as a string. @default the input's `execution-date`, else the wall clock */
   readonly now?: string | undefined;
   readonly events: InjectedEvents;
   /** Operations that fail during playback: `RSC_TASK_INTERVALMS@NODE=RC`. */
@@ -18,20 +18,20 @@ export interface SimulationQuestion extends Omit<ReportOptions, 'modifications'>
   readonly pacemakerCompatible?: boolean;
 }
 
-/** Outcome of imagined events. */
+/** The result of `simulateEvents`. */
 export interface SimulationOutcome {
   readonly simulation: Simulation;
-  /** The report in the reference's layout. */
+  /** Returns the report as text in Pacemaker's layout. */
   readonly text: () => string;
-  /** The same as XML; the command line is part of it. */
+  /** Returns the report as XML, which includes the command line. */
   readonly xml: (commandLine: string) => string;
   /** Events that could not be injected. */
   readonly errors: readonly string[];
 }
 
 /**
- * Writes the events into the cluster's state, lets the engine decide, and plays that back. `nowSeconds` is the wall
- * clock, epoch seconds. @throws HoldfastError USAGE for a failure that is no operation
+ * Injects events into the cluster's state, computes the transition and simulates its execution. `nowSeconds` is the
+ * wall clock in epoch seconds. @throws HoldfastError USAGE if an entry of `failures` is not a valid operation spec
  */
 export function simulateEvents(
   input: ClusterInformation,

@@ -8,7 +8,7 @@ import { playGraph } from './playback/play-graph.ts';
 import { formatReport } from './report/simulation-report.ts';
 import type { SimulateOptions, Simulation } from './simulation.ts';
 
-/** Decides, plays the decisions back, and reads the outcome. Pure: the same input gives the same outcome. */
+/** Computes a transition, simulates its execution and unpacks the resulting status. The function is pure. */
 export function simulate(input: ClusterInformation, options: SimulateOptions = {}): Simulation {
   const nowSeconds = effectiveTime(input, options);
   const asked = { nowSeconds, pacemakerCompatible: options.pacemakerCompatible ?? false };
@@ -19,7 +19,7 @@ export function simulate(input: ClusterInformation, options: SimulateOptions = {
   return { input, nowSeconds, current, result, playback, revised };
 }
 
-/** The texts of a simulation in the reference's layout. */
+/** The outputs of a simulation in Pacemaker's formats. */
 export interface SimulationTexts {
   readonly summary: string;
   readonly graph: string;
@@ -27,7 +27,7 @@ export interface SimulationTexts {
   readonly dot: string;
 }
 
-/** The texts of a simulation, with all sections but the scores in the summary. */
+/** Formats all outputs of a simulation. The summary contains every section except the scores. */
 export function formatSimulation(simulation: Simulation, options: SimulateOptions = {}): SimulationTexts {
   const { result } = simulation;
   const report = { run: true, simulate: true, quiet: false, scores: false, modifications: [] };
@@ -39,7 +39,9 @@ export function formatSimulation(simulation: Simulation, options: SimulateOption
   };
 }
 
-/** Reads a CIB document, simulates and prints it. @throws HoldfastError if the document cannot be read */
+/**
+ * Parses a CIB document, simulates it and formats the outputs. @throws HoldfastError if the document cannot be parsed
+ */
 export function simulateDocument(
   document: string | Uint8Array,
   options: SimulateOptions = {},

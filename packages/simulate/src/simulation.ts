@@ -3,9 +3,9 @@ import type { ClusterState, PolicyResult } from '@holdfast/policy-engine';
 import type { PlannedFailure } from './playback/execute-action.ts';
 import type { PlaybackResult } from './playback/play-graph.ts';
 
-/** The time at which a simulation takes place, and what fails in it. */
+/** The simulated time, and the operations that fail during the simulation. */
 export interface SimulateOptions {
-  /** Effective time as text (`-t`). @default the input's `execution-date` */
+  /** The simulated time, as a string (`-t`). @default the input's `execution-date` */
   readonly now?: string;
   /** Epoch seconds if neither `now` nor the input gives a time. @default 0 */
   readonly fallbackSeconds?: number;
@@ -15,11 +15,11 @@ export interface SimulateOptions {
   readonly pacemakerCompatible?: boolean;
 }
 
-/** Everything one simulation found out. */
+/** The input and all results of one simulation. */
 export interface Simulation {
   readonly input: ClusterInformation;
   readonly nowSeconds: number;
-  /** The status before anything was decided. */
+  /** The cluster status before the transition. */
   readonly current: ClusterState;
   readonly result: PolicyResult;
   readonly playback: PlaybackResult;

@@ -6,7 +6,7 @@ import { settle } from '../src/plan/settle.ts';
 const NOW = 1_800_000_000;
 const NODES = ['n1', 'n2', 'n3'];
 
-/** Losses in a cluster at rest: its fence device, and what is given of services and constraints. */
+/** Returns the node loss forecast for a settled cluster with a fence device and the given statements. */
 function lossesWith(statements: readonly string[], nodes = NODES): ReturnType<typeof lossesIn> {
   const fixed = [
     ...nodes.map((node) => `node ${node}`),
@@ -27,13 +27,13 @@ const WHY = 'n1: the node is offline; n2: banned by no2; n3: banned by no3';
 test.each([
   ['has to be with', ['colocation with-db inf: ip db']],
   ['waits for', ['order db-first db ip', 'location home ip 100: n1']],
-])('the cause comes before what %s it', (_, relation) => {
+])('lists the root cause before a resource that %s it', (_, relation) => {
   const losses = lossesWith([service('ip'), service('db'), ...relation, ...only('db')]);
   expect(losses('n1').map(({ resource }) => resource)).toEqual(['db', 'ip']);
   expect(losses('n1')[0]?.reason).toBe(WHY);
 });
 
-test('resources that have to be with each other are both told', () => {
+test('reports both of two mutually colocated resources', () => {
   const ring = [
     'colocation ab inf: a b',
     'colocation ba inf: b a',
@@ -48,7 +48,7 @@ test('resources that have to be with each other are both told', () => {
   ).toEqual(['a', 'b']);
 });
 
-test('a service that needs more copies than would be left says so', () => {
+test('names clone-min as the reason when too few instances would remain', () => {
   const copies = ['clone backs back meta clone-min=2', 'location no3 backs -inf: n3'];
   const losses = lossesWith([service('back'), ...copies, service('front'), 'order o backs front']);
   expect(losses('n1')).toEqual([
@@ -56,7 +56,7 @@ test('a service that needs more copies than would be left says so', () => {
   ]);
 });
 
-test('a fence device that only the lost machine was to run is no service that stops', () => {
+test('does not report a fence device that can run only on the lost node', () => {
   const device = [
     'primitive power-n2 stonith:fence_x op monitor interval=60s',
     'location l power-n2 -inf: n2',

@@ -6,11 +6,11 @@ const starts = (...names: readonly string[]): string[] =>
     .split('\n')
     .slice(1, -1);
 
-test('columns are as wide as in the reference, whose lines scripts cut at them', () => {
+test("uses Pacemaker's column widths, which scripts rely on when they parse the output", () => {
   expect(starts('abc')).toEqual(['  * Start      abc     (    n1 )']);
   expect(starts('abcde')).toEqual(['  * Start      abcde   (    n1 )']);
   expect(starts('abcdef')).toEqual(['  * Start      abcdef     (    n1 )']);
-  // A longer name that fits into the room of one before it makes none for itself.
+  // A longer name does not widen the column if it fits the width set by an earlier name.
   expect(starts('abcdef', 'abcdefgh')).toEqual([
     '  * Start      abcdef     (    n1 )',
     '  * Start      abcdefgh   (    n1 )',

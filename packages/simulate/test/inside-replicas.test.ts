@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { cluster, primitive } from '../../policy-engine/test/small-cluster.ts';
 import { simulate } from '../src/index.ts';
 
-test('what runs in a replica with an address of its own is left alone', () => {
+test('schedules nothing more once a resource has started in a replica with its own IP address', () => {
   const bundle: Bundle = {
     kind: 'bundle',
     id: 'web',

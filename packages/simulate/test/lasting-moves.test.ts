@@ -6,7 +6,7 @@ import { computeLasting, type InjectedEvents, injectEvents, playGraph } from '..
 
 const NOW = 1_800_000_000;
 
-/** Starts and stops of ten plans in a row, one line each; plans without any are left out. */
+/** Returns the starts and stops of ten consecutive transitions, one line for each that has any. */
 function changes(
   statements: readonly string[],
   compute: (input: ClusterInformation) => PolicyResult,
@@ -33,7 +33,7 @@ function changes(
 const service = (id: string, stickiness: string) =>
   `primitive ${id} ocf:pacemaker:Dummy meta resource-stickiness=${stickiness} utilization cpu=4`;
 
-/** Two that like to be together, and no node with room for both. */
+/** Two resources with an optional colocation, and no node with the capacity for both. */
 const SHORT = [
   'node n1 utilization cpu=5',
   'node n2 utilization cpu=4',
@@ -45,8 +45,8 @@ const SHORT = [
 
 const plain = (input: ClusterInformation) => computeTransition(input);
 
-// Generated cluster 91017096: each of the two was placed on the other's node, with every plan.
-test('services do not change places for ever where capacity is short', () => {
+// In generated cluster 91017096, the two resources swapped nodes in every transition.
+test('resources do not swap nodes forever when capacity is short', () => {
   expect(changes(SHORT, plain)).toHaveLength(10);
   const warnings = new Set<string>();
   const lasting = (input: ClusterInformation) => {
@@ -60,7 +60,7 @@ test('services do not change places for ever where capacity is short', () => {
   );
 });
 
-test('a move that lasts is made', () => {
+test('performs a move that the next transition would not undo', () => {
   const text = [...SHORT.slice(0, 3), 'property stonith-enabled=false'];
   const [start = ''] = changes(text, (input) => computeLasting(input));
   const [, , from = ''] = start.split(' ');
@@ -72,8 +72,8 @@ test('a move that lasts is made', () => {
   expect(changes(text, compute)).toEqual([start, `stop a ${from}, start a ${other}`]);
 });
 
-// Generated cluster 91003254.
-test('an instance does not start again and again under another number', () => {
+// Found with generated cluster 91003254.
+test('does not restart a clone instance repeatedly under a different instance number', () => {
   const members = ['a', 'b', 'c'].map((id) => `primitive ${id} ocf:pacemaker:Dummy`);
   const text = [...members, 'group g a b c', 'clone gs g meta clone-max=2', 'property stonith-enabled=false'];
   const events = { nodesUp: ['n1', 'n2', 'n3'], operations: ['c_stop_0@n2=1'] };

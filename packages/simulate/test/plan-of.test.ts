@@ -7,7 +7,7 @@ const NOW = 1_800_000_000;
 const NODES = ['n1', 'n2', 'n3'];
 const FENCE = 'primitive f stonith:fence_x params pcmk_host_check=none op monitor interval=60s';
 
-/** A cluster of three on which all of this runs. */
+/** Builds a settled three-node cluster with the given configuration statements. */
 function running(...statements: readonly string[]): ClusterInformation {
   const input: ClusterInformation = {
     header: { 'have-quorum': '1', 'execution-date': String(NOW) },
@@ -21,7 +21,7 @@ function running(...statements: readonly string[]): ClusterInformation {
   return information;
 }
 
-/** Events in a cluster with these statements when they are replaced by others. */
+/** Returns the preview lines for replacing the configuration `before` with `after`. */
 function planned(before: readonly string[], after: readonly string[]): string[] {
   const now = running(...before);
   const { configuration } = running(...after);
@@ -31,7 +31,7 @@ function planned(before: readonly string[], after: readonly string[]): string[] 
 const WEB = 'primitive web ocf:pacemaker:Dummy op monitor interval=10s';
 const AT = (node: string): string => `location at web 100: ${node}`;
 
-test('a resource that is moved, and one that is deleted', () => {
+test('previews the move and the deletion of a resource', () => {
   expect(planned([WEB, AT('n1')], [WEB, AT('n2')])).toEqual(['web stops on n1 and starts on n2']);
   expect(planned([WEB, AT('n1')], [])).toEqual([
     'web stops on n1 and is started nowhere else: it is removed',
@@ -39,7 +39,7 @@ test('a resource that is moved, and one that is deleted', () => {
   expect(planned([WEB, AT('n1')], [WEB, AT('n1')])).toEqual([]);
 });
 
-test('a deleted resource that the cluster still sees until it has stopped', () => {
+test('previews a deleted resource that stays in the configuration until it has stopped', () => {
   const now = running(WEB, AT('n1'));
   const [web, ...others] = now.configuration.resources.toSorted((one) => (one.id === 'web' ? -1 : 1));
   const pairs = [{ id: 'role', name: 'target-role', value: 'Stopped' }];
@@ -50,7 +50,7 @@ test('a deleted resource that the cluster still sees until it has stopped', () =
   ]);
 });
 
-test('a fence device that stops hurts nobody while somebody may still use it', () => {
+test('the stop of a fence device is not disruptive while some node may still use the device', () => {
   const device = ['primitive power stonith:fence_x op monitor interval=60s', 'location no2 power -inf: n2'];
   const now = running(...device, 'location no3 power -inf: n3');
   const stopOf = (configuration: ClusterInformation['configuration']) =>
@@ -63,7 +63,7 @@ test('a fence device that stops hurts nobody while somebody may still use it', (
   expect(stopOf(running().configuration)).toMatchObject({ kind: 'stop', hurts: true });
 });
 
-test('changed parameters restart a resource and what depends on it', () => {
+test('changed parameters restart a resource and its dependents', () => {
   const db = 'primitive db ocf:pacemaker:Dummy params fake=1 op monitor interval=10s';
   const rest = [WEB, 'order o db web', 'colocation c inf: web db', AT('n1')];
   const lines = planned([db, ...rest], [db.replace('fake=1', 'fake=2'), ...rest]);
@@ -73,7 +73,7 @@ test('changed parameters restart a resource and what depends on it', () => {
   ]);
 });
 
-test('what has no place afterwards is told with the reason for each node', () => {
+test('gives the reason for each node when a resource can no longer run anywhere', () => {
   const bans = [
     'location never web -inf: n1',
     'location nor web -inf: n2',
@@ -87,14 +87,14 @@ test('what has no place afterwards is told with the reason for each node', () =>
   ]);
 });
 
-test('new resources start, or are said to have no place', () => {
+test('reports that a new resource starts, or why it cannot run anywhere', () => {
   expect(planned([], [WEB, AT('n3')])).toEqual(['web starts on n3']);
   expect(planned([], [WEB, 'location l web rule -inf: defined #uname'])).toEqual([
     'web runs nowhere: banned by l',
   ]);
 });
 
-test('copies of a clone are counted together, and promotions told', () => {
+test('reports the instances of a clone together, and reports promotions', () => {
   const db = 'primitive db ocf:pacemaker:Stateful op monitor interval=10s';
   const clone = (max: number): string => `clone dbs db meta promotable=true clone-max=${max}`;
   const place = (node: string): string => `location p dbs rule $role=Promoted 50: #uname eq ${node}`;
@@ -106,7 +106,7 @@ test('copies of a clone are counted together, and promotions told', () => {
   ]);
 });
 
-test('only what the change itself brings is told', () => {
+test('reports only the effects of the change itself', () => {
   const now = running(WEB, AT('n1'));
   const { information } = injectEvents(now, { nodesFail: ['n1'] }, NOW);
   const more = readConfiguration(
@@ -118,7 +118,7 @@ test('only what the change itself brings is told', () => {
   expect(planLines(plan)).toEqual([expect.stringMatching(/^db starts on n[23]$/)]);
 });
 
-test('what cannot start without something else is told by that, not by nodes', () => {
+test('explains a blocked dependent by its prerequisite instead of by node', () => {
   const DB = 'primitive db ocf:pacemaker:Dummy op monitor interval=10s';
   const bans = ['location b2 db -inf: n2', 'location b3 db -inf: n3'];
   const now = running(WEB, DB, ...bans, 'order o Mandatory: db web');
@@ -128,7 +128,7 @@ test('what cannot start without something else is told by that, not by nodes', (
   ]);
 });
 
-test('what stops at once and starts only after the fencing of a lost node is away until then, and the plan says so', () => {
+test('reports downtime for a resource that stops immediately but starts only after a lost node is fenced', () => {
   const { information: lost } = injectEvents(running(WEB, AT('n1')), { nodesFail: ['n3'] }, NOW);
   const plan = (...statements: readonly string[]) =>
     planOf(lost, { ...lost, configuration: running(...statements).configuration });
@@ -141,6 +141,6 @@ test('what stops at once and starts only after the fencing of a lost node is awa
   expect(told(WEB.replace('Dummy', 'Dummy params fake=2'), AT('n1'))).toEqual([
     [`web restarts on n1: ${why}`, true],
   ]);
-  // It goes on until n3 is fenced.
+  // The resource keeps running until n3 is fenced.
   expect(told(WEB, AT('n2'))).toEqual([['web stops on n1 and starts on n2', false]]);
 });

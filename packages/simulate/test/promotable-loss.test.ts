@@ -14,7 +14,7 @@ const DATABASE = [
   'order primary-first inf: dbs:promote address:start',
 ];
 
-/** The database runs on three nodes; the agent has told these promotion scores. */
+/** Builds a cluster in which the database runs on three nodes with the given promotion scores. */
 function running(
   scores: Readonly<Record<string, number>>,
   constraints: readonly string[] = [],
@@ -37,7 +37,7 @@ function running(
   return information;
 }
 
-/** Plan for the standby of the node whose copy is promoted. */
+/** Returns the preview lines for putting `node` in standby. */
 function standbyOf(node: string, now: ClusterInformation): string[] {
   const attributes = [{ id: 'a', rules: [], pairs: [{ id: 'p', name: 'standby', value: 'on' }] }];
   const nodes = now.configuration.nodes.map((each) => (each.name === node ? { ...each, attributes } : each));
@@ -49,7 +49,7 @@ const REFUSED = 'its agent lets no other copy be promoted now';
 test.each([
   ['have told no promotion score yet', { n1: 1000 }],
   ['are not allowed to be promoted', { n1: 1000, n2: -1, n3: -5 }],
-])('the promoted copy cannot be lost while the others %s', (_, scores) => {
+])('forecasts the loss of the promoted role when the other instances %s', (_, scores) => {
   const now = running(scores);
   const losses = lossesIn(now);
   expect(losses('n1')).toEqual([
@@ -62,7 +62,7 @@ test.each([
   expect(plan).toContain(`db is no longer promoted on n1, nor elsewhere: ${REFUSED}`);
 });
 
-test('one other copy that can be promoted is enough', () => {
+test('forecasts no loss if one other instance can be promoted', () => {
   const now = running({ n1: 1000, n3: 100 });
   expect(NODES.map(lossesIn(now))).toEqual([[], [], []]);
   const plan = standbyOf('n1', now);
@@ -70,14 +70,14 @@ test('one other copy that can be promoted is enough', () => {
   expect(plan.join()).not.toContain('no longer');
 });
 
-test('a constraint that lets no other copy be promoted is named', () => {
+test('names the constraint that prevents the promotion of another instance', () => {
   const ban = ['location home dbs rule $role=Promoted -inf: #uname eq n2'];
   expect(lossesIn(running({ n1: 1000, n2: 100, n3: -1 }, ban))('n1')[0]?.reason).toBe(
     'n2: promotion banned by home; n3: its agent does not let it be promoted',
   );
 });
 
-test('no score is blamed where a person wants no copy promoted', () => {
+test('does not cite promotion scores when target-role=Unpromoted causes the demotion', () => {
   const now = running({ n1: 1000, n2: 100 });
   const meta = [{ id: 'm', rules: [], pairs: [{ id: 'r', name: 'target-role', value: 'Unpromoted' }] }];
   const resources = now.configuration.resources.map((each) => (each.id === 'dbs' ? { ...each, meta } : each));

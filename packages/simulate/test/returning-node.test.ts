@@ -6,7 +6,7 @@ import { injectEvents } from '../src/index.ts';
 const NOW = 1_700_000_000;
 const DIGEST = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
 
-/** n1, which is preferred, is off; web runs on n2. */
+/** Builds a cluster in which the preferred node, n1, is offline and `web` runs on n2. */
 const cluster = (meta: string) =>
   parseCib(`<cib validate-with="pacemaker-4.0" have-quorum="1" dc-uuid="n2" execution-date="${NOW}"><configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="o-f" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
@@ -22,7 +22,7 @@ const cluster = (meta: string) =>
       </lrm_resource></lrm_resources></lrm></node_state>
   </status></cib>`);
 
-test('a forecast of a node that comes back knows that resources wait for it to stay', () => {
+test('applies move-back-after when it simulates a node coming back online', () => {
   const movesWith = (meta: string): string[] => {
     const { information } = injectEvents(cluster(meta), { nodesUp: ['n1'] }, NOW);
     return computeTransition(information).decisions.map(({ verb, subject }) => `${verb} ${subject}`);

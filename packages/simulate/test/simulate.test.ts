@@ -44,7 +44,7 @@ describe('a simulation', () => {
     expect(text.startsWith('Using the original execution date of: 2023-11-14 22:13:20Z\n')).toBe(true);
   });
 
-  it('has nothing left to decide afterwards', () => {
+  it('schedules nothing more after the transition has run', () => {
     const again = simulate(simulation.playback.information);
     expect(again.result.decisions).toEqual([]);
   });
@@ -60,7 +60,7 @@ describe('a simulation', () => {
     expect(after.result.decisions).toMatchObject([{ verb: 'Start', subject: 'web', toNode: 'n2' }]);
   });
 
-  it('ends at an operation that is made to fail, and the failure counts', () => {
+  it('aborts at an operation with an injected failure, and updates the fail count', () => {
     const failure = { resource: 'web', task: 'start', intervalMs: 0, node: 'n1', rcCode: 1 };
     const failing = simulate(cluster, { failures: [failure] });
     expect(failing.playback.outcome).toBe('failed');
@@ -78,7 +78,7 @@ describe('a simulation', () => {
     );
   });
 
-  it('prints scores without layout unless it is asked for, and utilization among them', () => {
+  it('prints scores and utilization without formatting unless it is requested', () => {
     const plain = formatReport(simulation, {}, { ...PLAIN, scores: true, utilization: true });
     expect(plain).toContain(
       '\n[ n1 n2 ]\n\nweb\t(ocf:pacemaker:Dummy):\t Stopped\n\nOriginal: n1 capacity:\n',
@@ -103,7 +103,7 @@ describe('a simulation', () => {
     );
   });
 
-  it('can be told as XML in the reference schema', () => {
+  it("can be printed as XML in Pacemaker's schema", () => {
     const xml = formatReportXml(simulation, { ...PLAIN, scores: true }, 'crm_simulate -S -s');
     expect(xml).toContain('<pacemaker-result api-version="2.25" request="crm_simulate -S -s">');
     expect(xml).toContain('<node_weight function="pcmk__primitive_assign" node="n1" score="100" id="web"/>');
@@ -112,7 +112,7 @@ describe('a simulation', () => {
     expect(xml.trimEnd().endsWith('<status code="0" message="OK"/>\n</pacemaker-result>')).toBe(true);
   });
 
-  it('can be drawn with what is not needed', () => {
+  it('can be drawn as a DOT graph that includes optional actions', () => {
     const again = simulate(simulation.playback.information);
     expect(formatDot(again.result.graph)).not.toContain('web_start_0');
     expect(formatAllActionsDot(again.result.graph, again.result.state)).toContain(
@@ -128,7 +128,7 @@ describe('a simulation', () => {
     expect(decisions).toMatchObject([{ verb: 'Recover', subject: 'web' }]);
   });
 
-  it('can be drawn and told as data, the same each time', () => {
+  it('can be output as SVG, DOT and deterministic JSON', () => {
     const { graph } = simulation.result;
     expect(formatSvg(graph)).toContain('web_start_0 on n1');
     expect(formatDot(graph)).toContain('"web_start_0 n1"');
@@ -139,7 +139,7 @@ describe('a simulation', () => {
 });
 
 describe('an operation spec', () => {
-  it('allows underscores in the resource', () => {
+  it('allows underscores in the resource ID', () => {
     expect(parseOperationSpec('my_web:0_migrate_to_0@a.b=1')).toEqual({
       resource: 'my_web:0',
       task: 'migrate_to',

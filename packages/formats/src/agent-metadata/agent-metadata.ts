@@ -1,20 +1,20 @@
 /** One parameter of an agent (`parameter` in its meta-data). */
 export interface AgentParameter {
   readonly name: string;
-  /** `string`, `integer`, `boolean`, `time`, `select`, ... as written; `string` when absent. */
+  /** `string`, `integer`, `boolean`, `time`, `select`, ... as written. Defaults to `string`. */
   readonly type: string;
   readonly default?: string;
   readonly required: boolean;
-  /** Parameters of one group must, together, differ between resources; OCF 1.0's `unique` is a group of one. */
+  /** The combined values of a group's parameters must be unique per resource. OCF 1.0's `unique` is a group of one. */
   readonly uniqueGroup?: string;
-  /** A change needs `reload-agent` only, no restart. */
+  /** Whether a change needs only `reload-agent` instead of a restart. */
   readonly reloadable: boolean;
-  /** Its value is nobody's business, such as a password. */
+  /** Whether the value is sensitive, such as a password. */
   readonly private: boolean;
   readonly deprecated: boolean;
-  /** Name of the parameter that takes the place of this deprecated one. */
+  /** Name of the parameter that replaces this deprecated one. */
   readonly replacedWith?: string;
-  /** Old name of this parameter, which agents still take (fence agents). */
+  /** Old name of this parameter, which the agent still accepts (fence agents only). */
   readonly obsoletes?: string;
   /** Allowed values of a `select` parameter. */
   readonly options: readonly string[];
@@ -22,23 +22,23 @@ export interface AgentParameter {
   readonly longText: string;
 }
 
-/** One action that an agent offers, with the times its author advises. */
+/** One action that an agent supports, with the timings that its author recommends. */
 export interface AgentAction {
   readonly name: string;
   readonly timeoutMs?: number;
   readonly intervalMs?: number;
   readonly startDelayMs?: number;
-  /** OCF_CHECK_LEVEL this entry is about. */
+  /** The OCF_CHECK_LEVEL that this entry applies to. */
   readonly depth?: string;
-  /** Current spelling: `Promoted`, `Unpromoted`, `Started`, `Stopped`. */
+  /** The role in its current spelling: `Promoted`, `Unpromoted`, `Started` or `Stopped`. */
   readonly role?: string;
   /** Fence agents: `on` must be run before a node may start resources (unfencing). */
   readonly automatic: boolean;
-  /** Fence agents: the action must be run by the target itself. */
+  /** Fence agents: the action must run on the target node itself. */
   readonly onTarget: boolean;
 }
 
-/** Description of an agent by itself (`meta-data` of OCF agents, `metadata` of fence agents). */
+/** An agent's self-description (`meta-data` of OCF agents, `metadata` of fence agents). */
 export interface AgentMetadata {
   readonly name: string;
   readonly version: string;
@@ -46,24 +46,24 @@ export interface AgentMetadata {
   readonly longText: string;
   readonly parameters: readonly AgentParameter[];
   readonly actions: readonly AgentAction[];
-  /** Facts that only Holdfast reads. Absent: nothing is said. */
+  /** Holdfast-specific extensions, if the agent declares any. */
   readonly holdfast?: HoldfastNote;
 }
 
 /**
- * Facts that an agent tells Holdfast beyond OCF, in an instruction that every other reader skips:
- * `<?holdfast pid-file="${HA_RSCTMP}/web-${OCF_RESOURCE_INSTANCE}.pid" hosted="1"?>`.
+ * Holdfast's extensions to OCF metadata, declared in an XML processing instruction that other tools ignore: `<?holdfast
+ * pid-file="${HA_RSCTMP}/web-${OCF_RESOURCE_INSTANCE}.pid" hosted="1"?>`.
  */
 export interface HoldfastNote {
-  /** File that begins with the id of the main process while the resource runs; variables as in a shell. */
+  /** File that starts with the PID of the main process while the resource runs. Shell variables are expanded. */
   readonly pidFile?: string;
-  /** Its monitors may be answered by a process that stays. */
+  /** Whether monitors may be served by a long-lived agent process. */
   readonly hosted: boolean;
-  /** Its actions may run in processes that were started in advance. */
+  /** Whether actions may run in processes that were started in advance. */
   readonly prestarted?: true;
 }
 
-/** True if nodes must be unfenced by this fence agent before they run resources. */
+/** Returns whether this fence agent must unfence a node before the node may run resources. */
 export function needsUnfencing(metadata: AgentMetadata): boolean {
   return metadata.actions.some((action) => action.name === 'on' && action.automatic);
 }

@@ -8,19 +8,19 @@ import {
 import { findInBlocks } from '../edit/edit-attributes.ts';
 import type { KnownAgent } from './known-agent.ts';
 
-/** A resource with everything that its operations get their times from. */
+/** A primitive with the template and operation defaults that determine its timeouts. */
 export interface Advised {
   readonly agent: Primitive;
   readonly template: Template | undefined;
   readonly defaults: readonly AttributeBlock[];
 }
 
-/** Time that an operation may take where nothing is configured. */
+/** The operation timeout if none is configured. */
 const DEFAULT_TIMEOUT = '20s';
-/** Actions that are run though no operation is written for them. */
+/** Actions that run even if no operation is configured for them. */
 const UNWRITTEN = ['start', 'stop'];
 
-/** Tells, in one sentence, which operations have less time than their agent advises. */
+/** Reports, in one warning, the operations whose timeout is shorter than the agent recommends. */
 export function checkAdvice(
   { agent, template, defaults }: Advised,
   { metadata }: KnownAgent,
@@ -36,7 +36,7 @@ export function checkAdvice(
     if (operation === undefined && !UNWRITTEN.includes(name)) continue;
     const timeout = (operation && timeoutOf(operation)) ?? standard;
     const timeoutMs = parseDurationMs(timeout);
-    // 0 is no limit.
+    // A timeout of 0 means no limit.
     if (timeoutMs && timeoutMs < advisedMs) short.push(`${name} ${advisedMs / 1000}s (now ${timeout})`);
   }
   if (short.length > 0) tell('warning', `its agent advises longer timeouts: ${short.join(', ')}`);

@@ -26,17 +26,17 @@ import { type Named, suggestName } from './suggest-name.ts';
 type Agent = Primitive | Template;
 type Tell = (level: Finding['level'], problem: string) => void;
 
-/** One parameter as it is set somewhere. */
+/** One configured parameter. */
 interface Given {
   readonly name: string;
   readonly value: string | undefined;
 }
 
 /**
- * Compares resources with what their agents say about themselves: parameters and operations that an agent does not
- * have, required ones that are missing and values of the wrong type are errors; timeouts below an agent's advice are
- * warnings. Metadata is often incomplete: what an agent's program reads without describing it is a warning at most,
- * and agents that are not in `known` are not judged.
+ * Validates resources against their agents' metadata. Unknown parameters and operations, missing required parameters
+ * and values of the wrong type are errors; timeouts below the recommendation are warnings. Metadata is often
+ * incomplete, so an undocumented parameter that the agent reads is only a warning. Agents that are not in `known` are
+ * skipped.
  */
 export function checkAgents(configuration: Configuration, known: KnownAgents): Finding[] {
   const findings: Finding[] = [];
@@ -78,11 +78,14 @@ export function checkAgents(configuration: Configuration, known: KnownAgents): F
   return findings;
 }
 
-/** Values that our agents refuse on every machine: metadata has no words for them, and what runs would stop. */
+/**
+ * Reports values that Holdfast's agents reject on every node. Metadata cannot express these rules, and applying such a
+ * value would stop a running resource.
+ */
 function checkOwn(agent: string, given: readonly Given[], tell: Tell): void {
-  // Empty counts as not set.
+  // An empty value counts as unset.
   const values = new Map(given.flatMap(({ name, value }) => (value ? [[name, value] as const] : [])));
-  // With rules a name has several values, and which go together is known on each machine only.
+  // With rules a parameter can have several values, and the effective combination depends on the node.
   const names = new Set(given.map(({ name }) => name));
   const isPlain = names.size === given.length && !names.has(ANYTHING);
   if (!agent.startsWith('ocf:holdfast:') || !isPlain) return;
@@ -91,7 +94,7 @@ function checkOwn(agent: string, given: readonly Given[], tell: Tell): void {
   if (problem !== undefined) tell('error', problem);
 }
 
-/** A server that joins a pool by another name, such as that of its clone, never gets a client, and nothing fails. */
+/** Warns if a pool member names an unknown pool, such as the pool's clone. It would silently receive no traffic. */
 function checkPoolName(given: readonly Given[], { resources, templates }: Configuration, tell: Tell): void {
   const named = given.find(({ name }) => name === 'pool')?.value;
   if (!named) return;
@@ -105,7 +108,7 @@ function checkPoolName(given: readonly Given[], { resources, templates }: Config
   tell('warning', `parameter pool: there is no ocf:holdfast:pool named ${named}${others}`);
 }
 
-/** `ocf:heartbeat:IPaddr2`, `stonith:fence_ipmilan`. */
+/** Returns the full agent name, such as `ocf:heartbeat:IPaddr2` or `stonith:fence_ipmilan`. */
 function agentName({ class: agentClass = '', provider, type = '' }: Agent): string {
   return [agentClass, ...(provider ? [provider] : []), type].join(':');
 }
@@ -125,7 +128,7 @@ function lacksPromotion(known: KnownAgent | undefined): boolean {
   );
 }
 
-/** Parameters that containers give their members. */
+/** Returns the parameters that a primitive inherits from its group or clone. */
 function outerParams(resource: Resource): readonly AttributeBlock[] {
   if (resource.kind === 'primitive') return [];
   return resource.kind === 'clone' ? [...resource.params, ...outerParams(resource.child)] : resource.params;
@@ -135,7 +138,7 @@ function parametersOf(blocks: readonly AttributeBlock[], blockById: BlockById): 
   return blocks.flatMap((written) => {
     const block = written.idRef === undefined ? written : blockById(written.idRef);
     return (block?.pairs ?? []).flatMap(({ name, value, idRef }) => [
-      // A name that is given elsewhere may be any, so nothing is missing for certain.
+      // A pair given by `id-ref` could have any name, so no parameter can be reported as missing.
       { name: name ?? (idRef === undefined ? '' : ANYTHING), value },
     ]);
   });
@@ -210,17 +213,20 @@ function missingParameters(
     .filter((name) => agentClass !== 'stonith' || !TARGET_ARGUMENTS.has(name));
 }
 
-/** Fence agents take names with hyphens and underscores alike. */
+/** Normalizes a parameter name. Fence agents treat hyphens and underscores as equivalent. */
 function spelling(agentClass: string, name: string): string {
   return agentClass === 'stonith' ? name.replaceAll('-', '_') : name;
 }
 
-/** Actions of the resource agent API. Which of them an agent lacks is never asked of it. */
+/** Actions of the OCF resource agent API. The cluster does not invoke those that an agent lacks. */
 const ACTIONS = ['start', 'stop', 'monitor', 'promote', 'demote', 'notify', 'migrate_to', 'migrate_from'];
 const OTHER_ACTIONS = ['reload', 'reload-agent', 'restart', 'status', 'validate-all', 'meta-data'];
 const ALWAYS = new Set(['start', 'stop', 'monitor']);
 
-/** An operation that repeats is asked for whatever the agent offers; the timeout of another one is only in vain. */
+/**
+ * Reports operations that the agent lacks. A recurring one would run anyway, so it is an error; a standard
+ * non-recurring one only sets an unused timeout, so it is a warning.
+ */
 function checkActions({ operations }: Agent, agent: Agent, known: KnownAgent, tell: Tell): void {
   if (agent.class === 'stonith') return;
   const names = known.metadata.actions.map(({ name }) => name);

@@ -1,11 +1,11 @@
 import type { Named } from './suggest-name.ts';
 
-/** Parameters that every OCF agent takes from the shell library or the cluster manager. */
+/** Parameters that every OCF agent accepts, through the shell library or the cluster manager. */
 const OCF_PARAMETERS = new Set(['trace_ra', 'trace_file', 'OCF_CHECK_LEVEL', 'crm_feature_set']);
 
 const FENCE_ACTIONS = ['reboot', 'off', 'on', 'list', 'monitor', 'status'];
 
-/** Options of fence devices that the cluster interprets itself, whatever the agent (pacemaker-fenced(7)). */
+/** Fence device options that the cluster interprets itself, for any agent (pacemaker-fenced(7)). */
 const FENCE_OPTIONS: readonly Named[] = [
   'pcmk_host_argument',
   'pcmk_host_map',
@@ -19,7 +19,7 @@ const FENCE_OPTIONS: readonly Named[] = [
   ),
 ].map((name) => ({ name, shortText: '' }));
 
-/** Old options and those of other versions: read, or without effect, but nobody's mistake. */
+/** Fence device options from other Pacemaker versions. Some have no effect, but none is reported as an error. */
 const FENCE_OLD = new Set([
   'pcmk_arg_map',
   'pcmk_poweroff_action',
@@ -31,16 +31,16 @@ const FENCE_OLD = new Set([
   'provides',
 ]);
 
-/** Arguments that tell a fence agent its target: the cluster fills them in. */
+/** Fence agent arguments that name the target. The cluster sets them. */
 export const TARGET_ARGUMENTS: ReadonlySet<string> = new Set(['port', 'plug', 'nodename']);
 
-/** True if a parameter is taken whatever the agent says. */
+/** Returns whether a parameter is valid for every agent of a class, regardless of its metadata. */
 export function isGenericParameter(agentClass: string, name: string): boolean {
   if (agentClass !== 'stonith') return OCF_PARAMETERS.has(name) || name.startsWith('CRM_meta_');
   return FENCE_OLD.has(name) || FENCE_OPTIONS.some((each) => each.name === name);
 }
 
-/** Parameters that all agents of a class take, for suggestions. */
+/** Returns the parameters that all agents of a class accept, for suggestions. */
 export function genericParameters(agentClass: string): readonly Named[] {
   return agentClass === 'stonith' ? FENCE_OPTIONS : [];
 }

@@ -2,26 +2,26 @@ import { parseBoolean, parseDurationMs } from '@holdfast/model';
 import type { AgentMetadata, AgentParameter } from './agent-metadata.ts';
 import { parseAgentMetadata } from './parse-agent-metadata.ts';
 
-/** Description of an installed agent by a member; see AgentDescription of the protocol. */
+/** A node's description of an installed agent. See `AgentDescription` in the protocol package. */
 export interface DescribedAgent {
   readonly agent: string;
   readonly metadata: string | null;
   readonly reads: readonly string[];
 }
 
-/** An agent whose metadata could be read. */
+/** An agent whose metadata was parsed successfully. */
 export interface KnownAgent {
   readonly metadata: AgentMetadata;
-  /** Names that the program reads, described or not. */
+  /** Names that the agent's code reads, whether or not its metadata documents them. */
   readonly reads: ReadonlySet<string>;
-  /** False: a default value of its own is not of the type it names, so types of this agent say little. */
+  /** Whether the declared types are reliable. False if one of the agent's own defaults does not match its type. */
   readonly typed: boolean;
 }
 
-/** Agents by name (`ocf:heartbeat:IPaddr2`); those without metadata that can be read are undefined. */
+/** Agents by name (`ocf:heartbeat:IPaddr2`). The value is undefined if the metadata is missing or invalid. */
 export type KnownAgents = ReadonlyMap<string, KnownAgent | undefined>;
 
-/** Reads what members tell of agents. */
+/** Parses the agent descriptions that nodes report. */
 export function knownAgents(described: readonly DescribedAgent[]): KnownAgents {
   return new Map(described.map((each) => [each.agent, knownAgent(each)]));
 }
@@ -36,12 +36,12 @@ function knownAgent({ metadata: xml, reads }: DescribedAgent): KnownAgent | unde
   return { metadata, reads: new Set(reads), typed };
 }
 
-/** Why a value is not of the type that a parameter names; undefined when it is, or when the type says nothing. */
+/** Returns why a value does not match a parameter's type, or undefined if it does or the type is not checked. */
 export function parameterProblem(parameter: AgentParameter, value: string): string | undefined {
   const { options, shortText, longText } = parameter;
   const text = value.trim();
   const problem = typeProblem(parameter.type, text, options);
-  // Values beside those of the type are told in words only: `safe` of a boolean `force_unmount`.
+  // Some valid values appear only in the description, such as `safe` for the boolean `force_unmount`.
   const described = `${shortText} ${longText}`.split(/[^\w./:-]+/);
   return problem === undefined || described.includes(text) ? undefined : problem;
 }
@@ -51,7 +51,7 @@ function typeProblem(type: string, text: string, options: readonly string[]): st
     case 'boolean':
       return parseBoolean(text) === undefined ? 'is not a boolean (true or false)' : undefined;
     case 'integer':
-      // Agents take lists, ranges and units where they say integer: `80,443`, `10s`.
+      // Agents accept lists, ranges and units for parameters declared as integer: `80,443`, `10s`.
       return /^[+-]?\d/.test(text) ? undefined : 'is not a number';
     case 'second':
     case 'time':

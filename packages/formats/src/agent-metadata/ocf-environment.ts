@@ -1,8 +1,8 @@
-/** Lowest feature set agents may see: from 3.20 on the shell library uses only current command forms. */
+/** Lowest feature set passed to agents. From 3.20 on, the OCF shell library uses only current command syntax. */
 const FEATURE_SET = '3.20.5';
 const META_PREFIX = 'CRM_meta_';
 
-/** One run of an agent, as far as its environment tells of it. */
+/** One invocation of an agent: the values from which its environment is built. */
 export interface OcfRun {
   readonly provider?: string;
   readonly type: string;
@@ -15,23 +15,23 @@ export interface OcfRun {
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-/** Surroundings that are the same for every agent run by one daemon. */
+/** Settings that are the same for every agent that a daemon runs. */
 export interface HostEnvironment {
   /** OCF_ROOT. */
   readonly ocfRoot: string;
-  /** Folder in which agents keep their state until the next boot (HA_RSCTMP). */
+  /** Directory in which agents keep state until the next boot (HA_RSCTMP). */
   readonly runFolder: string;
-  /** Path of the Node that agents written for it run on. */
+  /** Path of the Node.js binary for agents that need it. */
   readonly nodeBinary: string;
-  /** Folder in which agents find the cluster commands (HA_SBIN_DIR, first in PATH). Absent: the agents' own default. */
+  /** Directory of the cluster commands (HA_SBIN_DIR, first in PATH). If absent, agents use their own default. */
   readonly commandFolder?: string;
-  /** Further variables, for instance the mark of a development node. They win over the built-in ones. */
+  /** Additional variables, such as the marker of a development node. They override the built-in ones. */
   readonly more?: Readonly<Record<string, string>>;
 }
 
 const SYSTEM_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
-/** Environment of all agents, without what belongs to one resource. `inherited` is that of who runs them. */
+/** Returns the environment common to all agents. `inherited` is the environment of the calling process. */
 export function baseEnvironment(
   host: HostEnvironment,
   inherited: Readonly<Record<string, string | undefined>>,
@@ -48,7 +48,7 @@ export function baseEnvironment(
     OCF_OUTPUT_FORMAT: 'text',
     OCF_EXIT_REASON_PREFIX: 'ocf-exit-reason:',
     HA_RSCTMP: host.runFolder,
-    // Agents write their log to standard error, which the executor records: no process per line, no syslog needed.
+    // Agents log to standard error, which the executor records. This needs no syslog and no process per log line.
     HA_LOGFACILITY: 'none',
     HA_debug: '0',
     HA_use_logd: 'no',
@@ -63,8 +63,8 @@ export function baseEnvironment(
 }
 
 /**
- * Environment of one run by the OCF resource agent API 1.1, section "environment": what names the resource, one
- * OCF_RESKEY_ variable per parameter, and the manager's context as OCF_RESKEY_CRM_meta_ variables.
+ * Returns the environment of one invocation (OCF resource agent API 1.1, section "environment"): the resource's
+ * identity, one OCF_RESKEY_ variable per parameter, and the cluster's context as OCF_RESKEY_CRM_meta_ variables.
  */
 export function ocfEnvironment(run: OcfRun): Record<string, string> {
   const env: Record<string, string> = {
@@ -87,7 +87,7 @@ export function ocfEnvironment(run: OcfRun): Record<string, string> {
   return env;
 }
 
-/** Names of meta attributes are written with dashes, but a shell variable cannot hold one. */
+/** Converts a meta attribute name to a variable name. Shell variable names cannot contain dashes. */
 function metaName(name: string): string {
   return name.slice(META_PREFIX.length).replaceAll('-', '_');
 }

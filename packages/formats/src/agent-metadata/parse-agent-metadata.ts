@@ -2,10 +2,10 @@ import { HoldfastError, parseBoolean, parseDurationMs } from '@holdfast/model';
 import { readXml, type XmlElement } from '../cib-xml/xml-element.ts';
 import type { AgentAction, AgentMetadata, AgentParameter, HoldfastNote } from './agent-metadata.ts';
 
-/** Agents are other people's programs: what they print is bounded before it is read. */
+/** Limits on the metadata document, because it is the output of third-party programs. */
 const LIMITS = { maxSize: 1024 * 1024, maxDepth: 32, maxElements: 20_000 };
 
-/** Metadata that was read, or the problem with it. */
+/** The parsed metadata, or the reason why parsing failed. */
 export type AgentMetadataResult =
   | { readonly ok: true; readonly metadata: AgentMetadata }
   | { readonly ok: false; readonly problem: string };
@@ -13,8 +13,8 @@ export type AgentMetadataResult =
 const CURRENT_ROLES: Readonly<Record<string, string>> = { master: 'Promoted', slave: 'Unpromoted' };
 
 /**
- * Reads the meta-data of a resource agent (OCF resource agent API 1.0 and 1.1) or a fence agent. Unknown elements and
- * attributes are ignored, as agents of any age must be readable; only text that is not such a document is a problem.
+ * Parses the metadata of a resource agent (OCF resource agent API 1.0 and 1.1) or a fence agent. Unknown elements and
+ * attributes are ignored so that agents of any version work. Fails only if the input is not a metadata document.
  */
 export function parseAgentMetadata(xml: string): AgentMetadataResult {
   let root: XmlElement;
@@ -36,14 +36,14 @@ export function parseAgentMetadata(xml: string): AgentMetadataResult {
 
 const END = '</resource-agent>';
 
-/** Agents may print warnings before or after, and name the DTD of OCF 1.0, which no reader needs. */
+/** Extracts the XML document from an agent's output, dropping surrounding warnings and the OCF 1.0 DOCTYPE. */
 function documentOf(output: string): string {
   const start = Math.max(0, output.search(/<(\?xml|!DOCTYPE|resource-agent)/));
   const end = output.lastIndexOf(END);
   return output.slice(start, end < 0 ? undefined : end + END.length).replace(/<!DOCTYPE\s[^[<>]*>/, '');
 }
 
-/** Instructions are no elements, so the text is looked at. */
+/** Parses the `<?holdfast ...?>` instruction from the raw XML, because the XML parser drops instructions. */
 function readNote(xml: string): HoldfastNote | undefined {
   const instruction = /<\?holdfast\s([^<>]*?)\?>/.exec(xml)?.[1];
   if (instruction === undefined) return undefined;
@@ -126,7 +126,7 @@ function elements(root: XmlElement, container: string, name: string): XmlElement
     .flatMap((each) => each.children.filter((inner) => inner.name === name));
 }
 
-/** A description in English, or in whatever language comes first; line breaks of the source are not meaningful. */
+/** Returns the English description, or else the first one. Its line breaks are not significant. */
 function text(element: XmlElement, name: string): string {
   const all = element.children.filter((each) => each.name === name);
   const chosen = all.find((each) => /^en/i.test(each.attributes.lang ?? 'en')) ?? all[0];

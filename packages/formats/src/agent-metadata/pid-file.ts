@@ -1,13 +1,13 @@
 import { expandVariables } from '@holdfast/model';
 import type { AgentMetadata } from './agent-metadata.ts';
 
-/** Parameters that agents all over have for it: `pid`, `pidfile`, `pid_file`, `named_pidfile`, `catalina_pid`. */
+/** Common names of PID file parameters: `pid`, `pidfile`, `pid_file`, `named_pidfile`, `catalina_pid`. */
 const PID_PARAMETER = /^(\w+_)?pid(_?file)?$/;
 
 /**
- * Path of the file in which an agent leaves the id of its main process, by its own word: what it notes for Holdfast,
- * else a parameter that every such agent has, with its default. Undefined where there is no such word or no whole path.
- * `environment` is what the agent is run with.
+ * Returns the path of an agent's PID file: the one in its Holdfast extensions, or else the value or default of its PID
+ * file parameter. Returns undefined if there is none or the path is not absolute. `environment` is the environment that
+ * the agent runs with.
  */
 export function pidFileOf(
   { holdfast, parameters }: AgentMetadata,

@@ -1,14 +1,14 @@
 import { editDistance } from '@holdfast/model';
 
-/** Something with a name and a few words about it. */
+/** A candidate for a suggestion: a name and its short description. */
 export interface Named {
   readonly name: string;
   readonly shortText: string;
 }
 
 /**
- * Name that somebody who wrote `wrong` most likely meant: one that differs by a slip of the hand, else one whose name
- * or description has that word, of those in `wanted` (still missing) first. Undefined when nothing comes near.
+ * Suggests the name that was probably meant by `wrong`: one that differs by a typo, or else one whose name or
+ * description contains it, preferring those in `wanted` (required but missing). Returns undefined if none is close.
  */
 export function suggestName(
   wrong: string,
@@ -34,7 +34,7 @@ export function suggestName(
   return only(needed.map(({ name }) => name)) ?? only(told.map(({ name }) => name)) ?? only(wanted);
 }
 
-/** The installed agent that somebody who wrote `wrong` most likely meant; what is right of the name counts most. */
+/** Suggests the installed agent that was probably meant by `wrong`, among the agents of the same class. */
 export function suggestAgent(wrong: string, installed: readonly string[]): string | undefined {
   const typeOf = (agent: string): string => agent.slice(agent.lastIndexOf(':') + 1);
   const sameClass = installed.filter((each) => each.split(':', 1)[0] === wrong.split(':', 1)[0]);
@@ -45,7 +45,7 @@ export function suggestAgent(wrong: string, installed: readonly string[]): strin
   return sameClass.find((each) => typeOf(each) === type);
 }
 
-/** The only name; if several come into question none is named. */
+/** Returns the name if there is exactly one, so that an ambiguous match gives no suggestion. */
 function only(names: readonly string[]): string | undefined {
   return names.length === 1 ? names[0] : undefined;
 }

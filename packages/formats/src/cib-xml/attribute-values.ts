@@ -1,6 +1,6 @@
 import type { XmlElement } from './xml-element.ts';
 
-/** Form that the value of an attribute must have, with words for it. */
+/** The syntax that an attribute value must have, and its description for error messages. */
 interface ValueRule {
   readonly pattern: RegExp;
   readonly expected: string;
@@ -16,16 +16,16 @@ const CONTAINER = {
   'promoted-max': INTEGER,
 };
 
-/** Attributes of any element. On reading more is taken for a score. */
+/** Rules for attributes of any element. The parser itself accepts more score spellings than this. */
 const EVERYWHERE: Readonly<Record<string, ValueRule>> = {
   score: { pattern: /^\s*[+-]?(\d+|INFINITY)\s*$/, expected: 'a whole number, INFINITY or -INFINITY' },
   'boolean-op': { pattern: /^(and|or)$/, expected: '"and" or "or"' },
 };
 
-/** Attributes of one element whose values nothing else looks at when a configuration is checked. */
+/** Rules for element-specific attributes that configuration validation does not check elsewhere. */
 const VALUES: Readonly<Record<string, Readonly<Record<string, ValueRule>>>> = {
   node: {
-    // Kinds of nodes that were ever known.
+    // The node types of all schema versions.
     type: { pattern: /^(member|normal|ping|pseudo|remote)$/, expected: 'a kind of nodes' },
   },
   docker: CONTAINER,
@@ -40,7 +40,7 @@ const VALUES: Readonly<Record<string, Readonly<Record<string, ValueRule>>>> = {
   acl_permission: { kind: { pattern: /^(read|write|deny)$/, expected: 'read, write or deny' } },
 };
 
-/** Attributes of which an element has exactly one. */
+/** Attributes of which an element must have exactly one. */
 const ONE_OF: Readonly<Record<string, readonly string[]>> = {
   'port-mapping': ['port', 'range'],
   'storage-mapping': ['source-dir', 'source-dir-root'],
@@ -48,7 +48,7 @@ const ONE_OF: Readonly<Record<string, readonly string[]>> = {
   'fencing-level': ['target', 'target-pattern', 'target-attribute'],
 };
 
-/** Attributes that say the same thing in two ways. */
+/** Pairs of equivalent attributes, of which an element may have only one. */
 const NOT_BOTH: Readonly<Record<string, readonly [string, string]>> = {
   docker: ['masters', 'promoted-max'],
   rkt: ['masters', 'promoted-max'],
@@ -56,7 +56,7 @@ const NOT_BOTH: Readonly<Record<string, readonly [string, string]>> = {
   rsc_order: ['kind', 'score'],
 };
 
-/** Looks for attributes whose values cannot be, or that cannot be together. */
+/** Reports invalid attribute values and conflicting attributes. */
 export function checkValues(
   element: XmlElement,
   report: (element: XmlElement, problem: string) => void,

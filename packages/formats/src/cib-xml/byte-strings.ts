@@ -8,33 +8,32 @@ const MAX_PROBES = 16;
 const FIRST_SLOTS = 4096;
 const QUOTES = /["']/;
 
-/** A place in the tags of a document, such as their first attribute: number of the string that was there last. */
+/** A prediction context, such as the first attribute of a tag. Holds the index of the string last seen there. */
 export interface StringPlace {
   last: number;
 }
 
 /**
- * Makes strings of pieces of a document, one for all pieces that are the same: a status section says the same few
- * thousand things hundreds of thousands of times. A table over the bytes finds what is known without making a
- * string first. Bounded: what is long, comes after the table is full or would have to be searched for (texts made
- * to collide) gets a string of its own. Each node of a status says much the same as the one before, so what came after
- * a string last time, at the same place of a tag, is tried first.
+ * Interns the strings of a document, because a status section repeats a few thousand values hundreds of thousands of
+ * times. A hash table over the raw bytes finds known strings without decoding them. To bound the cost, a string is not
+ * interned if it is long, the table is full, or it needs too many probes (crafted collisions). The status of each node
+ * resembles that of the previous one, so the string that followed last time in the same context is tried first.
  */
 export class ByteStrings {
   readonly #document: XmlDocument;
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
   readonly #decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-  /** By number, with beginning, end and hash of each in the document. Number 0 is the empty string, and in no slot. */
+  /** The interned strings by index, with their start, end and hash. Index 0 is the empty string, which has no slot. */
   readonly #strings: string[] = [''];
   readonly #starts: number[] = [0];
   readonly #ends: number[] = [0];
   readonly #hashes: number[] = [0];
-  /** Number of the string that came after each. */
+  /** For each string, the index of the string that last followed it. */
   readonly #followers: number[] = [0];
-  /** Numbers of the strings with quotes: an expected one would go on behind the end of a value. */
+  /** Indexes of strings that contain quotes. They are never predicted, as a match could run past the closing quote. */
   readonly #quoted = new Set<number>();
-  /** Number of a string; 0 is free. */
+  /** The hash table. Each slot holds a string index, or 0 if it is free. */
   #slots = new Int32Array(FIRST_SLOTS);
 
   constructor(document: XmlDocument) {
@@ -44,9 +43,10 @@ export class ByteStrings {
   }
 
   /**
-   * The end of a value if it is the one that came after the last of its place before; else 0. `lastOf` gives it then.
+   * Tests whether the value at `from` is the one predicted for this context. Returns its end offset, or 0 if it is not.
+   * After a match, `lastOf` returns the string.
    *
-   * @param quote byte that ends the value
+   * @param quote the byte that terminates the value
    */
   expect(place: StringPlace, from: number, quote: number): number {
     const expected = this.#followers[place.last] as number;
@@ -56,13 +56,13 @@ export class ByteStrings {
     return to;
   }
 
-  /** The string that was at a place last. */
+  /** Returns the string last seen in a context. */
   lastOf(place: StringPlace): string {
     return this.#strings[place.last] as string;
   }
 
   /**
-   * The text between two positions; `place` is where in its tag it stands.
+   * Returns the interned string between two offsets, and updates the prediction context if one is given.
    * @throws HoldfastError XML_SYNTAX if it is not UTF-8
    */
   take(from: number, to: number, place?: StringPlace): string {
@@ -84,7 +84,7 @@ export class ByteStrings {
     return this.decode(from, to);
   }
 
-  /** The text between two places as a string of its own. @throws HoldfastError XML_SYNTAX if it is not UTF-8 */
+  /** Decodes the bytes between two offsets without interning. @throws HoldfastError XML_SYNTAX if not UTF-8 */
   decode(from: number, to: number): string {
     try {
       return this.#decoder.decode(this.#bytes.subarray(from, to));
@@ -93,7 +93,7 @@ export class ByteStrings {
     }
   }
 
-  /** Text that stands between two places; see `decodeText`. @throws HoldfastError XML_SYNTAX */
+  /** Decodes the bytes between two offsets and resolves entities; see `decodeText`. @throws HoldfastError XML_SYNTAX */
   resolve(from: number, to: number, inAttribute: boolean): string {
     const text = decodeText(this.decode(from, to), inAttribute);
     if (typeof text === 'string') return text;
@@ -109,7 +109,7 @@ export class ByteStrings {
     return hash ^ (hash >>> 15);
   }
 
-  /** Compares eight bytes at a time, as numbers; see `TagReader`. */
+  /** Compares eight bytes at a time as floating-point numbers; see `XmlDocument.sameUntil`. */
   #isSame(known: number, from: number, to: number): boolean {
     let at = this.#starts[known] as number;
     if ((this.#ends[known] as number) - at !== to - from) return false;

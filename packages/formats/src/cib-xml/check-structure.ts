@@ -3,32 +3,32 @@ import { checkValues } from './attribute-values.ts';
 import { SCHEMA } from './schema-table.ts';
 import type { XmlElement } from './xml-element.ts';
 
-/** Tells of a problem at an element. */
+/** Callback that reports a problem with an element. */
 type Report = (element: XmlElement, problem: string) => void;
 
-/** Elements whose id is a name given elsewhere, or free text. */
+/** Elements whose `id` is a reference or free text rather than an XML ID. */
 const OTHER_IDS = new Set(['node', 'obj_ref', 'resource_ref', 'acl_target', 'role', 'role_ref']);
-/** An id as XML defines it: no colon, no digit at the beginning. */
+/** The syntax of an XML ID: no colon and no leading digit. */
 const ID = /^[\p{L}_][\p{L}\p{N}\p{M}_.\u00b7-]*$/u;
 
-/** Of these an element has one. */
+/** For each element, the alternative children of which it may have only one. */
 const ONE_CHILD: Readonly<Record<string, readonly string[]>> = {
   clone: ['primitive', 'group'],
   master: ['primitive', 'group'],
   bundle: ['docker', 'podman', 'rkt'],
 };
 
-/** Schemas from 1.0 on, all of which are read; without one a document is in the newest. */
+/** The supported schemas, from 1.0 on. A document that names none uses the newest. */
 const KNOWN_SCHEMA = /^(none|pacemaker-next|pacemaker-[1-4]\.\d+)$/;
 
 /**
- * Looks for what reading a CIB passes over: elements and attributes that no version of the schema has (typing errors,
- * mostly: what they say has no effect), values that cannot be, and what is missing or there twice. The reference
- * refuses such documents.
+ * Reports schema violations that the CIB parser ignores: elements and attributes unknown to every schema version
+ * (usually typos, which have no effect), invalid values, and missing or duplicate items. Pacemaker rejects such
+ * documents.
  */
 export function checkStructure(root: XmlElement, configuration: XmlElement, tell: Report): void {
   let told = 0;
-  // Places in a large document take time to find, so it ends with as many problems as anybody is told.
+  // Computing positions in a large document is slow, so stop at the reporting limit.
   const report: Report = (element, problem) => {
     if (told++ < LIMITS.reportedProblems) tell(element, problem);
   };
@@ -44,7 +44,7 @@ export function checkStructure(root: XmlElement, configuration: XmlElement, tell
     checkValues(element, report);
     checkId(element, ids, report);
     checkContent(element, report);
-    // From the last one, so that the document is gone through in its order.
+    // Push the children in reverse so that they are visited in document order.
     for (let i = element.children.length - 1; i >= 0; i--) {
       const child = element.children[i] as XmlElement;
       if (!rule.children.has(child.name)) report(child, `a ${element.name} cannot contain a ${child.name}`);
@@ -76,7 +76,7 @@ function checkAttributes(element: XmlElement, report: Report): void {
   }
 }
 
-/** Every id must be one, and there may be no other of its kind: also of blocks and pairs, which nothing else checks. */
+/** Checks that an id is valid and unique, including the ids of blocks and pairs, which nothing else checks. */
 function checkId(element: XmlElement, ids: Set<string>, report: Report): void {
   const { id } = element.attributes;
   if (id === undefined || OTHER_IDS.has(element.name)) return;

@@ -2,19 +2,19 @@ import type { TextPosition } from '@holdfast/model';
 import { HoldfastError } from '@holdfast/model';
 import { positionOf, type XmlElement } from './xml-element.ts';
 
-/** Something in a document that is not understood and was left out, or was changed on reading. */
+/** A warning about content that the CIB parser ignored or changed. */
 export interface CibWarning {
   readonly problem: string;
   readonly position: TextPosition;
 }
 
-/** Surroundings that the readers of single elements share. */
+/** State shared by the functions that read individual elements. */
 export interface ReadContext {
   readonly source?: string;
   warn(element: XmlElement, problem: string): void;
 }
 
-/** The attributes named, under their field names; those not written are absent. */
+/** Copies the given attributes into an object, keyed by field name. Missing attributes are omitted. */
 export function pick<Fields extends Readonly<Record<string, string>>>(
   element: XmlElement,
   fields: Fields,
@@ -28,7 +28,7 @@ export function pick<Fields extends Readonly<Record<string, string>>>(
   return found;
 }
 
-/** The attributes not named in `known`, or undefined if there are none. */
+/** Returns the attributes that are not in `known`, or undefined if there are none. */
 export function rest(element: XmlElement, known: ReadonlySet<string>): Record<string, string> | undefined {
   let found: Record<string, string> | undefined;
   const { attributes } = element;
@@ -40,12 +40,12 @@ export function rest(element: XmlElement, known: ReadonlySet<string>): Record<st
   return found;
 }
 
-/** All attributes except those named. */
+/** Returns all attributes except the named ones. */
 export function without(element: XmlElement, ...names: string[]): Record<string, string> {
   return rest(element, new Set(names)) ?? {};
 }
 
-/** An attribute that must be there. @throws HoldfastError CIB_INVALID */
+/** Returns the value of a required attribute. @throws HoldfastError CIB_INVALID */
 export function required(context: ReadContext, element: XmlElement, name: string): string {
   const value = element.attributes[name];
   if (value !== undefined) return value;
@@ -60,7 +60,7 @@ export function invalid(
   return new HoldfastError('CIB_INVALID', { problem }, positionOf(element, context.source));
 }
 
-/** The children of one name, in document order. */
+/** Returns the children with the given name, in document order. */
 export function childrenOf(element: XmlElement, name: string): XmlElement[] {
   return element.children.filter((child) => child.name === name);
 }
@@ -70,7 +70,7 @@ export function childOf(element: XmlElement, name: string): XmlElement | undefin
   return element.children.find((child) => child.name === name);
 }
 
-/** Warns of each child whose name is not in `known`. */
+/** Warns about each child whose name is not in `known`. */
 export function warnOfUnknown(context: ReadContext, element: XmlElement, known: ReadonlySet<string>): void {
   for (const child of element.children) {
     if (!known.has(child.name))

@@ -15,8 +15,8 @@ import { formatStatus } from './format-status.ts';
 import { formatXml, type XmlOutput, xml } from './format-xml.ts';
 
 /**
- * Prints a whole CIB. Reading the result with `parseCib` gives equal information. The text is in the newest
- * schema's terms, or in those of pacemaker-3.10 if a constraint has a `lifetime`.
+ * Serializes a whole CIB so that `parseCib` returns an equal value. Uses the newest schema, or pacemaker-3.10 if a
+ * constraint has a `lifetime`.
  */
 export function formatCib(information: ClusterInformation): string {
   const { header, configuration, status } = information;
@@ -49,7 +49,7 @@ function section(name: string, children: readonly XmlOutput[]): XmlOutput[] {
   return children.length === 0 ? [] : [xml(name, {}, children)];
 }
 
-/** Prints one entity as the element it is in a CIB. */
+/** Converts one entity to its CIB element. */
 export function formatEntity(entity: Entity): XmlOutput {
   switch (entity.kind) {
     case 'options':

@@ -1,7 +1,7 @@
 import type { AttributeBlock, NameValue, Rule, RuleExpression } from '@holdfast/model';
 import { type XmlOutput, xml } from './format-xml.ts';
 
-/** Prints attribute blocks as elements of the name given. */
+/** Converts attribute blocks to elements with the given name. */
 export function formatBlocks(name: string, blocks: readonly AttributeBlock[]): XmlOutput[] {
   return blocks.map((block) =>
     xml(name, { id: block.id, 'id-ref': block.idRef, score: block.score }, [

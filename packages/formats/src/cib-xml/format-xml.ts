@@ -1,16 +1,16 @@
 import type { XmlElement } from './xml-element.ts';
 
-/** An element to be printed: attributes that are undefined are left out, in the order given. */
+/** An element to serialize. Attributes are written in the given order, and undefined ones are omitted. */
 export interface XmlOutput {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string | number | boolean | undefined>>;
   readonly children: readonly XmlOutput[];
   readonly text?: string;
-  /** The text is printed as it is, as character data. */
+  /** Whether to write the text unescaped, in a CDATA section. */
   readonly isCharacterData?: true;
 }
 
-/** Shorthand for an element to be printed. */
+/** Creates an element to serialize. */
 export function xml(
   name: string,
   attributes: XmlOutput['attributes'] = {},
@@ -19,7 +19,7 @@ export function xml(
   return { name, attributes, children };
 }
 
-/** Prints elements with two spaces of indent per level, below that of the first, and a newline at the end of each. */
+/** Serializes an element, starting at `indent` and adding two spaces per level. Every line ends with a newline. */
 export function formatXml(element: XmlOutput | XmlElement, indent = ''): string {
   const lines: string[] = [];
   print(element, indent, lines);
@@ -53,7 +53,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '\t': '&#9;',
 };
 
-/** Escapes a text for an attribute in double quotes; line breaks and tabs survive reading. */
+/** Escapes a string for a double-quoted attribute, so that line breaks and tabs survive parsing. */
 export function escapeAttribute(value: string): string {
   return /[&<>"\n\r\t]/.test(value) ? value.replace(/[&<>"\n\r\t]/g, (char) => ESCAPES[char] ?? char) : value;
 }

@@ -8,26 +8,26 @@ import { StatusReader } from './status-reader.ts';
 import { upgradeCib } from './upgrade/upgrade-cib.ts';
 import { positionOf, readXml, type XmlLimits } from './xml-element.ts';
 
-/** Bounds and reporting for `parseCib`. */
+/** Options for `parseCib`. */
 export interface ParseCibOptions {
-  /** Bounds of the document. */
+  /** Size limits for the document. */
   readonly limits?: XmlLimits;
-  /** Name of the text in error positions, such as a file name. */
+  /** Name of the input for error positions, such as a file name. */
   readonly source?: string;
   /**
-   * Locations with several rules stay as they are, for a document of an older schema that is written again.
-   * @default each rule gets a location of its own, as the newest schema has it
+   * Whether to keep several rules in one location constraint, for a document that is written back in an older schema.
+   * @default each rule becomes a separate constraint, as the newest schema requires
    */
   readonly keepsRules?: boolean;
-  /** Called for everything that was left out because nothing interprets it. */
+  /** Called for each item that the parser does not recognize and ignores. */
   readonly onWarning?: (warning: CibWarning) => void;
-  /** Called for all in the configuration that no version of the schema allows; see check-structure. */
+  /** Called for each part of the configuration that no schema version allows. See `checkStructure`. */
   readonly onStructure?: (problem: CibWarning) => void;
 }
 
 /**
- * Reads a CIB document of any schema version from pacemaker-1.3 to pacemaker-4.0. Old forms are upgraded (see
- * `upgrade/`), so the result is always in the newest version's terms; `header['validate-with']` says so.
+ * Parses a CIB of any schema version from pacemaker-1.3 to pacemaker-4.0. Deprecated syntax is upgraded (see
+ * `upgrade/`), so the result and its `header['validate-with']` always use the newest schema.
  * @throws HoldfastError XML_SYNTAX, XML_LIMIT or CIB_INVALID, with line and column
  */
 export function parseCib(input: string | Uint8Array, options: ParseCibOptions = {}): ClusterInformation {

@@ -27,7 +27,7 @@ const SECTIONS = new Set([
   'acls',
 ]);
 
-/** Reads the `configuration` section. A section that is missing is empty. */
+/** Reads the `configuration` section. A missing subsection is treated as empty. */
 export function readConfiguration(context: ReadContext, element: XmlElement): Configuration {
   warnOfUnknown(context, element, SECTIONS);
   const section = (name: string) => childOf(element, name) ?? makeElement(name);
@@ -78,7 +78,7 @@ function readTag(context: ReadContext, element: XmlElement): Tag {
   return { id: required(context, element, 'id'), members };
 }
 
-/** Keeps an element as it is. */
+/** Copies an element verbatim. */
 function readRaw(element: XmlElement): RawElement {
   return {
     name: element.name,

@@ -4,7 +4,7 @@ import { readConfiguration } from './read-configuration.ts';
 import { upgradeCib } from './upgrade/upgrade-cib.ts';
 import { makeElement, positionOf, readXml, type XmlElement } from './xml-element.ts';
 
-/** The section of a CIB each element stands in. */
+/** The CIB section that each element belongs in. */
 const SECTIONS: Readonly<Record<string, string>> = {
   cluster_property_set: 'crm_config',
   node: 'nodes',
@@ -29,7 +29,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
 const WHOLE_SECTIONS = new Set(['rsc_defaults', 'op_defaults', 'fencing-topology', 'tags', 'crm_config']);
 
 /**
- * Reads one element of a configuration, or a section that holds several, into entities. Old forms are upgraded,
+ * Parses one configuration element, or a section that contains several, into entities. Deprecated syntax is upgraded
  * unless `upgrade` is false.
  * @throws HoldfastError XML_SYNTAX, XML_LIMIT or CIB_INVALID
  */
@@ -38,7 +38,7 @@ export function readEntities(
   options: { readonly upgrade?: boolean } = {},
 ): Entity[] {
   const element = typeof input === 'string' ? readXml(input) : input;
-  // Typed by a person: the cluster gives nodes their ids.
+  // A handwritten node usually has no id, because the cluster assigns it.
   if (element.name === 'node') element.attributes['id'] ??= element.attributes['uname'] ?? '';
   const context: ReadContext = {
     warn: (at, problem) => {
@@ -52,7 +52,7 @@ export function readEntities(
     section === undefined ? element : makeElement(section, {}, [element]),
   ]);
   const root = makeElement('cib', { 'validate-with': 'pacemaker-3.9' }, [configuration]);
-  // Slips that an upgrade leaves out (a pair given twice) are not worth a refusal.
+  // Minor mistakes that the upgrade drops, such as a duplicate pair, do not justify rejecting the input.
   if (options.upgrade !== false) upgradeCib({ warn: () => undefined }, root);
   return entitiesOf(readConfiguration(context, configuration));
 }

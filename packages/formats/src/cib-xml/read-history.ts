@@ -17,7 +17,7 @@ type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 const NO_OPERATIONS: readonly OperationRecord[] = [];
 
-/** A class for the same reason as `ReadOperation`. */
+/** A parsed resource history. It is a class for speed and memory use; see `ReadOperation`. */
 class ReadHistory implements Writable<ResourceHistory> {
   id: string;
   class: string;
@@ -43,7 +43,7 @@ export class HistoryReader implements XmlEvents {
   /** The history at hand and its records so far. */
   #history: Writable<ResourceHistory> | undefined;
   readonly #records: OperationRecord[] = [];
-  /** Number of entries in use. The list is not emptied: it would have to be made anew for each history. */
+  /** Number of entries of `#records` in use. The array is reused to avoid an allocation per history. */
   #count = 0;
   #depth = 0;
 
@@ -51,14 +51,14 @@ export class HistoryReader implements XmlEvents {
     this.#context = context;
   }
 
-  /** The histories read since the last call. */
+  /** Returns the histories parsed since the last call. */
   take(): ResourceHistory[] {
     const histories = this.#histories;
     this.#histories = [];
     return histories;
   }
 
-  /** A resource begins; what is in it comes as events. */
+  /** Starts a history for an `lrm_resource` tag. Its contents arrive as XML events. */
   begin(tag: XmlTag): void {
     const { values } = tag;
     const plan = this.#resources.of(tag.shape);
@@ -86,13 +86,13 @@ export class HistoryReader implements XmlEvents {
   close(): void {
     if (--this.#depth > 0) return;
     const history = this.#history as Writable<ResourceHistory>;
-    // A list of just this length: one that grew has room for many more.
+    // `slice` allocates the exact length, whereas an array that has grown keeps spare capacity.
     if (this.#count > 0) history.operations = this.#records.slice(0, this.#count);
     this.#count = 0;
   }
 
   text(): void {
-    // Histories have no text.
+    // Histories contain no character data.
   }
 
   #operation(tag: XmlTag): OperationRecord {

@@ -32,7 +32,7 @@ const OPERATION = {
 
 type OperationField = keyof typeof OPERATION | keyof typeof TEXTS | keyof typeof NUMBERS;
 
-/** Attributes of an `lrm_rsc_op` by the fields of a record. */
+/** The `lrm_rsc_op` attribute name for each field of an operation record. */
 export const OPERATION_FIELDS: Readonly<Record<OperationField, string>> = {
   ...OPERATION,
   ...TEXTS,
@@ -44,7 +44,7 @@ type OperationPlaces = Places<OperationField>;
 type Extra = Readonly<Record<string, string>> | undefined;
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The record that a tag's values say; one without an operation is none. */
+/** Builds an operation record from the attribute values of a tag, which must have an `operation`. */
 export function readOperation(
   plan: OperationPlan,
   values: readonly string[],
@@ -58,8 +58,8 @@ export function readOperation(
 }
 
 /**
- * One record. A class, and field by field, because there are 100,000s of them: objects that grow after they were
- * made take several times as long and as much memory.
+ * A parsed operation record. There can be hundreds of thousands, so this is a class that assigns field by field:
+ * objects that grow after creation take several times the time and memory.
  */
 class ReadOperation implements Writable<OperationRecord> {
   id: string;
@@ -121,7 +121,7 @@ class ReadOperation implements Writable<OperationRecord> {
 
 const NUMBER_FIELDS = Object.keys(NUMBERS) as (keyof typeof NUMBERS)[];
 
-/** Adds the numbers that are none to what has no field. */
+/** Adds numeric attributes whose values are not valid numbers to the extra attributes. */
 function withoutNumbers(
   record: OperationRecord,
   places: OperationPlaces,
@@ -144,7 +144,7 @@ function integerAt(values: readonly string[], place: number): number | undefined
   return place < 0 ? undefined : integerOf(values[place] as string);
 }
 
-/** An integer of up to 15 digits, as JavaScript can hold; undefined for any other text. */
+/** Parses an integer of up to 15 digits, which a number holds exactly. Returns undefined for anything else. */
 function integerOf(text: string): number | undefined {
   const start = text.charCodeAt(0) === HYPHEN ? 1 : 0;
   const digits = text.length - start;

@@ -42,7 +42,10 @@ export function readResources(
   return { resources, templates };
 }
 
-/** Each takes time and memory on every node, some hundred times what its text takes. @throws HoldfastError XML_LIMIT */
+/**
+ * Limits the number of primitives, because each costs every node several hundred times the time and memory of its XML.
+ * @throws HoldfastError XML_LIMIT
+ */
 function boundPrimitives(context: ReadContext, element: XmlElement, seen: { count: number }): void {
   for (const child of element.children) {
     if (child.name === 'primitive' && ++seen.count > LIMITS.primitives) {
@@ -124,7 +127,7 @@ function readOperation(context: ReadContext, element: XmlElement): OperationDefi
   };
 }
 
-/** An operation that is all attributes, as nearly all are. */
+/** Fast path for an operation without child elements, which is the common case. */
 function readPlainOperation(element: XmlElement): OperationDefinition {
   const attributes = rest(element, OPERATION_KNOWN) ?? {};
   return { ...pick(element, OPERATION), attributes, params: NO_BLOCKS, meta: NO_BLOCKS };

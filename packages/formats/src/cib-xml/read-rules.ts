@@ -2,7 +2,7 @@ import type { AttributeBlock, DateExpression, NameValue, Rule, RuleExpression } 
 import { childOf, childrenOf, pick, type ReadContext, required, without } from './element-reader.ts';
 import type { XmlElement } from './xml-element.ts';
 
-/** Reads the blocks of one name (`meta_attributes`, ...) in an element. */
+/** Reads an element's attribute blocks of the given name (`meta_attributes`, ...). */
 export function readBlocks(
   context: ReadContext,
   parent: XmlElement,
@@ -12,7 +12,7 @@ export function readBlocks(
   return blocks.length === 0 ? NO_BLOCKS : blocks.map((block) => readBlock(context, block));
 }
 
-/** Most operations have no blocks, of whatever kind, and most resources only one. */
+/** A shared empty list. Most operations have no blocks, and most resources have only one. */
 export const NO_BLOCKS: readonly AttributeBlock[] = Object.freeze([]);
 
 /** Reads an attribute block: `instance_attributes`, `meta_attributes`, `utilization`, `cluster_property_set`. */
@@ -32,7 +32,7 @@ function readBlock(context: ReadContext, element: XmlElement): AttributeBlock {
 
 const PAIR = { id: 'id', name: 'name', value: 'value', idRef: 'id-ref' } as const;
 
-/** Reads a rule with everything in it. */
+/** Reads a rule and its nested expressions. */
 export function readRule(context: ReadContext, element: XmlElement): Rule {
   const booleanOp = element.attributes['boolean-op'];
   const expressions: RuleExpression[] = [];

@@ -3,7 +3,7 @@ import { childOf, childrenOf, pick, type ReadContext, required, rest } from './e
 import { readBlocks } from './read-rules.ts';
 import type { XmlElement } from './xml-element.ts';
 
-/** Reads the `status` section; its nodes were read before. */
+/** Reads the `status` section. Its nodes have already been parsed by `StatusReader`. */
 export function readStatus(
   context: ReadContext,
   element: XmlElement,
@@ -27,7 +27,7 @@ const NODE_STATE = {
 } as const;
 const NODE_STATE_KNOWN = new Set(['id', 'uname', 'remote_node', ...Object.values(NODE_STATE)]);
 
-/** Reads one `node_state`; its operation histories were read before. */
+/** Reads one `node_state`, given its already parsed resource histories. */
 export function readNodeState(
   context: ReadContext,
   element: XmlElement,

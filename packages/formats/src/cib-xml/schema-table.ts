@@ -1,14 +1,14 @@
-/** Content that an element of the configuration may have, in any schema version from pacemaker-1.0 to 4.0. */
+/** The content allowed in a configuration element by any schema version from pacemaker-1.0 to 4.0. */
 export interface ElementRule {
   readonly required: readonly string[];
   readonly attributes: ReadonlySet<string>;
   readonly children: ReadonlySet<string>;
-  /** Children of which there may be only one, and those of them that must be there. */
+  /** Children that may occur at most once, and those of them that are required. */
   readonly single: ReadonlySet<string>;
   readonly needed: readonly string[];
-  /** It must contain something. */
+  /** Whether the element must have at least one child. */
   readonly filled: boolean;
-  /** Instead of everything that is required a reference may stand. */
+  /** Whether an `id-ref` may replace all required content. */
   readonly mayRefer: boolean;
 }
 
@@ -22,9 +22,9 @@ const CONTAINER = 'image! replicas replicas-per-host masters promoted-max run-co
 const PERMISSION = 'id! ref tag xpath attribute object-type kind reference description';
 
 /**
- * One line for each element: its attributes (`!`: must be there, unless there is an `id-ref`), and after `>` the
- * elements it may contain (`?`: once at most; `!`: once), after `>+` at least one of them unless there is an `id-ref`.
- * As Pacemaker Explained describes them, old versions included.
+ * One line per element: its attributes (`!`: required unless there is an `id-ref`), then after `>` its allowed children
+ * (`?`: at most once; `!`: exactly once). `>+` requires at least one child unless there is an `id-ref`. Follows
+ * Pacemaker Explained, including old versions.
  */
 const LINES: Readonly<Record<string, string>> = {
   configuration:
@@ -103,7 +103,7 @@ const LINES: Readonly<Record<string, string>> = {
   role_ref: 'id!',
 };
 
-/** Rules by the name of the element. */
+/** The schema rules by element name. */
 export const SCHEMA: ReadonlyMap<string, ElementRule> = new Map(
   Object.entries(LINES).map(([name, line]) => [name, readRule(line)]),
 );

@@ -9,12 +9,12 @@ const SECTIONS: ReadonlyMap<string, Section> = new Map<string, Section>([
   ['operations', 'operations'],
 ]);
 
-/** The order of an element's blocks, where it is not the usual one. */
+/** Returns the order of an element's blocks if it differs from the default order. */
 export function readSectionOrder(element: XmlElement): Pick<Annotated, 'sectionOrder'> {
   const order: Section[] = [];
   for (const { name, children, attributes } of element.children) {
     const section = SECTIONS.get(name);
-    // An empty `operations` is not written again.
+    // An empty `operations` element is not written back, so it does not count.
     const isEmpty = section === 'operations' && children.length + Object.keys(attributes).length === 0;
     if (section && !isEmpty) order.push(section);
   }

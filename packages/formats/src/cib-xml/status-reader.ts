@@ -6,13 +6,13 @@ import type { PartReaders, XmlElement } from './xml-element.ts';
 import type { XmlEvents } from './xml-scanner.ts';
 import type { XmlTag } from './xml-tag.ts';
 
-/** Elements around a node's histories, from the outside in. */
+/** The ancestors of an `lrm_resource` element, outermost first. */
 const AROUND_HISTORY = ['cib', 'status', 'node_state', 'lrm', 'lrm_resources'];
 
 /**
- * Reads the nodes of the status while the document is read: it is most of the document of a large cluster, and not
- * kept as elements. Histories are turned into records tag by tag, the rest of a node at its end. Where something is
- * there twice, the first counts.
+ * Parses the node states of the status section as a stream, without building elements, because they make up most of a
+ * large CIB. Histories are converted tag by tag, and the rest of a node at its closing tag. If a section occurs twice,
+ * the first one is used.
  */
 export class StatusReader implements PartReaders {
   readonly nodes: NodeState[] = [];
@@ -33,7 +33,7 @@ export class StatusReader implements PartReaders {
   consume(element: XmlElement, ancestors: readonly XmlElement[]): boolean {
     if (element.name !== 'node_state' || !isWithin(ancestors, 2)) return false;
     const state = readNodeState(this.#context, element, this.#history.take());
-    // Without an id nobody knows which node it is about; the reference passes over it, too.
+    // A node state without an id cannot be matched to a node. Pacemaker ignores it too.
     if (state.id !== '') this.nodes.push(state);
     return true;
   }
@@ -44,7 +44,8 @@ function isWithin(ancestors: readonly XmlElement[], depth: number): boolean {
   for (let i = 0; i < depth; i++) {
     const name = AROUND_HISTORY[i] as string;
     if (ancestors[i]?.name !== name) return false;
-    // A node is not kept, so its histories are told from another's by being taken at its end.
+    // Reject a duplicate section. `node_state` is exempt: it is not kept in the tree, and its histories are collected
+    // at its closing tag.
     if (i > 0 && i !== 2 && childOf(ancestors[i - 1] as XmlElement, name) !== undefined) return false;
   }
   return true;

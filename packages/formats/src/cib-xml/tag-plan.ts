@@ -1,9 +1,9 @@
 import type { XmlShape } from './xml-tag.ts';
 
-/** Number of each field's attribute in a tag; -1 if it is not there. */
+/** The index of each field's attribute in a tag, or -1 if it is absent. */
 export type Places<Field extends string> = Readonly<Record<Field, number>>;
 
-/** Positions of the fields of a record in tags of one shape, and of everything else there. */
+/** Maps the attribute positions of one tag shape to the fields of a record. */
 export class Plan<Field extends string> {
   readonly places: Places<Field>;
   readonly #rest: readonly { readonly name: string; readonly place: number }[];
@@ -18,7 +18,7 @@ export class Plan<Field extends string> {
     this.#rest = names.map((name, place) => ({ name, place })).filter(({ name }) => !known.has(name));
   }
 
-  /** Everything that has no field. Records mostly have the same, and then share it. */
+  /** Returns the attributes that have no field. Consecutive records with equal values share one object. */
   extra(values: readonly string[]): Readonly<Record<string, string>> | undefined {
     if (this.#rest.length === 0) return undefined;
     const last = this.#last?.values;
@@ -38,7 +38,7 @@ export class Plan<Field extends string> {
   }
 }
 
-/** The plans for shapes of tags, made as they come up. */
+/** A cache of field maps by tag shape, filled on demand. */
 export class Plans<Field extends string> {
   readonly #fields: Readonly<Record<Field, string>>;
   readonly #known = new WeakMap<XmlShape, Plan<Field>>();

@@ -6,15 +6,15 @@ import { XmlShape, type XmlTag } from './xml-tag.ts';
 
 const { greater, slash, equals, quote, apostrophe, less, ampersand } = CHARACTERS;
 
-/** Last tag read of a name, and its place. */
+/** A parsed start tag with its byte offsets. Reused for later tags of the same name. */
 class ReadTag implements XmlTag {
   readonly name: string;
   shape: XmlShape;
   readonly values: string[] = [];
   at = 0;
-  /** Position after the name. */
+  /** Offset after the tag name. */
   nameEnd = 0;
-  /** Positions at which the values begin (their quotes), and at which the attributes end (behind their last quotes). */
+  /** For each value, the offset of its opening quote and the offset after its closing quote. */
   readonly starts: number[] = [];
   readonly ends: number[] = [];
 
@@ -34,19 +34,19 @@ class ReadTag implements XmlTag {
     return this.#document.placeOf(this.at).column;
   }
 
-  /** Position at which the first `count` attributes end. */
+  /** Returns the offset at which the first `count` attributes end. */
   endOf(count: number): number {
     return count === 0 ? this.nameEnd : (this.ends[count - 1] as number);
   }
 }
 
-/** Last and next tag of a name; they take turns. */
+/** Two alternating buffers for the tags of one name: the previous tag and the next one. */
 class Turns {
   last: ReadTag;
   next: ReadTag;
-  /** Strings of the attributes, by their places in the tag. */
+  /** The string prediction context for each attribute index. */
   readonly places: StringPlace[] = [];
-  /** The name that came after it, and most likely comes again. */
+  /** The tag name that followed this one last time, and is predicted to follow it again. */
   follower: Turns | undefined;
 
   constructor(name: string, shape: XmlShape, document: XmlDocument) {
@@ -55,13 +55,13 @@ class Turns {
   }
 }
 
-/** The document ends within the tag. */
+/** Returned instead of an offset if the document ends inside a tag. */
 export const INCOMPLETE = -1;
 
 /**
- * Reads start tags. In what machines write, a tag mostly says what the last one of its name said, except for a
- * value here and there. So the bytes of both are compared, eight at a time, and the strings of the last one are used
- * for everything that is the same; only what differs is read character by character.
+ * Parses start tags. In generated XML, a tag usually differs from the previous tag of the same name in only a few
+ * values. So their bytes are compared eight at a time, the previous strings are reused where they match, and only the
+ * differences are parsed character by character.
  */
 export class TagReader {
   readonly #document: XmlDocument;
@@ -71,7 +71,7 @@ export class TagReader {
   readonly #byName = new Map<string, Turns>();
   #turns: Turns | undefined;
   readonly #maxAttributes: number;
-  /** The tag read last. */
+  /** The most recently parsed tag. */
   tag: XmlTag;
 
   constructor(document: XmlDocument, strings: ByteStrings, maxAttributes: number) {
@@ -83,8 +83,8 @@ export class TagReader {
   }
 
   /**
-   * Reads the tag that begins at a place, up to its `>` or `/`.
-   * @returns the place of that, or INCOMPLETE
+   * Parses the tag that starts at `at`, up to its `>` or `/`.
+   * @returns the offset of that character, or INCOMPLETE
    * @throws HoldfastError XML_SYNTAX, XML_LIMIT
    */
   read(at: number): number {
@@ -129,7 +129,8 @@ export class TagReader {
     const bytes = this.#bytes;
     const known = last.shape.names;
     const lastEnd = last.endOf(known.length);
-    // So many attributes were read, and so many of the last tag's are behind us; the names are the last one's so far.
+    // `count` attributes of this tag and `seen` of the previous one are done. `shape` stays unset while their names
+    // match.
     let count = 0;
     let seen = 0;
     let shape: XmlShape | undefined;
@@ -177,7 +178,7 @@ export class TagReader {
     return this.#document.fail(`the attribute ${shape.names[repeated]} is there twice`, place);
   }
 
-  /** Reads a name and the `=` behind it; undefined if the document ends there. */
+  /** Reads an attribute name and the `=` after it. Returns undefined if the document ends first. */
   #name(tag: ReadTag, index: number, start: number): string | undefined {
     const bytes = this.#bytes;
     const end = nameEnd(bytes, start);
@@ -192,7 +193,7 @@ export class TagReader {
     return name;
   }
 
-  /** Reads a value in quotes; false if the document ends there. */
+  /** Reads a quoted value. Returns false if the document ends first. */
   #value(tag: ReadTag, index: number, name: string): boolean {
     const bytes = this.#bytes;
     const start = tag.starts[index] as number;

@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/model';
 
-/** Place in a document; both count from 1, columns in UTF-16 code units. */
+/** A line and column in a document. Both start at 1, and columns count UTF-16 code units. */
 export interface Place {
   readonly line: number;
   readonly column: number;
@@ -10,16 +10,16 @@ const BLOCK_BYTES = 4096;
 const LINE_FEED = 10;
 
 /**
- * The bytes of a document. Everything that reads it works with offsets into them; only what is reported is turned
- * into a line and a column, and the table for that is made when it is first needed.
+ * The bytes of an XML document. Parsers work with byte offsets, which are converted to line and column only for
+ * messages, using an index that is built on first use.
  */
 export class XmlDocument {
   readonly bytes: Uint8Array;
   readonly view: DataView;
-  /** Position at which the text begins: behind a byte order mark. */
+  /** Offset at which the content starts, after any byte order mark. */
   readonly start: number;
   readonly #source: string | undefined;
-  /** Place of the first byte of each block. */
+  /** Line and column of the first byte of each block. */
   #lines: Uint32Array | undefined;
   #columns: Uint32Array | undefined;
 
@@ -32,8 +32,8 @@ export class XmlDocument {
   }
 
   /**
-   * Up to which place, before an end, the bytes at one place are those at a later one. Eight are compared at a time, as
-   * numbers: only those of a text without NUL are equal just where the bytes are, and the earlier one was read already.
+   * Returns the offset, at most `end`, up to which the bytes at `from` equal those at `later`. Compares eight bytes at
+   * a time as doubles. That equals byte comparison only if there is no NUL, which holds for the already parsed range.
    */
   sameUntil(from: number, later: number, end: number): number {
     const { bytes, view } = this;
@@ -45,7 +45,7 @@ export class XmlDocument {
     return at;
   }
 
-  /** The line and column of a byte. */
+  /** Returns the line and column of a byte offset. */
   placeOf(at: number): Place {
     if (this.#lines === undefined) this.#index();
     const block = Math.floor(at / BLOCK_BYTES);
@@ -53,12 +53,12 @@ export class XmlDocument {
     return this.#count(from, at, this.#lines?.[block] ?? 1, this.#columns?.[block] ?? 1);
   }
 
-  /** @throws HoldfastError XML_SYNTAX, always */
+  /** @throws HoldfastError XML_SYNTAX at the given offset, always */
   fail(problem: string, at: number): never {
     throw new HoldfastError('XML_SYNTAX', { problem }, this.position(at));
   }
 
-  /** The position of a byte for an error. */
+  /** Returns the source position of a byte offset, for an error. */
   position(at: number): Place & { source?: string } {
     return this.#source === undefined ? this.placeOf(at) : { source: this.#source, ...this.placeOf(at) };
   }

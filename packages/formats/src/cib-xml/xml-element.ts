@@ -3,7 +3,7 @@ import { XmlDocument } from './xml-document.ts';
 import { type XmlEvents, XmlScanner } from './xml-scanner.ts';
 import type { XmlTag } from './xml-tag.ts';
 
-/** One XML element with its place in the text. Comments and processing instructions are dropped. */
+/** An XML element with its source position. Comments and processing instructions are dropped. */
 export interface XmlElement {
   name: string;
   attributes: Record<string, string>;
@@ -13,18 +13,18 @@ export interface XmlElement {
   readonly column: number;
 }
 
-/** Bounds on a document. Each has a default large enough for any real cluster. */
+/** Size limits for a document. The defaults are large enough for any real cluster. */
 export interface XmlLimits {
   /**
-   * Bytes or UTF-16 code units of the whole document. A cluster of 100 nodes and 2000 resources has 125 MB.
+   * Document size in bytes or UTF-16 code units. The CIB of 100 nodes and 2000 resources is 125 MB.
    * @default 268435456 (256 MiB)
    */
   readonly maxSize?: number;
-  /** Nested elements. @default 128 */
+  /** Nesting depth of elements. @default 128 */
   readonly maxDepth?: number;
-  /** Elements altogether; bounds memory, at about 300 bytes an element. @default 2000000 */
+  /** Total number of elements. Bounds memory, at about 300 bytes each. @default 2000000 */
   readonly maxElements?: number;
-  /** Attributes altogether; bounds memory, at about 30 bytes an attribute. @default 20000000 */
+  /** Total number of attributes. Bounds memory, at about 30 bytes each. @default 20000000 */
   readonly maxAttributes?: number;
   /** Attributes of one element. No element of a CIB has more than 40. @default 1000 */
   readonly maxElementAttributes?: number;
@@ -38,7 +38,7 @@ const DEFAULT_LIMITS: Required<XmlLimits> = {
   maxElementAttributes: 1000,
 };
 
-/** An element built by code, without a place in a text. */
+/** Creates a synthetic element. It takes the source position of `from`, if given. */
 export function makeElement(
   name: string,
   attributes: Record<string, string> = {},
@@ -48,7 +48,7 @@ export function makeElement(
   return { name, attributes, children, text: '', line: from?.line ?? 0, column: from?.column ?? 0 };
 }
 
-/** The position of an element for an error. */
+/** Returns the source position of an element, for an error. */
 export function positionOf(
   element: { readonly line: number; readonly column: number },
   source?: string,
@@ -56,18 +56,18 @@ export function positionOf(
   return { ...(source === undefined ? {} : { source }), line: element.line, column: element.column };
 }
 
-/** Readers that use up parts of a document while it is read, so that these are not kept in the tree. */
+/** Streaming hooks that consume parts of a document during parsing, so that these are not kept in the tree. */
 export interface PartReaders {
-  /** Sees each element as it ends, inner ones first, with everything around it; true if it is used up. */
+  /** Called at the end of each element, innermost first. Returns true to leave the element out of the tree. */
   readonly consume?: (element: XmlElement, ancestors: readonly XmlElement[]) => boolean;
-  /** Sees each start tag; a reader that it gives gets everything inside, and a `close` for the end. */
+  /** Called for each start tag. A returned handler receives all events inside the element, and its `close`. */
   readonly takeOver?: (tag: XmlTag, ancestors: readonly XmlElement[]) => XmlEvents | undefined;
 }
 
 /**
- * Reads an XML document into elements. Document type declarations are refused, so that no entity can be
- * defined and nothing can be expanded ("XML bombs"); the five entities of XML itself work.
- * @throws HoldfastError XML_SYNTAX with line and column; XML_LIMIT if a limit is passed
+ * Parses an XML document into elements. Document type declarations are rejected to prevent entity expansion attacks
+ * ("XML bombs"); the five predefined entities work.
+ * @throws HoldfastError XML_SYNTAX with line and column; XML_LIMIT if a limit is exceeded
  */
 export function readXml(
   input: string | Uint8Array,
@@ -84,12 +84,12 @@ export function readXml(
 
 type Attributes = Record<string, string>;
 
-/** Attributes by name. Without a prototype: no name of an attribute means anything but itself. */
+/** An attribute map that inherits nothing, so that names such as `constructor` have no special meaning. */
 const Attributes = class {} as unknown as new () => Attributes;
 Object.setPrototypeOf(Attributes.prototype, null);
 Reflect.deleteProperty(Attributes.prototype, 'constructor');
 
-/** All attributes of a tag, by name. */
+/** Returns all attributes of a tag, by name. */
 export function attributesOf(tag: XmlTag): Attributes {
   const attributes = new Attributes();
   const { names } = tag.shape;
@@ -129,7 +129,7 @@ class TreeBuilder implements XmlEvents {
   #root: XmlElement | undefined;
   #elements = 0;
   #attributes = 0;
-  /** Reader of the element at hand; below, how many elements are open in it. */
+  /** The streaming handler of the current element, if any, and the number of elements open within it. */
   #reader: XmlEvents | undefined;
   #depth = 0;
 

@@ -4,9 +4,9 @@ import { INCOMPLETE, TagReader } from './tag-reader.ts';
 import type { XmlDocument } from './xml-document.ts';
 import type { XmlTag } from './xml-tag.ts';
 
-/** Events of a scanner, in the order of the document. */
+/** The events that `XmlScanner` emits, in document order. */
 export interface XmlEvents {
-  /** A start tag. It holds good until the next one of the same name. */
+  /** Called for a start tag. The `tag` object is valid only until the next tag of the same name. */
   open(tag: XmlTag): void;
   close(): void;
   text(text: string): void;
@@ -17,8 +17,8 @@ const HYPHEN = 45;
 const CLOSING_BRACKET = 93;
 
 /**
- * A non-validating XML 1.0 reader for large machine-written documents: no document types, so nothing to expand.
- * It goes over the bytes once and makes strings only of what is new.
+ * A non-validating XML 1.0 scanner for large generated documents. It supports no document types, so there are no custom
+ * entities to expand. It makes one pass over the bytes and interns repeated strings.
  */
 export class XmlScanner {
   readonly #document: XmlDocument;
@@ -26,7 +26,7 @@ export class XmlScanner {
   readonly #events: XmlEvents;
   readonly #strings: ByteStrings;
   readonly #tags: TagReader;
-  /** Places at which the names of the open elements begin. */
+  /** Offsets of the names of the open elements. */
   readonly #open: number[] = [];
   #rootSeen = false;
 
@@ -38,7 +38,7 @@ export class XmlScanner {
     this.#tags = new TagReader(document, this.#strings, maxAttributes);
   }
 
-  /** Reads the whole document. @throws HoldfastError XML_SYNTAX, XML_LIMIT */
+  /** Scans the whole document. @throws HoldfastError XML_SYNTAX, XML_LIMIT */
   run(): void {
     const { length } = this.#bytes;
     let at = this.#document.start;
@@ -52,7 +52,7 @@ export class XmlScanner {
     if (!this.#rootSeen) this.#document.fail('the document is empty', length);
   }
 
-  /** Reads one token; the place behind it, or INCOMPLETE. */
+  /** Scans one token. Returns the offset after it, or INCOMPLETE. */
   #token(at: number): number {
     if (this.#bytes[at] !== less) return this.#characters(at);
     switch (this.#bytes[at + 1]) {
@@ -104,7 +104,7 @@ export class XmlScanner {
     return true;
   }
 
-  /** The place behind the next `>` that so many of a character stand before. */
+  /** Returns the offset after the next `>` that follows at least `count` `mark` bytes, as in `-->`. */
   #until(from: number, mark: number, count: number): number {
     const bytes = this.#bytes;
     let before = 0;

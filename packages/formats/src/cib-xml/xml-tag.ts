@@ -1,6 +1,6 @@
 const MAX_SHAPES = 10_000;
 
-/** The names of the attributes of a tag, in order. Tags with the same names in the same order share one. */
+/** The ordered attribute names of a tag. Tags with the same names in the same order share one shape. */
 export class XmlShape {
   readonly size: number;
   readonly #parent: XmlShape | undefined;
@@ -17,12 +17,12 @@ export class XmlShape {
     this.#known = parent === undefined ? { count: 0 } : parent.#known;
   }
 
-  /** The shape of tags without attributes, from which all others of a document are made. */
+  /** Creates the shape without attributes, from which all other shapes of a document are derived. */
   static empty(): XmlShape {
     return new XmlShape(undefined, '');
   }
 
-  /** This and one more name. What a document has in ever new orders is not remembered. */
+  /** Returns this shape extended by one name. At most `MAX_SHAPES` shapes are cached per document. */
   with(name: string): XmlShape {
     const known = this.#next?.get(name);
     if (known !== undefined) return known;
@@ -35,7 +35,7 @@ export class XmlShape {
     return shape;
   }
 
-  /** The first names of this. */
+  /** Returns the shape that consists of the first `size` names. */
   first(size: number): XmlShape {
     let shape: XmlShape = this;
     while (shape.size > size) shape = shape.#parent as XmlShape;
@@ -52,7 +52,7 @@ export class XmlShape {
     return this.#names;
   }
 
-  /** Place of the first name that is there twice, or -1. */
+  /** Index of the first duplicate name, or -1. */
   get repeated(): number {
     if (this.#repeated === undefined) {
       const seen = new Set<string>();
@@ -62,13 +62,13 @@ export class XmlShape {
   }
 }
 
-/** A start tag as it was read. It is used again for a later one: take from it what is needed. */
+/** A parsed start tag. The object is reused for later tags, so callers must copy what they need. */
 export interface XmlTag {
   readonly name: string;
   readonly shape: XmlShape;
-  /** Values by the places of the names; there may be more, of other tags, behind them. */
+  /** The values, in the order of the shape's names. Entries beyond those are left over from other tags. */
   readonly values: readonly string[];
-  /** Position in the document at which it begins, in bytes; line and column of that. */
+  /** The byte offset at which the tag starts, and the corresponding line and column. */
   readonly at: number;
   readonly line: number;
   readonly column: number;

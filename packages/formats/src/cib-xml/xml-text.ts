@@ -1,4 +1,4 @@
-/** Problem of a piece of a document, and how many `&` stand before the wrong one. */
+/** An invalid entity reference: the message, and the number of `&` characters before the invalid one. */
 export interface TextProblem {
   readonly problem: string;
   readonly ampersands: number;
@@ -13,8 +13,8 @@ const ENTITIES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The characters that a text stands for: references replaced, line ends made `\n` (XML 1.0 section 2.11); in an
- * attribute every white space character that is written as such becomes a space (section 3.3.3).
+ * Resolves entity references and normalizes line endings to `\n` (XML 1.0 section 2.11). In an attribute value, every
+ * literal whitespace character becomes a space (section 3.3.3).
  */
 export function decodeText(raw: string, inAttribute: boolean): string | TextProblem {
   let text = raw.replace(/\r\n?/g, '\n');
@@ -45,7 +45,7 @@ function referenced(name: string): string | undefined {
   return isCharacter(code) ? String.fromCodePoint(code) : undefined;
 }
 
-/** XML 1.0 production 2: what may be in a document at all. */
+/** Returns whether a code point is allowed in a document (XML 1.0 production 2). */
 function isCharacter(code: number): boolean {
   if (code < 0x20) return code === 9 || code === 10 || code === 13;
   return code <= 0xd7ff || (code >= 0xe000 && code <= 0x10ffff && code !== 0xfffe && code !== 0xffff);

@@ -1,4 +1,4 @@
-/** Long forms of an abbreviation: without arguments, with one, with two. `R` and `A` are the arguments. */
+/** XPath expansions of an ACL shortcut with zero, one and two arguments. `R` and `A` are the placeholders. */
 type Forms = readonly [none: string | undefined, one: string | undefined, two?: string];
 
 const SHORTCUTS: ReadonlyMap<string, Forms> = new Map<string, Forms>([
@@ -28,7 +28,7 @@ const SHORTCUTS: ReadonlyMap<string, Forms> = new Map<string, Forms>([
   ['cib', ['/cib', undefined]],
 ]);
 
-/** The XPath an abbreviated permission (`meta:web:target-role`) stands for; undefined when it is none. */
+/** Expands an ACL shortcut such as `meta:web:target-role` to an XPath. Returns undefined if it is invalid. */
 export function shortcutToXpath(name: string, argument: string): string | undefined {
   const forms = SHORTCUTS.get(name);
   const [first = '', second] = argument.split(':');
@@ -37,9 +37,9 @@ export function shortcutToXpath(name: string, argument: string): string | undefi
   return form.replace(/\b[RA](?=')/g, (each) => (each === 'R' ? first : (second ?? '')));
 }
 
-/** The abbreviation of an XPath, in quotes of either kind; undefined when there is none. */
+/** Returns the ACL shortcut for an XPath with either kind of quotes, or undefined if there is none. */
 export function xpathToShortcut(written: string): string | undefined {
-  // Whatever kind of resource is named: ids are there once.
+  // Ids are unique, so the element name of the resource does not matter.
   const xpath = written.replaceAll('"', "'").replace(/^\/\/[\w*]+(?=\[@id='[^']*'\]\/)/, '//primitive');
   for (const [name, forms] of SHORTCUTS)
     for (const form of forms) {
@@ -51,7 +51,7 @@ export function xpathToShortcut(written: string): string | undefined {
 
 function argumentsOf(form: string, xpath: string): string | undefined {
   const escaped = form.replace(/[[\]*().]/g, '\\$&');
-  // Where the same argument stands twice, both are the same.
+  // If an argument occurs twice, a back-reference requires both occurrences to be equal.
   const [first = '', ...others] = escaped.split(/\bR(?=')/);
   const pattern = [first, ...others.map((each, at) => (at === 0 ? `([^':]+)${each}` : `\\1${each}`))].join(
     '',

@@ -6,14 +6,14 @@ import type { Token } from './tokenize.ts';
 
 const KINDS = ['read', 'write', 'deny'];
 
-/** Reads a `role` statement after its keyword: `ID ((read|write|deny) ([ID:] [description=TEXT] WHAT)+)+`. */
+/** Parses a `role` statement after its keyword: `ID ((read|write|deny) ([ID:] [description=TEXT] WHAT)+)+`. */
 export function parseRole(cursor: TokenCursor): RawElement {
   const id = cursor.takeId();
   const description = cursor.takeNamed('description');
   const permissions: RawElement[] = [];
   let kind: string | undefined;
   while (!cursor.atEnd) {
-    // Of several in a row the last one counts.
+    // If several permission kinds follow each other, the last one wins.
     for (let next = cursor.takeKeyword(...KINDS); next; next = cursor.takeKeyword(...KINDS)) kind = next;
     if (!kind) throw cursor.error(`expected ${KINDS.join(', ')}`);
     const own = cursor.takeNamed('$id') ?? cursor.takeWithColon()?.text;
@@ -35,7 +35,7 @@ function parseTarget(cursor: TokenCursor): Readonly<Record<string, string>> {
   const name = (colon < 0 ? token.text : token.text.slice(0, colon)).toLowerCase();
   const argument = colon < 0 ? '' : token.text.slice(colon + 1);
   const isType = (name === 'type' || name === 'tag') && argument !== '';
-  // Left out it would allow more than was written.
+  // Ignoring the attribute would grant more access than was written.
   if (!isType && early.attribute !== undefined)
     throw cursor.error('an attribute belongs to type:ELEMENT', token);
   if (name === 'xpath' && argument) return { xpath: argument };
@@ -48,7 +48,7 @@ function parseAttribute(cursor: TokenCursor): Readonly<Record<string, string>> {
   const found = /^attr(?:ibute)?:(.+)$/i.exec(cursor.peek()?.text ?? '');
   if (!found?.[1]) return {};
   cursor.take('the attribute');
-  // Of several the last one counts.
+  // If several attributes are given, the last one wins.
   return { attribute: found[1], ...parseAttribute(cursor) };
 }
 
@@ -58,7 +58,7 @@ function expandShortcut(cursor: TokenCursor, token: Token, name: string, argumen
   throw cursor.error(`"${token.text}" is not expected here (xpath:, ref:, type:, meta:, ...)`, token);
 }
 
-/** Reads `acl_target`, `acl_group` or the older `user`: an id and the roles it has. */
+/** Parses `acl_target`, `acl_group` or the deprecated `user`: an id followed by its roles. */
 export function parseAclTarget(cursor: TokenCursor, keyword: string): RawElement {
   const id = cursor.takeId();
   const roles: RawElement[] = [];

@@ -13,7 +13,7 @@ import type { TokenCursor } from './token-cursor.ts';
 
 const SECTIONS = ['params', 'meta', 'utilization', 'operations', 'op', 'op_params', 'op_meta'];
 
-/** Attributes of the `op` element itself; other names given to an operation are parameters of the agent. */
+/** Attributes of the `op` element itself. Any other name in an operation is an agent parameter. */
 export const OPERATION_ATTRIBUTES: ReadonlySet<string> = new Set([
   'interval',
   'timeout',
@@ -27,12 +27,12 @@ export const OPERATION_ATTRIBUTES: ReadonlySet<string> = new Set([
   'description',
 ]);
 
-/** Reads a `primitive` statement after its keyword. */
+/** Parses a `primitive` statement after its keyword. */
 export function parsePrimitive(cursor: TokenCursor): Primitive {
   return { kind: 'primitive', ...parseAgent(cursor, true) };
 }
 
-/** Reads an `rsc_template` statement after its keyword. */
+/** Parses an `rsc_template` statement after its keyword. */
 export function parseTemplate(cursor: TokenCursor): Template {
   const { template: _, ...parts } = parseAgent(cursor, false);
   return { kind: 'template', ...parts };
@@ -68,7 +68,7 @@ function parseAgentName(
   if (words.some((each) => each === '') || words.length > 3 || token.text.includes('='))
     throw cursor.error(`"${token.text}" is no agent (expected CLASS:PROVIDER:TYPE or CLASS:TYPE)`, token);
   const [first = '', second, third] = words;
-  // Instances of units may have colons in their names: `systemd:backup@db:daily`.
+  // The name of a systemd unit instance may contain colons: `systemd:backup@db:daily`.
   if (first === 'systemd' && second !== undefined) return { class: first, type: words.slice(1).join(':') };
   if (third !== undefined && second !== undefined) return { class: first, provider: second, type: third };
   if (second === undefined) return { class: 'ocf', provider: 'heartbeat', type: first };
@@ -77,7 +77,7 @@ function parseAgentName(
     : { class: first, type: second };
 }
 
-/** Collects the sections of a primitive or template in the order in which they come. */
+/** Collects the sections of a primitive or template in the order in which they are written. */
 class AgentParts {
   readonly #cursor: TokenCursor;
   readonly #params: AttributeBlock[] = [];
@@ -155,7 +155,7 @@ class AgentParts {
   }
 }
 
-/** Reads an operation after the keyword `op`: `NAME nv* (op_params attrs | op_meta attrs)*`. */
+/** Parses an operation after the keyword `op`: `NAME nv* (op_params attrs | op_meta attrs)*`. */
 function parseOperation(cursor: TokenCursor): OperationDefinition {
   const refName = cursor.takeNamed('$id-ref');
   if (refName !== undefined) return { idRef: refName, attributes: {}, params: [], meta: [] };
@@ -200,7 +200,7 @@ function operationFrom(
       if (bare) throw cursor.error(`operation ${name}: "${bare.name}" is not expected before ${pair.name}`);
       attributes.push([pair.name, pair.value]);
     } else {
-      // Taken for a parameter, it would leave a monitor that is never repeated.
+      // A miscapitalized name such as `Interval` would become an agent parameter, and the monitor would never recur.
       const meant = pair.name?.toLowerCase() ?? '';
       if (OPERATION_ATTRIBUTES.has(meant))
         throw cursor.error(`operation ${name}: "${pair.name}" is written ${meant}`);
@@ -212,7 +212,7 @@ function operationFrom(
   return {
     ...(id === undefined ? {} : { id }),
     name,
-    // An operation that is not repeated has the interval 0, and says so in a CIB.
+    // The CIB requires an explicit interval of 0 for a non-recurring operation.
     attributes: { ...Object.fromEntries(attributes), ...(isRepeated ? {} : { interval: '0s' }) },
     params: [...loose, ...blocks.params],
     meta: blocks.meta,
@@ -220,7 +220,7 @@ function operationFrom(
   };
 }
 
-/** Reads `monitor RSC[:ROLE] INTERVAL[:TIMEOUT]` after its keyword. */
+/** Parses `monitor RSC[:ROLE] INTERVAL[:TIMEOUT]` after its keyword. */
 export function parseMonitor(cursor: TokenCursor): { resource: string; operation: OperationDefinition } {
   const token = cursor.take('the resource');
   const [resource = '', given] = token.text.split(':');

@@ -7,8 +7,8 @@ const SECTIONS = ['attributes', 'meta', 'select', 'to', '{', '}'];
 const SELECTIONS = ['nodes', 'fencing', 'resources', 'attributes'];
 
 /**
- * Reads an `alert` statement after its keyword: `ID PATH [attributes nv*] [meta nv*] [select KIND*] (to [{] VALUE
- * [attributes nv*] [meta nv*] [}])*`. Sections behind a recipient belong to it, unless braces closed it.
+ * Parses an `alert` statement after its keyword: `ID PATH [attributes nv*] [meta nv*] [select KIND*] (to [{] VALUE
+ * [attributes nv*] [meta nv*] [}])*`. Sections after a recipient belong to it unless a brace has closed it.
  */
 export function parseAlert(cursor: TokenCursor): RawElement {
   const id = cursor.takeId();
@@ -19,7 +19,7 @@ export function parseAlert(cursor: TokenCursor): RawElement {
   while (!cursor.atEnd) {
     const keyword = cursor.takeKeyword('attributes', 'meta', 'select', 'to');
     if (keyword === 'select') {
-      // Kinds of events count together: there is one element for all of them.
+      // All `select` clauses are merged into a single `select` element.
       if (selected.length === 0) children.push(element('select', {}, selected));
       for (const each of parseSelected(cursor)) addSelected(selected, each);
     } else if (keyword === 'to') children.push(parseRecipient(cursor));
@@ -58,7 +58,7 @@ function parseRecipient(cursor: TokenCursor): RawElement {
 function parseSelected(cursor: TokenCursor): RawElement[] {
   const children: RawElement[] = [];
   for (let token = cursor.peek(); token; token = cursor.peek()) {
-    // `attributes` here is a kind of event; followed by name=value it is the section of that name.
+    // Here `attributes` is an event kind, unless name=value follows, in which case it starts a section.
     const isSection = token.text.toLowerCase() === 'attributes' && /[=]/.test(cursor.peek(1)?.text ?? '');
     const kind = isSection ? undefined : cursor.takeKeyword(...SELECTIONS);
     if (!kind) break;
@@ -68,7 +68,7 @@ function parseSelected(cursor: TokenCursor): RawElement[] {
   return children;
 }
 
-/** A kind that is there already gets the names of both; without names it is about all. */
+/** Adds an event kind, merging the attribute names of duplicates. A kind without names selects all attributes. */
 function addSelected(selected: RawElement[], { name, children }: RawElement): void {
   const at = selected.findIndex((each) => each.name === name);
   const before = selected[at]?.children ?? [];

@@ -5,8 +5,8 @@ import { isKeyword, type TokenCursor } from './token-cursor.ts';
 import type { Token } from './tokenize.ts';
 
 /**
- * Reads one block: `[$id=ID|$id-ref=ID] [SCORE:] rule* (NAME=VALUE | NAME)*`, up to one of the keywords that may
- * follow in this statement. Blocks given by `$id-ref` hold nothing else.
+ * Parses one block, `[$id=ID|$id-ref=ID] [SCORE:] rule* (NAME=VALUE | NAME)*`, up to the next of `keywords`. A block
+ * with `$id-ref` has no other content.
  */
 export function parseBlock(cursor: TokenCursor, keywords: readonly string[]): AttributeBlock {
   const id = cursor.takeNamed('$id');
@@ -22,7 +22,7 @@ export function parseBlock(cursor: TokenCursor, keywords: readonly string[]): At
   };
 }
 
-/** Reads names and values up to a keyword or the end of the statement. */
+/** Parses name-value pairs up to a keyword or the end of the statement. */
 export function parsePairs(cursor: TokenCursor, keywords: readonly string[]): NameValue[] {
   const pairs: NameValue[] = [];
   for (let token = cursor.peek(); token && !isKeyword(token, keywords); token = cursor.peek()) {
@@ -32,7 +32,7 @@ export function parsePairs(cursor: TokenCursor, keywords: readonly string[]): Na
   return pairs;
 }
 
-/** Reads names and values where each must have a value; later ones of the same name are refused. */
+/** Parses name-value pairs that must all have a value. Rejects duplicate names. */
 export function parseNamedValues(cursor: TokenCursor, keywords: readonly string[]): Record<string, string> {
   const found = new Map<string, string>();
   for (let token = cursor.peek(); token && !isKeyword(token, keywords); token = cursor.peek()) {

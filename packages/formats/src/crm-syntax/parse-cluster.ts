@@ -8,7 +8,7 @@ import type { TokenCursor } from './token-cursor.ts';
 const NODE_SECTIONS = ['attributes', 'utilization'];
 const NODE_TYPES = ['member', 'normal', 'remote', 'ping'];
 
-/** Reads a `node` statement after its keyword. */
+/** Parses a `node` statement after its keyword. */
 export function parseNode(cursor: TokenCursor): WrittenNode {
   const id = cursor.takeNamed('$id') ?? cursor.takeWithColon()?.text;
   const token = cursor.take('the name of the node');
@@ -23,7 +23,7 @@ export function parseNode(cursor: TokenCursor): WrittenNode {
   const attributes: AttributeBlock[] = [];
   const utilization: AttributeBlock[] = [];
   const order: Section[] = [];
-  // Attributes may be given without the keyword.
+  // The keyword `attributes` is optional for the first block.
   if (cursor.peek()?.text.includes('=')) {
     order.push('params');
     attributes.push(parseBlock(cursor, NODE_SECTIONS));
@@ -45,7 +45,7 @@ export function parseNode(cursor: TokenCursor): WrittenNode {
   };
 }
 
-/** Reads `property`, `rsc_defaults` or `op_defaults` after its keyword: `[ID:|$id=ID] rule* nv*`. */
+/** Parses `property`, `rsc_defaults` or `op_defaults` after its keyword: `[ID:|$id=ID] rule* nv*`. */
 export function parseOptionSet(cursor: TokenCursor): AttributeBlock {
   if (cursor.atEnd) throw cursor.error('name=value is missing');
   const id = cursor.takeNamed('$id') ?? cursor.takeWithColon()?.text;
@@ -60,7 +60,7 @@ export function parseOptionSet(cursor: TokenCursor): AttributeBlock {
   };
 }
 
-/** Reads a `fencing_topology` statement after its keyword. Levels are counted for each target. */
+/** Parses a `fencing_topology` statement after its keyword. Levels are numbered per target. */
 export function parseFencingTopology(cursor: TokenCursor): FencingLevel[] {
   const levels: FencingLevel[] = [];
   let target: Omit<FencingLevel, 'index' | 'devices'> = {};
@@ -80,7 +80,7 @@ export function parseFencingTopology(cursor: TokenCursor): FencingLevel[] {
   return levels;
 }
 
-/** The devices of one level, as they are written: joined by commas. @param before the devices of the level before */
+/** Parses the comma-separated devices of one level. @param before the devices of the previous level */
 function parseDevices(cursor: TokenCursor, before = ''): string {
   const token = cursor.take('a device');
   const devices = token.text.split(',');
@@ -106,7 +106,7 @@ function parseTarget(cursor: TokenCursor): Omit<FencingLevel, 'index' | 'devices
   return node ? { target: node.text } : undefined;
 }
 
-/** Reads a `tag` statement after its keyword. */
+/** Parses a `tag` statement after its keyword. */
 export function parseTag(cursor: TokenCursor): Tag {
   const token = cursor.take('the id');
   const id = token.text.replace(/^id=/, '').replace(/:$/, '');

@@ -6,7 +6,7 @@ import { isKeyword, type TokenCursor } from './token-cursor.ts';
 
 const SECTIONS = ['params', 'meta'];
 
-/** Reads a `group` statement after its keyword. */
+/** Parses a `group` statement after its keyword. */
 export function parseGroup(cursor: TokenCursor): WrittenGroup {
   const id = cursor.takeId();
   const members: string[] = [];
@@ -20,7 +20,7 @@ export function parseGroup(cursor: TokenCursor): WrittenGroup {
   return { kind: 'group', id, ...parseRest(cursor), members };
 }
 
-/** Reads a `clone` statement after its keyword; `ms` and `master` are the old way to write `promotable=true`. */
+/** Parses a `clone` statement after its keyword. `ms` and `master` are deprecated forms of `promotable=true`. */
 export function parseClone(cursor: TokenCursor, keyword: string): WrittenClone {
   const id = cursor.takeId();
   const child = cursor.take('the resource').text;
@@ -72,7 +72,7 @@ function parseRest(cursor: TokenCursor): Rest {
 const RUNTIMES = ['docker', 'podman', 'rkt'] as const;
 const BUNDLE_PARTS = ['network', 'port-mapping', 'storage', 'storage-mapping', 'meta', 'params', 'primitive'];
 
-/** Reads a `bundle` statement after its keyword. */
+/** Parses a `bundle` statement after its keyword. */
 export function parseBundle(cursor: TokenCursor): WrittenBundle {
   const id = cursor.takeId();
   const description = cursor.takeNamed('description');

@@ -10,7 +10,7 @@ import { parseRules } from './parse-rule.ts';
 import { readScore, requireScore } from './parse-score.ts';
 import type { TokenCursor } from './token-cursor.ts';
 
-/** Reads a `location` statement after its keyword. */
+/** Parses a `location` statement after its keyword. */
 export function parseLocation(cursor: TokenCursor): LocationConstraint {
   const id = cursor.takeId();
   const place = parseLocated(cursor);
@@ -54,7 +54,7 @@ function parseLocated(cursor: TokenCursor): Pick<LocationConstraint, 'resource' 
   return { resource: token.text, sets: [] };
 }
 
-/** Reads a `colocation` statement after its keyword. */
+/** Parses a `colocation` statement after its keyword. */
 export function parseColocation(cursor: TokenCursor): ColocationConstraint {
   const id = cursor.takeId();
   const score = cursor.takeWithColon();
@@ -73,7 +73,7 @@ export function parseColocation(cursor: TokenCursor): ColocationConstraint {
   };
 }
 
-/** Reads an `order` statement after its keyword. */
+/** Parses an `order` statement after its keyword. */
 export function parseOrder(cursor: TokenCursor): OrderConstraint {
   const id = cursor.takeId();
   const kind = cursor.takeWithColon();
@@ -109,7 +109,7 @@ function readKind(
 
 const LOSS_POLICIES = ['stop', 'demote', 'fence', 'freeze'];
 
-/** Reads an `rsc_ticket` statement after its keyword. */
+/** Parses an `rsc_ticket` statement after its keyword. */
 export function parseTicket(cursor: TokenCursor): TicketConstraint {
   const id = cursor.takeId();
   const ticket = cursor.takeWithColon();

@@ -2,31 +2,31 @@ import { parseBoolean, type ResourceSet } from '@holdfast/model';
 import type { TokenCursor } from './token-cursor.ts';
 import type { Token } from './tokenize.ts';
 
-/** Roles that may stand behind the colon of a resource. */
+/** The roles that may follow a resource id and a colon. */
 export const ROLES: readonly string[] = ['Started', 'Stopped', 'Promoted', 'Unpromoted', 'Master', 'Slave'];
 const ACTIONS = ['start', 'stop', 'promote', 'demote', 'monitor'];
 
-/** A resource with the role or action written behind it. */
+/** A resource id with its optional role or action. */
 export interface SetMember {
   readonly id: string;
   readonly qualifier?: string;
 }
 
-/** Resources as a constraint names them. */
+/** The resources of a constraint, in the simple form or as resource sets. */
 export type WrittenSets =
   | { readonly kind: 'simple'; readonly members: readonly SetMember[] }
   | { readonly kind: 'sets'; readonly sets: readonly ResourceSet[] };
 
 export interface SetSyntax {
-  /** Word that may follow a resource's colon, as the attribute of the set it becomes. */
+  /** The set attribute that the qualifier after a resource's colon becomes. */
   readonly qualifier: 'role' | 'action';
-  /** Number of plain resources that are no set but attributes of the constraint; 0: always sets. */
+  /** Number of resources in the constraint's simple form, which uses no sets. 0 if it always uses sets. */
   readonly simpleCount: 0 | 1 | 2;
-  /** The word that ends the sets, if one does. */
+  /** The token that terminates the sets, if any. */
   readonly close?: string;
 }
 
-/** Stands before resources that are a set, although there are no more than an attribute could name. */
+/** Marker that makes the following resources a set, even if they would fit the constraint's simple form. */
 export const SET_MARK = '_rsc_set_';
 
 interface OpenSet {
@@ -40,13 +40,13 @@ type Switches = Readonly<Record<'sequential' | 'require-all', boolean>>;
 
 const SET_ATTRIBUTE = /^(sequential|require-all|ordering|action|role)=/i;
 
-/** A set that nothing is said of. */
+/** The default flags of a set. */
 const PLAIN: Switches = { sequential: true, 'require-all': true };
 
 /**
- * Reads resources and sets: `A B` in sequence, `( A B )` in any order, `[ A B ]` any one of them; a change of role or
- * action begins a new set. `sequential=` and `require-all=` override what the brackets say, for the set that is open
- * and those behind it up to the next closing bracket; behind the last set they say nothing, as in crmsh.
+ * Parses resources and sets: `A B` in sequence, `( A B )` in any order, `[ A B ]` any one of them. A different role or
+ * action starts a new set. `sequential=` and `require-all=` override the brackets for the current set and those after
+ * it, up to the next closing bracket. After the last set they have no effect, as in crmsh.
  */
 export function parseResourceSets(cursor: TokenCursor, syntax: SetSyntax): WrittenSets {
   return new SetParser(cursor, syntax).parse();
@@ -57,9 +57,9 @@ class SetParser {
   readonly #syntax: SetSyntax;
   readonly #sets: OpenSet[] = [];
   #open: OpenSet | undefined;
-  /** Of the set that is open, or comes next. */
+  /** The flags of the current set, or of the next one if none is open. */
   #switches = PLAIN;
-  /** More than resources were written, which an attribute could name. */
+  /** Whether a set marker or set attribute was seen, which rules out the simple form. */
   #isMarked = false;
 
   constructor(cursor: TokenCursor, syntax: SetSyntax) {
@@ -69,7 +69,7 @@ class SetParser {
 
   parse(): WrittenSets {
     this.#isMarked = this.#cursor.takeKeyword(SET_MARK) !== undefined;
-    // As many words as an attribute each could name are names, brackets and all, as in crmsh.
+    // As in crmsh, if the token count fits the simple form, brackets attached to a token are not split off.
     if (this.#wordCount() !== this.#syntax.simpleCount) this.#cursor.separateBrackets();
     const begin = this.#cursor.peek();
     for (let token = this.#cursor.peek(); token; token = this.#cursor.peek()) {
@@ -82,7 +82,7 @@ class SetParser {
     return this.#result(begin);
   }
 
-  /** Number of words up to one that does not belong to the sets. */
+  /** Counts the tokens before the first one that does not belong to the sets. */
   #wordCount(): number {
     let count = 0;
     for (let next = this.#cursor.peek(); next; next = this.#cursor.peek(count)) {
@@ -92,7 +92,7 @@ class SetParser {
     return count;
   }
 
-  /** Reads one word; false when it does not belong to the sets. */
+  /** Consumes one token. Returns false if it does not belong to the sets. */
   #step(token: Token): boolean {
     const { text } = token;
     if (text === '(' || text === '[') this.#openSet(token, text);
@@ -118,7 +118,7 @@ class SetParser {
     return open;
   }
 
-  /** Ends a set: it gets the switches as they are now. */
+  /** Closes the current set and applies the current flags to it. */
   #finish(): void {
     for (const name of ['sequential', 'require-all'] as const)
       if (!this.#switches[name]) this.#open?.attributes.set(name, 'false');
@@ -157,7 +157,7 @@ class SetParser {
     const { id, qualifier } = this.#split(token);
     let open = this.#open ?? this.#begin('', qualifier);
     if (open.members.length > 0 && open.qualifier !== qualifier) {
-      // All members of a set have one role or action: another one begins another set of the same kind.
+      // All members of a set share one role or action, so a different one starts a new set of the same kind.
       this.#finish();
       open = this.#begin(open.opener, qualifier);
     }
@@ -169,7 +169,7 @@ class SetParser {
     if (!token.quoted && /[()[\]{}]/.test(token.text))
       throw this.#cursor.error(`"${token.text}" is no resource: brackets stand alone, between blanks`, token);
     const colon = token.text.lastIndexOf(':');
-    // A number behind the colon is an instance of a clone, as in old configurations.
+    // A number after the colon denotes a clone instance, as in old configurations.
     if (colon < 0 || /^\d+$/.test(token.text.slice(colon + 1))) return { id: token.text };
     const [id, given] = [token.text.slice(0, colon), token.text.slice(colon + 1)];
     const allowed = this.#syntax.qualifier === 'role' ? ROLES : ACTIONS;

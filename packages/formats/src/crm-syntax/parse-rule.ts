@@ -4,7 +4,7 @@ import type { TokenCursor } from './token-cursor.ts';
 import { isKeyword } from './token-cursor.ts';
 import type { Token } from './tokenize.ts';
 
-/** Names that a `date spec` or the duration of a `date in` may use. */
+/** The field names allowed in a `date spec` or in the duration of a `date in`. */
 const PERIODS = new Set([
   'seconds',
   'minutes',
@@ -23,7 +23,7 @@ const PERIODS = new Set([
 const COMPARISONS = ['lt', 'gt', 'lte', 'gte', 'eq', 'ne'];
 const VALUE_TYPES = ['string', 'integer', 'number', 'version'];
 
-/** Reads all rules that stand here: `rule [$id=] [$role=] [SCORE:] expression`. */
+/** Parses any number of consecutive rules: `rule [$id=] [$role=] [SCORE:] expression`. */
 export function parseRules(cursor: TokenCursor): Rule[] {
   const rules: Rule[] = [];
   while (cursor.takeKeyword('rule')) rules.push(parseRule(cursor));

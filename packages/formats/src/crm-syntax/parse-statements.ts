@@ -39,24 +39,24 @@ const PARSERS: Readonly<Record<string, (cursor: TokenCursor, keyword: string) =>
   xml: (cursor) => ({ kind: 'xml', entities: parseXmlStatement(cursor) }),
 };
 
-/** First words of all statements of the configuration language. */
+/** The keywords that can start a statement in crm syntax. */
 export const STATEMENT_KEYWORDS: readonly string[] = Object.keys(PARSERS);
 
-/** Options for reading statements. */
+/** Options for parsing statements. */
 export interface ParseStatementsOptions {
-  /** Name of the text for error positions, such as a file name. */
+  /** Name of the input for error positions, such as a file name. */
   readonly source?: string;
 }
 
 /**
- * Reads statements of the configuration language.
+ * Parses configuration statements in crm syntax.
  * @throws HoldfastError CONFIG_SYNTAX with the statement, line and column; CONFIG_TOO_LARGE
  */
 export function parseStatements(text: string, options: ParseStatementsOptions = {}): ParsedStatement[] {
   return tokenize(text, options.source).map((each) => parseOne(each, options.source));
 }
 
-/** Reads exactly one statement. @throws HoldfastError as `parseStatements`, also when there is none or more */
+/** Parses exactly one statement. @throws HoldfastError as `parseStatements`, or if there is not exactly one */
 export function parseStatement(text: string, options: ParseStatementsOptions = {}): ParsedStatement {
   const [first, second] = parseStatements(text, options);
   if (first && !second) return first;
@@ -79,7 +79,7 @@ function parseOne(tokenized: TokenizedStatement, source: string | undefined): Pa
   return { statement: withComments(statement, cursor.comments), position: cursor.position(first) };
 }
 
-/** Puts the comments above a statement on the object it describes. */
+/** Attaches the comments above a statement to the object that it defines. */
 function withComments(statement: Statement, comments: readonly string[]): Statement {
   if (comments.length === 0) return statement;
   const note = <T extends Annotated>(value: T): T => ({ ...value, comments });

@@ -3,15 +3,15 @@ import { HoldfastError } from '@holdfast/model';
 import { readEntities } from '../cib-xml/read-entity.ts';
 import type { TokenCursor } from './token-cursor.ts';
 
-/** The element may stand in quotes, as it must on the command line of a system's shell. */
+/** Strips the quotes that an XML element needs when it is given on a shell command line. */
 function unquoted(text: string): string {
   if (!/^(["']).*\1$/s.test(text)) return text;
   const inner = text.slice(1, -1);
-  // Between double quotes a backslash keeps those of attributes.
+  // Inside double quotes, the quotes of attribute values are escaped with a backslash.
   return text.startsWith('"') ? inner.replace(/\\(["\\])/g, '$1') : inner;
 }
 
-/** Reads an `xml` statement: one element of the configuration as XML. */
+/** Parses an `xml` statement, which gives one configuration element as XML. */
 export function parseXmlStatement(cursor: TokenCursor): readonly Entity[] {
   try {
     return readEntities(unquoted(cursor.rest.trim()));

@@ -9,22 +9,22 @@ import {
 import { printScore } from './parse-score.ts';
 import { assignment, assignments, joined, quote, word } from './print-values.ts';
 
-/** Thrown where something has no statement syntax; the whole object is then shown as XML. */
+/** Thrown for a construct that crm syntax cannot express. The whole object is then printed as XML. */
 export class NotPrintable extends Error {
   override readonly name = 'NotPrintable';
 }
 
-/** Tells whether an id is referred to from elsewhere, so that it must be shown. */
+/** Returns whether an id is referenced elsewhere and must therefore be printed. */
 export type IsReferenced = (id: string) => boolean;
 
-/** Facts that decide how values are shown. */
+/** Callbacks that control how ids and values are printed. */
 export interface PrintContext {
   readonly isReferenced: IsReferenced;
-  /** True for names whose values must not be shown. */
+  /** Returns whether the value of this name must be redacted. */
   readonly isSecret: (name: string) => boolean;
 }
 
-/** A block behind its keyword: `params $id=x 3: rule ... name=value`. */
+/** Prints a block with its keyword: `params $id=x 3: rule ... name=value`. */
 export function printBlock(keyword: string, block: AttributeBlock, context: PrintContext): string {
   if (block.idRef !== undefined) return `${keyword} $id-ref=${word(block.idRef)}`;
   return joined(
@@ -36,7 +36,7 @@ export function printBlock(keyword: string, block: AttributeBlock, context: Prin
   );
 }
 
-/** One name and value. */
+/** Prints one name-value pair. */
 export function printPair(pair: NameValue, context: PrintContext): string {
   if (pair.idRef !== undefined)
     return `@${word(pair.idRef)}${pair.name === undefined ? '' : `:${word(pair.name)}`}`;
@@ -46,7 +46,7 @@ export function printPair(pair: NameValue, context: PrintContext): string {
   return prefix + assignment(name, context.isSecret(name) ? HIDDEN_VALUE : pair.value);
 }
 
-/** A rule with its keyword. @throws NotPrintable for nested rules and conditions on resources or operations */
+/** Prints a rule with its keyword. @throws NotPrintable for nested rules and resource or operation expressions */
 export function printRule(rule: Rule, context: PrintContext): string {
   if (rule.idRef !== undefined) return `rule $id-ref=${word(rule.idRef)}`;
   if (rule.expressions.length === 0) throw new NotPrintable('a rule without conditions');
@@ -69,7 +69,7 @@ function printExpression(expression: RuleExpression): string {
       const operator =
         type === undefined || isAssumedType(type, operation, value) ? operation : `${type}:${operation}`;
       const sourced = valueSource === undefined ? quote(value) : `${valueSource}{${value}}`;
-      // In quotes it is a name, and not the beginning of a condition on the date.
+      // An attribute named `date` is quoted so that it is not parsed as the start of a date expression.
       const name = attribute === 'date' ? '"date"' : word(attribute);
       return `${name} ${operator} ${sourced}`;
     }
@@ -80,7 +80,7 @@ function printExpression(expression: RuleExpression): string {
   }
 }
 
-/** Comparisons for equality are of texts anyway, and so are those with something that is no number. */
+/** Returns whether the type is implied: equality tests and non-numeric values are compared as strings by default. */
 export function isAssumedType(type: string, operation: string, value: string): boolean {
   return type === 'string' && (operation === 'eq' || operation === 'ne' || !/^[+-]?\d+(\.\d+)?$/.test(value));
 }

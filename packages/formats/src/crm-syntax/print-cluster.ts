@@ -7,7 +7,7 @@ import type { PrintedStatement } from './printed-statement.ts';
 import { elementPairs } from './raw-element.ts';
 import type { WrittenNode } from './statement.ts';
 
-/** A node as a statement. */
+/** Prints a node as a statement. */
 export function printNode(node: WrittenNode, context: PrintContext): PrintedStatement {
   if (node.score !== undefined) throw new NotPrintable('the score of a node');
   const id = node.id !== undefined && node.id !== node.name ? `${word(node.id)}:` : '';
@@ -24,7 +24,7 @@ export function printNode(node: WrittenNode, context: PrintContext): PrintedStat
   };
 }
 
-/** A set of cluster options or defaults as a statement. */
+/** Prints a set of cluster options or defaults as a statement. */
 export function printOptionSet(
   keyword: string,
   block: AttributeBlock,
@@ -44,7 +44,7 @@ export function printOptionSet(
   };
 }
 
-/** The fencing topology as one statement: a part for each target, its levels in the order of their numbers. */
+/** Prints the fencing topology as one statement, with a line per target that lists its levels in index order. */
 export function printFencingTopology(
   levels: readonly FencingLevel[],
   nodes: readonly string[],
@@ -65,7 +65,7 @@ export function printFencingTopology(
   });
   const [first] = printed;
   const isSame = first && printed.every(({ devices }) => devices === first.devices);
-  // Without a target, levels are for every node.
+  // Levels without a target apply to every node, so the targets can be omitted.
   if (isSame && isForNodes && targets.size === nodes.length)
     return { head: joined('fencing_topology', first.devices), parts: [] };
   const parts = printed.map(({ target, devices }) => joined(target, devices));
@@ -79,12 +79,12 @@ function printTarget(level: FencingLevel): string {
   return level.target === undefined ? '' : `${word(level.target)}:`;
 }
 
-/** A tag as a statement. */
+/** Prints a tag as a statement. */
 export function printTag(tag: Tag): PrintedStatement {
   return { head: joined('tag', word(tag.id), ...tag.members.map(word)), parts: [] };
 }
 
-/** An alert as a statement. */
+/** Prints an alert as a statement. */
 export function printAlert(alert: RawElement, context: PrintContext): PrintedStatement {
   const { id = '', path = '', description } = alert.attributes;
   const parts: string[] = [];
@@ -104,7 +104,7 @@ function printSection(section: RawElement, context: PrintContext): string {
   return printBlock(keyword, elementPairs(section), context);
 }
 
-/** Braces keep sections that follow from being read as the recipient's own. */
+/** Prints a recipient, in braces if the alert's own sections follow and would otherwise be parsed as part of it. */
 function printRecipient(recipient: RawElement, sectionFollows: boolean, context: PrintContext): string {
   const { value = '', description } = recipient.attributes;
   const inner = joined(
@@ -121,7 +121,7 @@ function printSelected(selected: RawElement): string {
   return names.length === 0 ? kind : `${kind} { ${names.join(' ')} }`;
 }
 
-/** A role, or who has which roles, as a statement. */
+/** Prints an ACL role, user or group as a statement. */
 export function printAcl(acl: RawElement): PrintedStatement {
   const id = word(acl.attributes.id ?? '');
   if (acl.name !== 'acl_role') {

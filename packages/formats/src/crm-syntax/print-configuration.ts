@@ -6,25 +6,25 @@ import { type PrintOptions, printStatement, printXmlStatement } from './print-st
 import { canonicalStatement } from './same-statement.ts';
 import type { Statement } from './statement.ts';
 
-/** An object of the configuration with the statement that says it. */
+/** A configuration object and the statement that defines it. */
 export interface ShownObject {
   readonly id: string;
   readonly statement: Statement;
-  /** The entity the object is or stands in. */
+  /** The entity that is, or contains, the object. */
   readonly entity: Entity;
 }
 
-/** Parts of a configuration to show, and their form. */
+/** Options that select and order the objects to print. */
 export interface ShowOptions extends PrintOptions {
   /** Show only the objects for which this is true. @default all */
   readonly filter?: (shown: ShownObject) => boolean;
-  /** By kind and in it by id, as operators expect; or by kind and in it in the configuration's order. @default by-id */
+  /** Order within each kind: `by-id`, as operators expect, or configuration order for `by-kind`. @default by-id */
   readonly sorted?: 'by-id' | 'by-kind';
-  /** Ids in another order than the configuration's, for `by-kind`. */
+  /** For `by-kind`, an order of ids to use instead of the configuration order. */
   readonly order?: readonly string[];
 }
 
-/** Ranks of what is shown; constraints are shown together by id. */
+/** The print order of statement kinds. All constraints share one rank, so they are sorted together by id. */
 const RANK: Readonly<Record<Statement['kind'], number>> = {
   node: 0,
   template: 1,
@@ -44,7 +44,7 @@ const RANK: Readonly<Record<Statement['kind'], number>> = {
   xml: 17,
 };
 
-/** The whole configuration as statements, each ending with a line end. Reading them gives the same configuration. */
+/** Prints the whole configuration as newline-terminated statements that parse back to the same configuration. */
 export function printConfiguration(configuration: Configuration, options: ShowOptions = {}): string {
   const chosen = showObjects(configuration).filter(options.filter ?? (() => true));
   const shown = options.order ? inOrder(chosen, options.order) : chosen;
@@ -54,7 +54,7 @@ export function printConfiguration(configuration: Configuration, options: ShowOp
   return sorted.map((each) => `${printObject(each, { nodes, ...options, isReferenced })}\n`).join('');
 }
 
-/** All objects in the order of the configuration; members of groups, clones and bundles are objects of their own. */
+/** Lists all objects in configuration order. Members of groups, clones and bundles are separate objects. */
 export function showObjects(configuration: Configuration): ShownObject[] {
   const shown: ShownObject[] = [];
   const { fencingTopology } = configuration;
@@ -136,15 +136,15 @@ function sortShown(shown: readonly ShownObject[], sorted: 'by-id' | 'by-kind'): 
   });
 }
 
-/** Tickets come behind the other constraints, and who has roles behind the roles. */
+/** Sorts ticket constraints after other constraints, and ACL users and groups after roles. */
 function laterRank({ statement }: ShownObject): number {
   if (statement.kind === 'constraint') return statement.constraint.kind === 'ticket' ? 1 : 0;
   return statement.kind === 'acl' && statement.acl.name !== 'acl_role' ? 1 : 0;
 }
 
 /**
- * One object as text. Where the statement syntax cannot say the object, or what it says would be read differently,
- * the object is shown as XML.
+ * Prints one object in crm syntax. Falls back to XML if crm syntax cannot express the object, or if the result would
+ * parse back differently.
  */
 export function printObject(shown: ShownObject, options: PrintOptions = {}): string {
   try {
@@ -156,7 +156,7 @@ export function printObject(shown: ShownObject, options: PrintOptions = {}): str
   return printXmlStatement(shown.entity, options);
 }
 
-/** True when reading the text gives the statement again; only sets of constraints can fail this. */
+/** Returns whether the printed text parses back to the statement. Only constraints with sets can fail this. */
 function isReadBack(text: string, statement: Statement): boolean {
   try {
     return canonicalStatement(parseStatement(text).statement) === canonicalStatement(statement);
@@ -165,7 +165,7 @@ function isReadBack(text: string, statement: Statement): boolean {
   }
 }
 
-/** Tells which ids of a configuration are referred to. */
+/** Returns a predicate for whether an id is referenced anywhere in the configuration. */
 function referencedIds(configuration: Configuration): (id: string) => boolean {
   const found = new Set<string>();
   for (const entity of entitiesOf(configuration))

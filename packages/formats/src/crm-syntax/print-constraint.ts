@@ -12,7 +12,7 @@ import { NotPrintable, type PrintContext, printRule } from './print-attributes.t
 import { assignments, joined, word } from './print-values.ts';
 import type { PrintedStatement } from './printed-statement.ts';
 
-/** A constraint as a statement. @throws NotPrintable where the statement syntax cannot say the same */
+/** Prints a constraint as a statement. @throws NotPrintable if crm syntax cannot express it */
 export function printConstraint(constraint: Constraint, context: PrintContext): PrintedStatement {
   if (constraint.kind !== 'ticket' && constraint.lifetime) throw new NotPrintable('a lifetime');
   switch (constraint.kind) {
@@ -93,7 +93,7 @@ function member(id: string | undefined, qualifier: string | undefined): string {
   return word(qualifier === undefined ? id : `${id}:${qualifier}`);
 }
 
-/** @param simpleCount number of plain resources that would be read as attributes of the constraint */
+/** @param simpleCount number of plain resources that would be parsed as the simple form instead of as sets */
 function printSets(sets: readonly ResourceSet[], qualifier: 'role' | 'action', simpleCount?: number): string {
   const text = sets.map((set) => printSet(set, qualifier)).join(' ');
   const isPlain = sets.every(({ attributes }) => Object.keys(attributes).every((name) => name === qualifier));

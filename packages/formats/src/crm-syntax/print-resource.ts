@@ -5,7 +5,7 @@ import { assignment, assignments, joined, word } from './print-values.ts';
 import type { PrintedStatement } from './printed-statement.ts';
 import type { WrittenBundle, WrittenClone, WrittenGroup } from './statement.ts';
 
-/** A primitive or template as a statement. */
+/** Prints a primitive or template as a statement. */
 export function printAgent(agent: Primitive | Template, context: PrintContext): PrintedStatement {
   const keyword = agent.kind === 'primitive' ? 'primitive' : 'rsc_template';
   const { operations, operationsContainer } = agent;
@@ -57,7 +57,7 @@ function printOperation(operation: OperationDefinition, context: PrintContext): 
   ];
 }
 
-/** A group as a statement. */
+/** Prints a group as a statement. */
 export function printGroup(group: WrittenGroup, context: PrintContext): PrintedStatement {
   return {
     head: joined('group', word(group.id), ...group.members.map(word)),
@@ -65,7 +65,7 @@ export function printGroup(group: WrittenGroup, context: PrintContext): PrintedS
   };
 }
 
-/** A clone as a statement. */
+/** Prints a clone as a statement. */
 export function printClone(clone: WrittenClone, context: PrintContext): PrintedStatement {
   return {
     head: joined(clone.legacyMaster ? 'ms' : 'clone', word(clone.id), word(clone.child)),
@@ -73,7 +73,7 @@ export function printClone(clone: WrittenClone, context: PrintContext): PrintedS
   };
 }
 
-/** A bundle as a statement. */
+/** Prints a bundle as a statement. */
 export function printBundle(bundle: WrittenBundle, context: PrintContext): PrintedStatement {
   const { container, network, storage, child } = bundle;
   const parts = [

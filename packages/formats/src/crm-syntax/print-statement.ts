@@ -16,15 +16,15 @@ import { joined } from './print-values.ts';
 import type { PrintedStatement } from './printed-statement.ts';
 import type { Statement } from './statement.ts';
 
-/** Options for showing a statement. */
+/** Options for printing a statement. */
 export interface PrintOptions {
-  /** Names of all nodes: fencing levels that are the same for each are shown once. @default none */
+  /** Names of all nodes. Fencing levels that are the same for every node are printed once. @default none */
   readonly nodes?: readonly string[];
-  /** All on one line, as for an argument of a command. @default false */
+  /** Whether to print on one line, as for a command argument. @default false */
   readonly oneLine?: boolean;
-  /** Ids that are referred to from elsewhere; only they are shown. @default none */
+  /** Returns whether an inner id is referenced elsewhere. Only those ids are printed. @default none */
   readonly isReferenced?: (id: string) => boolean;
-  /** Names whose values are not shown; `*` stands for anything. @default none */
+  /** Patterns of names whose values are redacted; `*` is a wildcard. @default none */
   readonly hide?: readonly string[];
 }
 
@@ -35,8 +35,8 @@ const KEYWORDS = {
 } as const;
 
 /**
- * Prints a statement so that reading it gives the same object.
- * @throws NotPrintable when the object has a part that only XML can say
+ * Prints a statement so that parsing it gives the same object.
+ * @throws NotPrintable if part of the object can only be expressed in XML
  */
 export function printStatement(statement: Statement, options: PrintOptions = {}): string {
   const context: PrintContext = {
@@ -92,7 +92,7 @@ function printParts(
   }
 }
 
-/** Tells whether a name is one of the patterns, in which `*` stands for any letters. */
+/** Returns a case-insensitive test of a name against the patterns, in which `*` matches any characters. */
 export function nameMatcher(patterns: readonly string[]): (name: string) => boolean {
   const expressions = patterns.map(
     (each) =>
@@ -107,7 +107,7 @@ export function nameMatcher(patterns: readonly string[]): (name: string) => bool
   return (name) => expressions.some((each) => each.test(name));
 }
 
-/** An entity as an `xml` statement. */
+/** Prints an entity as an `xml` statement. */
 export function printXmlStatement(entity: Entity, options: PrintOptions = {}): string {
   const element = hideSecrets(formatEntity(entity), nameMatcher(options.hide ?? []));
   return `xml ${formatXml(element)

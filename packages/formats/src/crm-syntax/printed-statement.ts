@@ -1,4 +1,4 @@
-/** A statement in pieces: what stands on the first line, and the parts that each get a line of their own. */
+/** A printed statement: its first line, and the parts that each go on a continuation line. */
 export interface PrintedStatement {
   readonly head: string;
   readonly parts: readonly string[];

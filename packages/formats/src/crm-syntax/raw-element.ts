@@ -1,6 +1,6 @@
 import type { AttributeBlock, RawElement } from '@holdfast/model';
 
-/** A verbatim element. */
+/** Creates a `RawElement`. */
 export function element(
   name: string,
   attributes: Readonly<Record<string, string>>,
@@ -9,7 +9,7 @@ export function element(
   return { name, attributes, children };
 }
 
-/** A block of names and values as verbatim elements. */
+/** Converts an attribute block to a `RawElement` with `nvpair` children. */
 export function pairElements(name: string, block: AttributeBlock): RawElement {
   const pairs = block.pairs.map((pair) =>
     element('nvpair', {
@@ -22,7 +22,7 @@ export function pairElements(name: string, block: AttributeBlock): RawElement {
   return element(name, block.id === undefined ? {} : { id: block.id }, pairs);
 }
 
-/** The block that `pairElements` would have made the element from. */
+/** Converts a `RawElement` to an attribute block. The inverse of `pairElements`. */
 export function elementPairs(source: RawElement): AttributeBlock {
   return {
     ...(source.attributes.id === undefined ? {} : { id: source.attributes.id }),

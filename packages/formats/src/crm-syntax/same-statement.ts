@@ -2,8 +2,8 @@ import { isAssumedType } from './print-attributes.ts';
 import type { Statement } from './statement.ts';
 
 /**
- * A text that is the same for two statements that mean the same: ids inside objects, comments and the order of
- * sections do not count, and what is assumed when nothing is written is left out.
+ * Returns a string that is equal for equivalent statements. It ignores inner ids, comments, section order and explicit
+ * default values.
  */
 export function canonicalStatement(statement: Statement): string {
   return JSON.stringify(strip(statement, ''));
@@ -38,7 +38,7 @@ function strip(value: unknown, field: string): unknown {
   return Object.fromEntries(entries);
 }
 
-/** True for what may be left out because it says what is assumed anyway. */
+/** Returns whether a field has its default value and can be omitted. */
 function isAssumed(owner: Readonly<Record<string, unknown>>, name: string, value: unknown): boolean {
   if (owner.kind === 'rule' && name === 'score') return value === 'INFINITY';
   if (owner.kind === 'rule' && name === 'booleanOp') return value === 'and';
@@ -46,6 +46,6 @@ function isAssumed(owner: Readonly<Record<string, unknown>>, name: string, value
     return isAssumedType(String(value), String(owner.operation), String(owner.value));
   if (name === 'sequential') return value === 'true';
   if (owner.kind === 'date' && name === 'operation') return value === 'in_range';
-  // An ordering may say its kind by a score.
+  // An order constraint may give its kind as a score instead.
   return owner.kind === 'order' && name === 'score' && owner.orderKind === undefined;
 }

@@ -15,19 +15,19 @@ import type {
   TextPosition,
 } from '@holdfast/model';
 
-/** A node as written: the id may be missing, then it is the name. */
+/** A node as written in crm syntax. The id is optional and defaults to the name. */
 export type WrittenNode = Omit<ConfiguredNode, 'id'> & { readonly id?: string };
 
-/** A group as written: its members are named, not contained. */
+/** A group as written in crm syntax, which refers to its members by id. */
 export type WrittenGroup = Omit<Group, 'members'> & { readonly members: readonly string[] };
 
-/** A clone as written: the resource it multiplies is named. */
+/** A clone as written in crm syntax, which refers to its child by id. */
 export type WrittenClone = Omit<Clone, 'child'> & { readonly child: string };
 
-/** A bundle as written: the resource inside is named. */
+/** A bundle as written in crm syntax, which refers to its child by id. */
 export type WrittenBundle = Omit<Bundle, 'child'> & { readonly child?: string };
 
-/** One statement of the configuration language. Ids inside an object are there only if they were written. */
+/** One statement in crm syntax. The parts of an object have ids only if these were written explicitly. */
 export type Statement =
   | { readonly kind: 'node'; readonly node: WrittenNode }
   | { readonly kind: 'primitive'; readonly primitive: Primitive }
@@ -45,16 +45,16 @@ export type Statement =
   | { readonly kind: 'tag'; readonly tag: Tag }
   | { readonly kind: 'alert'; readonly alert: RawElement }
   | { readonly kind: 'acl'; readonly acl: RawElement }
-  /** An element given as XML, members included. */
+  /** An element given as XML, including its members. */
   | { readonly kind: 'xml'; readonly entities: readonly Entity[] };
 
-/** A statement with its place in the text. */
+/** A statement with its source position. */
 export interface ParsedStatement {
   readonly statement: Statement;
   readonly position: TextPosition;
 }
 
-/** The id of the object a statement is about; undefined where the statement named none. */
+/** Returns the id of the object that a statement defines, or undefined if it names none. */
 export function statementId(statement: Statement): string | undefined {
   switch (statement.kind) {
     case 'node':

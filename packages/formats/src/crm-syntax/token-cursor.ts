@@ -1,7 +1,7 @@
 import { HoldfastError, type TextPosition } from '@holdfast/model';
 import type { Token, TokenizedStatement } from './tokenize.ts';
 
-/** Walks over the words of one statement; every error it makes names the statement and the place. */
+/** A cursor over the tokens of one statement. Its errors include the statement and the position. */
 export class TokenCursor {
   readonly #statement: TokenizedStatement;
   readonly #source: string | undefined;
@@ -18,22 +18,22 @@ export class TokenCursor {
     return this.#statement.comments;
   }
 
-  /** The text after the first word, for statements that are not made of words. */
+  /** The raw text after the keyword, for statements that are not tokenized (`xml`). */
   get rest(): string {
     return this.#statement.rest;
   }
 
-  /** The next word, without taking it. */
+  /** Returns the next token without consuming it. */
   peek(ahead = 0): Token | undefined {
     return this.#tokens[this.#index + ahead];
   }
 
-  /** True when no word is left. */
+  /** Whether all tokens have been consumed. */
   get atEnd(): boolean {
     return this.peek() === undefined;
   }
 
-  /** Takes the next word. @throws HoldfastError when there is none; `what` says what was expected. */
+  /** Consumes the next token. @throws HoldfastError if there is none; `what` describes the expected token */
   take(what: string): Token {
     const token = this.peek();
     if (!token) throw this.error(`${what} is missing`);
@@ -41,7 +41,7 @@ export class TokenCursor {
     return token;
   }
 
-  /** Takes the id of what the statement makes, which may be written `id=ID`. @throws HoldfastError for `name=value` */
+  /** Consumes the id of the object being defined, also in the form `id=ID`. @throws HoldfastError for `name=value` */
   takeId(): string {
     const token = this.take('the id');
     if (/^id=[^=]+$/.test(token.text)) return token.text.slice('id='.length);
@@ -49,7 +49,7 @@ export class TokenCursor {
     return token.text;
   }
 
-  /** Takes the next word if it is one of the keywords, in any case; returns it in lower case. */
+  /** Consumes the next token if it is one of the keywords, ignoring case, and returns it in lower case. */
   takeKeyword(...keywords: readonly string[]): string | undefined {
     const token = this.peek();
     if (!token || !isKeyword(token, keywords)) return undefined;
@@ -57,7 +57,7 @@ export class TokenCursor {
     return token.text.toLowerCase();
   }
 
-  /** Takes `name=value` with the given name; returns the value. */
+  /** Consumes the next token if it is `name=value` for one of the names, and returns the value. */
   takeNamed(...names: readonly string[]): string | undefined {
     const token = this.peek();
     if (!token || token.quoted) return undefined;
@@ -69,7 +69,7 @@ export class TokenCursor {
     return undefined;
   }
 
-  /** Takes a word that ends with a colon, such as a score or an id; returns it without the colon. */
+  /** Consumes the next token if it ends with a colon, as a score or id does, and returns it without the colon. */
   takeWithColon(): Token | undefined {
     const token = this.peek();
     if (!token || !/^[^=]+:$/.test(token.text)) return undefined;
@@ -77,18 +77,18 @@ export class TokenCursor {
     return { ...token, text: token.text.slice(0, -1) };
   }
 
-  /** Makes words of their own of brackets that a word begins or ends with, as in `(a b)`, from the next word on. */
+  /** Splits leading and trailing brackets, as in `(a b)`, off the remaining tokens. */
   separateBrackets(): void {
     this.#tokens = this.#tokens.flatMap((each, at) => (at < this.#index ? [each] : withoutBrackets(each)));
   }
 
-  /** An error at a word; without one, at the next word or the end of the statement. */
+  /** Creates a syntax error at the given token, or else at the next token or the end of the statement. */
   error(problem: string, at?: Token): HoldfastError {
     const place = at ?? this.peek() ?? this.#statement.end;
     return new HoldfastError('CONFIG_SYNTAX', { problem }, this.position(place));
   }
 
-  /** The position of a word, with the name of the text and the statement's beginning. */
+  /** Returns the position of a token, with the source name and the first two tokens of the statement. */
   position(place: { readonly line: number; readonly column: number }): TextPosition {
     const words = this.#statement.tokens.slice(0, 2).map((each) => each.text);
     return {
@@ -111,7 +111,7 @@ function withoutBrackets(token: Token): readonly Token[] {
   });
 }
 
-/** True when the word is one of the keywords, in any case, and not quoted. */
+/** Returns whether a token is unquoted and equals one of the keywords, ignoring case. */
 export function isKeyword(token: Token, keywords: readonly string[]): boolean {
   return !token.quoted && keywords.includes(token.text.toLowerCase());
 }

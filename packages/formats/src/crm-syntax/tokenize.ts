@@ -1,32 +1,32 @@
 import { HoldfastError, LIMITS } from '@holdfast/model';
 import { findOddCharacter } from '../text/odd-characters.ts';
 
-/** One word of a statement. Lines and columns start at 1. */
+/** One token of a statement. Lines and columns start at 1. */
 export interface Token {
   readonly text: string;
   readonly line: number;
   readonly column: number;
-  /** True when the word began with a quote; then it is no keyword and no bracket. */
+  /** Whether the token starts with a quote, in which case it is never a keyword or bracket. */
   readonly quoted: boolean;
 }
 
-/** The words of one statement with the comments above it. */
+/** The tokens of one statement and the comments above it. */
 export interface TokenizedStatement {
   readonly tokens: readonly Token[];
   /** Text of the comment lines directly above, without `#`. */
   readonly comments: readonly string[];
   /** For `xml` statements: everything after the keyword, with line continuations removed. */
   readonly rest: string;
-  /** End of the text; errors about something missing point here. */
+  /** Position after the last token. Errors about missing tokens point here. */
   readonly end: { readonly line: number; readonly column: number };
 }
 
 /**
- * Splits a text into statements and words. A statement ends with its line unless the line ends with `\`. Words are
- * separated by blanks; double quotes (with `\"` and `\\`) and single quotes keep blanks, also in the middle of a word;
- * outside of quotes the character behind a backslash means itself.
- * Lines beginning with `#` are comments and belong to the statement that follows.
- * @throws HoldfastError CONFIG_SYNTAX (a quote is not closed), CONFIG_TOO_LARGE
+ * Splits source text into statements and tokens. A statement ends at the end of the line, unless the line ends with
+ * `\`. Tokens are separated by whitespace, which double quotes (with `\"` and `\\`) and single quotes preserve, even
+ * within a token. Outside quotes, a backslash escapes the next character. Lines that start with `#` are comments on the
+ * next statement.
+ * @throws HoldfastError CONFIG_SYNTAX (unclosed quote), CONFIG_TOO_LARGE
  */
 export function tokenize(source: string, sourceName?: string): TokenizedStatement[] {
   if (source.length > LIMITS.sourceTextBytes)
@@ -34,7 +34,7 @@ export function tokenize(source: string, sourceName?: string): TokenizedStatemen
   return new Tokenizer(source, sourceName).statements();
 }
 
-// Runs of characters that mean nothing but themselves, where they stand.
+// Patterns for runs of characters that have no special meaning in their context.
 const PLAIN = /[^\s"'\\]+/y;
 const BLANKS = /[^\S\n]+/y;
 const IN_DOUBLE = /[^"\\\n]+/y;
@@ -46,7 +46,7 @@ class Tokenizer {
   #at = 0;
   #line = 1;
   #lineStart = 0;
-  /** True if there is anything but ASCII: only then can a character be another one than it looks. */
+  /** Whether the source has characters outside printable ASCII. Only then is the lookalike check needed. */
   readonly #mayBeOdd: boolean;
 
   constructor(source: string, sourceName: string | undefined) {
@@ -134,7 +134,7 @@ class Tokenizer {
     throw this.#error(odd.problem, place);
   }
 
-  /** Takes what a sticky expression matches here. */
+  /** Consumes and returns the match of a sticky regular expression at the current position. */
   #run(expression: RegExp): string {
     expression.lastIndex = this.#at;
     const text = expression.exec(this.#source)?.[0] ?? '';
@@ -158,7 +158,7 @@ class Tokenizer {
       this.#take();
       if (char === quote) return text;
       const next = this.#peek();
-      // One case is left: a backslash within double quotes.
+      // The only remaining case is a backslash inside double quotes.
       text += next === '"' || next === '\\' ? this.#take() : char;
     }
   }
@@ -168,7 +168,7 @@ class Tokenizer {
     return new HoldfastError('CONFIG_SYNTAX', { problem }, { ...place, ...source });
   }
 
-  /** Skips blanks and line continuations, but no line ends. */
+  /** Skips whitespace and line continuations, but not the end of a line. */
   #skipBlanks(): void {
     for (;;) {
       this.#run(BLANKS);
@@ -179,7 +179,7 @@ class Tokenizer {
     }
   }
 
-  /** True when nothing but blanks follows a backslash in its line. */
+  /** Returns whether the current backslash is followed only by whitespace on its line. */
   #isContinuation(): boolean {
     for (let index = this.#at + 1; index < this.#source.length; index++) {
       const char = this.#source[index] ?? '';
@@ -197,7 +197,7 @@ class Tokenizer {
     return text;
   }
 
-  /** The rest of a statement as it is, continued lines joined by line ends. */
+  /** Returns the raw rest of the statement, with continuation lines joined by newlines. */
   #continuedLine(): string {
     const lines: string[] = [];
     for (;;) {

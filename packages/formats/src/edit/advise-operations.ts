@@ -1,7 +1,7 @@
 import type { OperationDefinition, Primitive } from '@holdfast/model';
 import { parseDurationMs } from '@holdfast/model';
 
-/** Advice of an agent's metadata for one action; durations as the agent writes them. */
+/** The settings that an agent's metadata recommends for one action. Durations are as the agent writes them. */
 export interface AdvisedAction {
   readonly name: string;
   readonly timeout?: string;
@@ -12,8 +12,8 @@ export interface AdvisedAction {
 const ALWAYS = ['start', 'stop', 'promote', 'demote'];
 
 /**
- * Completes the operations of a primitive with what its agent advises: monitors if none is written, then start, stop,
- * promote and demote where they are missing, and timeouts where none is given.
+ * Completes a primitive's operations from the agent's recommendations. Adds monitors if there are none, any missing
+ * start, stop, promote and demote operations, and missing timeouts.
  */
 export function adviseOperations(primitive: Primitive, advice: readonly AdvisedAction[]): Primitive {
   if (primitive.operations.some((each) => each.idRef !== undefined)) return primitive;

@@ -4,8 +4,8 @@ import type { ConfigurationDraft } from './configuration-draft.ts';
 import { isResource } from './draft-object.ts';
 
 /**
- * Makes a template of what several primitives of one type have in common, their agent, and has them use it. Returns its
- * id. @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID
+ * Creates a template from the common agent of several primitives and makes them use it. Returns its id. @throws
+ * HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID
  */
 export function shareTemplate(draft: ConfigurationDraft, ids: readonly string[]): string {
   const primitives = ids.map((id) => {
@@ -31,8 +31,9 @@ export function shareTemplate(draft: ConfigurationDraft, ids: readonly string[])
 }
 
 /**
- * Keeps resources together without one depending on another: each is placed with a resource that does nothing. Returns
- * the ids of the constraint and of that resource. @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID
+ * Implements crmsh's `weak-bond`: colocates resources with a dummy resource, so that they stay together without
+ * depending on each other. Returns the ids of the constraint and the dummy. @throws HoldfastError NO_SUCH_OBJECT,
+ * CONFIG_INVALID
  */
 export function bondWeakly(draft: ConfigurationDraft, ids: readonly string[]): readonly string[] {
   if (ids.length < 2)

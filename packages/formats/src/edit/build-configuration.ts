@@ -10,7 +10,7 @@ import {
 import type { Statement } from '../crm-syntax/statement.ts';
 import { isContainer, isResource, membersOf, type ResourceStatement } from './draft-object.ts';
 
-/** A configuration that holds the given entities in their order. */
+/** Builds a configuration from the given entities, keeping their order. */
 export function configurationOf(entities: readonly Entity[]): Configuration {
   const lists = new Map<string, Entity['value'][]>();
   for (const { kind, value } of entities) {
@@ -23,9 +23,9 @@ export function configurationOf(entities: readonly Entity[]): Configuration {
 }
 
 /**
- * Puts the objects of a draft together: members go into their containers. `origins` gives the values of objects that
- * did not change; a resource all of whose parts are unchanged is that very value.
- * @throws HoldfastError NO_SUCH_OBJECT when a container names nothing
+ * Assembles a draft's objects into a configuration, nesting members in their parents. `origins` holds the original
+ * values of unchanged objects, so that a completely unchanged resource keeps its identity.
+ * @throws HoldfastError NO_SUCH_OBJECT if a group, clone or bundle refers to a missing member
  */
 export function buildConfiguration(
   objects: ReadonlyMap<string, Statement>,

@@ -13,8 +13,8 @@ import type {
 import type { Statement, WrittenBundle } from '../crm-syntax/statement.ts';
 
 /**
- * Gives every part of an object an id that has none, made of its owner's id, so that the object can be written as
- * XML. `isTaken` tells which ids exist elsewhere; a number is appended where needed.
+ * Gives every part of an object that lacks an id one derived from its owner's, so that the object can be written as
+ * XML. `isTaken` tests for ids used elsewhere; a number is appended to avoid collisions.
  */
 export function completeIds<T extends Statement>(statement: T, isTaken: (id: string) => boolean): T {
   const completer = new IdCompleter(isTaken);
@@ -22,7 +22,7 @@ export function completeIds<T extends Statement>(statement: T, isTaken: (id: str
   return completer.statement(statement) as T;
 }
 
-/** All ids that stand in a value, at any depth. */
+/** Collects all ids in a value, at any depth. */
 export function idsIn(value: unknown, found: Set<string> = new Set()): Set<string> {
   if (Array.isArray(value)) for (const each of value) idsIn(each, found);
   else if (typeof value === 'object' && value !== null)
@@ -93,7 +93,7 @@ class IdCompleter {
     return id;
   }
 
-  /** The same for parts that are known by their number alone. */
+  /** Returns an unused id of the form `OWNER-NUMBER`, for parts that have no name. */
   #numbered(owner: string, first = 0): string {
     let number = first;
     while (this.#own.has(`${owner}-${number}`) || this.#isTaken(`${owner}-${number}`)) number++;
@@ -101,7 +101,7 @@ class IdCompleter {
     return `${owner}-${number}`;
   }
 
-  /** Mappings of ports and folders are counted together. */
+  /** Completes the ids of a bundle. Port and storage mappings share one number sequence. */
   #bundle(bundle: WrittenBundle): WrittenBundle {
     const named = (mapping: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
       mapping.id === undefined ? { ...mapping, id: this.#numbered(bundle.id) } : mapping;
@@ -213,7 +213,7 @@ class IdCompleter {
   }
 }
 
-/** A name as part of an id: characters that ids cannot have become `_`. */
+/** Makes a name usable in an id by replacing invalid characters with `_`. */
 function idPart(name: string): string {
   return name.replace(/[^A-Za-z0-9_.-]/g, '_');
 }

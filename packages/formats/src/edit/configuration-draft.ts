@@ -21,20 +21,20 @@ import { refuseOddId } from './refuse-odd-id.ts';
 import { refuseTwice } from './refuse-twice.ts';
 
 /**
- * A configuration that is being edited, as operators see it: a set of named objects in which groups, clones and
- * bundles name their members. Nothing is checked as a whole here: `configuration()` gives the result, and
- * `diffConfigurations` the change. `notes` tells what was changed beyond what was asked.
+ * An editable configuration, modeled as in crmsh: a flat set of named objects in which groups, clones and bundles refer
+ * to their members by id. It is not validated as a whole. `configuration()` builds the result, `diffConfigurations`
+ * computes the change, and `notes` lists the side effects of the edits.
  */
 export class ConfigurationDraft {
   readonly #objects = new NamedObjects();
-  /** Values of untouched resources, so that they are shared with the configuration this began with. */
+  /** Original values of unmodified resources, so that the result shares them with the initial configuration. */
   readonly #origins = new Map<Statement, Resource>();
 
   constructor(configuration: Configuration = EMPTY_CONFIGURATION) {
     this.become(configuration);
   }
 
-  /** Makes it another configuration, whatever it was. */
+  /** Replaces the entire content of the draft with the given configuration. */
   become(configuration: Configuration): void {
     const { byKey, ids } = this.#objects;
     for (const known of [byKey, this.#origins, ids]) known.clear();
@@ -45,7 +45,7 @@ export class ConfigurationDraft {
     }
   }
 
-  /** Another draft in the same state, to try what may be refused. */
+  /** Returns an independent copy, for trying an edit that may fail. */
   copy(): ConfigurationDraft {
     const copy = new ConfigurationDraft();
     for (const [key, each] of this.#objects.byKey) copy.#objects.byKey.set(key, each);
@@ -55,27 +55,27 @@ export class ConfigurationDraft {
     return copy;
   }
 
-  /** Changes beyond what was asked, in words. */
+  /** Messages that describe the side effects of the edits. */
   get notes(): readonly string[] {
     return this.#objects.notes;
   }
 
-  /** Adds a note. */
+  /** Records a message about a side effect. */
   note(text: string): void {
     this.#objects.notes.push(text);
   }
 
-  /** All objects in their order. */
+  /** Returns all objects in order. */
   objects(): readonly Statement[] {
     return this.#objects.all();
   }
 
-  /** The object with an id, or the node, user or group with a name; undefined when there is none. */
+  /** Returns the object with this id, or the node or ACL user or group with this name, if there is one. */
   find(id: string): Statement | undefined {
     return this.#objects.find(id);
   }
 
-  /** The object with an id. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Returns the object with this id. @throws HoldfastError NO_SUCH_OBJECT */
   get(id: string): Statement {
     const found = this.find(id);
     if (!found)
@@ -87,25 +87,26 @@ export class ConfigurationDraft {
     return found;
   }
 
-  /** The container a resource is in. */
+  /** Returns the group, clone or bundle that contains a resource. */
   parentOf(id: string): ContainerStatement | undefined {
     return this.#objects.parentOf(id);
   }
 
-  /** Adds or replaces what a statement says. @throws HoldfastError CONFIG_EXISTS, NO_SUCH_OBJECT, CONFIG_SYNTAX */
+  /** Applies one statement to the draft. @throws HoldfastError CONFIG_EXISTS, NO_SUCH_OBJECT, CONFIG_SYNTAX */
   put(parsed: ParsedStatement, mode: PutMode = 'create'): void {
     putStatement(this.#objects, parsed, { mode, written: new Set() });
   }
 
-  /** Replaces an object by another with the same id; ids are given where they are missing. */
+  /** Replaces the object with the same id, generating any missing inner ids. */
   replace(statement: Statement): void {
     this.#objects.store(statement);
   }
 
   /**
-   * Removes objects. A container leaves its members, and constraints on it go to its first member; a member leaves
-   * its container, which goes when it is empty; constraints and tags lose what is gone, or go too.
-   * @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID (a template that is still in use afterwards)
+   * Deletes objects. Deleting a group, clone or bundle keeps its members and moves its constraints to the first one.
+   * Deleting a member removes it from its parent, and deletes a group or clone that becomes empty. Constraints and tags
+   * lose their references to deleted objects, or are deleted too.
+   * @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID (a deleted template is still in use)
    */
   delete(ids: readonly string[]): void {
     this.#deleteAll(ids, new Set(ids));
@@ -117,9 +118,9 @@ export class ConfigurationDraft {
   }
 
   /**
-   * Puts the statements of one text, in an order in which what they name is there. What exists is replaced, unless it
-   * is to be created; sets of options are merged. Several lines about options or levels count together.
-   * @throws HoldfastError as `put`, also when an object is written twice
+   * Applies the statements of one input in dependency order. Existing objects are replaced, except in `create` mode.
+   * Option sets are merged, and several statements for the same options or fencing levels accumulate.
+   * @throws HoldfastError as `put`, or if an object is defined twice
    */
   update(statements: readonly ParsedStatement[], mode: 'create' | 'update' = 'update'): void {
     refuseTwice(statements);
@@ -128,9 +129,9 @@ export class ConfigurationDraft {
   }
 
   /**
-   * Replaces a selection of objects by statements, as when their text was edited: objects that are no longer there
-   * are deleted, others are replaced or created, members may move between containers.
-   * @param keepsOptions sets of options that are written again keep what the statements do not name
+   * Replaces the selected objects with the given statements, as after editing them in an editor. Objects that no longer
+   * appear are deleted, others are replaced or created, and members may move between parents.
+   * @param keepsOptions whether rewritten option sets keep the options that the statements omit
    * @throws HoldfastError as `put` and `delete`
    */
   replaceSelection(
@@ -146,14 +147,14 @@ export class ConfigurationDraft {
     );
     const before = this.#emptyContainers(statements);
     const vanished = ids.flatMap((id) => this.#objects.keysOf(id)).filter((key) => !wanted.has(key));
-    // Objects written anew are not lost with what they name.
+    // Objects that are about to be written again are included, so that they are not reported as removed.
     this.#deleteAll(vanished, new Set([...vanished, ...wanted]));
     const kept = keepsOptions ? this.objects().filter(isSet).map(keyOf) : [];
     this.#putAll(statements, 'replace', before, kept);
     refuseWithoutTemplate(this.#objects);
   }
 
-  /** Removes everything but the nodes, or the nodes only. */
+  /** Deletes either all nodes or everything except the nodes. */
   erase(what: 'nodes' | 'others'): void {
     for (const [key, each] of this.#objects.byKey) {
       if ((each.kind === 'node') !== (what === 'nodes')) continue;
@@ -163,7 +164,7 @@ export class ConfigurationDraft {
   }
 
   /**
-   * Gives an object another id, everywhere it is named.
+   * Changes the id of an object and updates all references to it.
    * @throws HoldfastError NO_SUCH_OBJECT, CONFIG_EXISTS, CONFIG_INVALID, CONFIG_SYNTAX
    */
   rename(from: string, to: string): void {
@@ -183,12 +184,12 @@ export class ConfigurationDraft {
     this.#objects.ids.add(to);
   }
 
-  /** The configuration as it is now. @throws HoldfastError NO_SUCH_OBJECT when a container names nothing */
+  /** Builds the current configuration. @throws HoldfastError NO_SUCH_OBJECT if a member is missing */
   configuration(): Configuration {
     return buildConfiguration(this.#objects.byKey, this.#origins);
   }
 
-  /** Takes the members out of containers that are about to be replaced, so that members may move between them. */
+  /** Empties the groups, clones and bundles that are about to be replaced, so that members can move between them. */
   #emptyContainers(statements: readonly ParsedStatement[]): ReadonlyMap<string, ContainerStatement> {
     const replaced = statements.flatMap(({ statement }) => this.#objects.byKey.get(keyOf(statement)) ?? []);
     const before = new Map(replaced.filter(isContainer).map((each) => [keyOf(each), each]));

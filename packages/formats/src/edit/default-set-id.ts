@@ -1,14 +1,14 @@
 import type { Statement } from '../crm-syntax/statement.ts';
 import type { SetStatement } from './moved-options.ts';
 
-/** Ids of sets that statements without an id mean. */
+/** The default set ids for statements that give none. */
 const DEFAULT_SETS = {
   options: 'cib-bootstrap-options',
   'resource-defaults': 'rsc-options',
   'operation-defaults': 'op-options',
 } as const;
 
-/** The id of the set that a statement without an id speaks of, among the objects that are there. */
+/** Chooses the id of the option set that a statement without an id applies to. */
 export function defaultSetId(
   { kind, block }: SetStatement,
   objects: readonly Statement[],
@@ -20,12 +20,12 @@ export function defaultSetId(
     for (let number = 0; ; number++) if (!isTaken(`${usual}-${number}`)) return `${usual}-${number}`;
   };
   if (block.rules.length > 0) return free();
-  // Rules that always hold do not go into a set that holds under a condition.
+  // Unconditional values must not be merged into a set that has rules.
   const plain = objects.filter(
     (each): each is SetStatement => each.kind === kind && each.block.rules.length === 0,
   );
   if (plain.some((each) => each.block.id === usual)) return usual;
-  // Tools name their sets as they like: what one of them says already must not be said twice.
+  // Other tools name their sets differently. Reuse a set that already has one of the options, to avoid duplicates.
   const named = new Set(block.pairs.map(({ name }) => name));
   const other =
     plain.find((each) => each.block.pairs.some(({ name }) => named.has(name))) ??

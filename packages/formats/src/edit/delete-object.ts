@@ -13,8 +13,8 @@ import type { NamedObjects } from './named-objects.ts';
 import { withoutResource } from './without-resource.ts';
 
 /**
- * Removes an object, with all that follows from it for others.
- * @param doomed keys or ids of all that go together: nothing is handed on to them
+ * Deletes an object and updates the objects that refer to it.
+ * @param doomed keys or ids of all objects being deleted, to which no constraints are transferred
  */
 export function deleteObject(objects: NamedObjects, statement: Statement, doomed: ReadonlySet<string>): void {
   const id = statementId(statement) ?? '';
@@ -32,7 +32,7 @@ export function deleteObject(objects: NamedObjects, statement: Statement, doomed
   forget(objects, id, doomed);
 }
 
-/** Takes a member out of its container; a container of one that loses it goes, or takes the member's own child. */
+/** Removes a member from its parent. A clone or empty group is deleted, and its constraints move to `heir`. */
 function leave(
   objects: NamedObjects,
   parent: ContainerStatement,
@@ -52,7 +52,7 @@ function leave(
   }
 }
 
-/** Removes every mention of an object that is gone. */
+/** Removes all references to a deleted object from constraints, tags and fencing levels. */
 function forget(objects: NamedObjects, id: string, doomed: ReadonlySet<string>): void {
   for (const [key, each] of [...objects.byKey]) {
     if (each.kind === 'constraint') {
@@ -85,7 +85,7 @@ function forget(objects: NamedObjects, id: string, doomed: ReadonlySet<string>):
   }
 }
 
-/** A template and those made from it may go together, in any order: only what is left counts. */
+/** Throws if a deleted template is still in use. Runs last, so a template and its users can be deleted in any order. */
 export function refuseWithoutTemplate(objects: NamedObjects): void {
   for (const each of objects.byKey.values()) {
     const template = each.kind === 'primitive' ? each.primitive.template : undefined;

@@ -3,18 +3,18 @@ import { type Statement, statementId } from '../crm-syntax/statement.ts';
 import { setInBlocks } from './edit-attributes.ts';
 import { withResourceReplaced } from './without-resource.ts';
 
-/** A statement about a resource that holds others. */
+/** A statement that defines a resource with members: a group, clone or bundle. */
 export type ContainerStatement = Extract<Statement, { kind: 'group' | 'clone' | 'bundle' }>;
 
-/** A statement about a resource. */
+/** A statement that defines a resource. */
 export type ResourceStatement = ContainerStatement | Extract<Statement, { kind: 'primitive' }>;
 
-/** True for users and groups of the system, which may be called as anything in the configuration is. */
+/** Returns whether a statement defines an ACL user or group. Their names may equal the ids of other objects. */
 export function isRoleHolder(statement: Statement): boolean {
   return statement.kind === 'acl' && statement.acl.name !== 'acl_role';
 }
 
-/** The key of an object in a draft: nodes are known by name and have a name space of their own, as users have. */
+/** Returns an object's key in a draft. Nodes are keyed by name; they and ACL users have their own namespaces. */
 export function keyOf(statement: Statement): string {
   if (isRoleHolder(statement)) return `acl ${statementId(statement) ?? ''}`;
   return statement.kind === 'node' ? `node ${statement.node.name}` : (statementId(statement) ?? '');
@@ -28,7 +28,7 @@ export function isResource(statement: Statement): statement is ResourceStatement
   return statement.kind === 'primitive' || isContainer(statement);
 }
 
-/** The ids of the resources inside. */
+/** Returns the ids of the members of a group, clone or bundle. */
 export function membersOf(container: ContainerStatement): readonly string[] {
   switch (container.kind) {
     case 'group':
@@ -40,7 +40,7 @@ export function membersOf(container: ContainerStatement): readonly string[] {
   }
 }
 
-/** The container without members, while they are being moved. */
+/** Returns a group, clone or bundle without its members, for use while members are being moved. */
 export function emptied(container: ContainerStatement): ContainerStatement {
   switch (container.kind) {
     case 'group':
@@ -54,10 +54,10 @@ export function emptied(container: ContainerStatement): ContainerStatement {
   }
 }
 
-/** Kinds that other statements name. */
+/** The entity kinds that other statements can refer to. */
 const NAMED: ReadonlySet<string> = new Set(['node', 'template', 'resource']);
 
-/** The order in which statements are put, so that what they name is there. */
+/** Returns the rank by which statements are applied, so that objects exist before they are referenced. */
 export function putRank(statement: Statement): number {
   const order: readonly Statement['kind'][] = [
     'node',
@@ -67,16 +67,16 @@ export function putRank(statement: Statement): number {
     'bundle',
     'group',
     'clone',
-    // Before the defaults, which some old options are.
+    // Options come before defaults, because some deprecated options are converted to defaults.
     'options',
   ];
-  // A constraint that only XML can say is about groups and clones that have to be there, like any other.
+  // A constraint given as XML must be applied after the groups and clones that it refers to, like any other.
   const isNamed = statement.kind !== 'xml' || statement.entities.some(({ kind }) => NAMED.has(kind));
   const rank = order.indexOf(statement.kind);
   return rank < 0 || !isNamed ? order.length : rank;
 }
 
-/** `ms` and `master` are the old way to write a promotable clone. */
+/** Converts the deprecated `ms` and `master` forms to a clone with `promotable=true`. */
 export function promotableClone(statement: Extract<Statement, { kind: 'clone' }>): typeof statement {
   if (!statement.clone.legacyMaster) return statement;
   const { legacyMaster: _, ...clone } = statement.clone;
@@ -89,7 +89,7 @@ export function hasTarget(level: FencingLevel): boolean {
   );
 }
 
-/** The same object with another id. Its parts keep theirs: others may refer to them. */
+/** Returns the object with a new id. Inner ids are unchanged, because other objects may refer to them. */
 export function withId(statement: Statement, to: string): Statement {
   switch (statement.kind) {
     case 'primitive':
@@ -123,7 +123,7 @@ function withRawId(element: RawElement, id: string): RawElement {
   return { ...element, attributes: { ...element.attributes, id } };
 }
 
-/** The object with every mention of another one renamed. */
+/** Returns the object with all references to `from` changed to `to`. */
 export function withReference(statement: Statement, from: string, to: string): Statement {
   const swap = (ids: readonly string[]): string[] => ids.map((each) => (each === from ? to : each));
   switch (statement.kind) {

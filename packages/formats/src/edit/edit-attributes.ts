@@ -1,16 +1,15 @@
 import type { AttributeBlock, NameValue } from '@holdfast/model';
 
-/** Ids of a block and of a pair in it, for who means no other of the same name. */
+/** Optional ids that select one block and one pair among several with the same name. */
 export interface PairIds {
   readonly set?: string | undefined;
   readonly pair?: string | undefined;
 }
 
 /**
- * Sets one name in a list of blocks, or with null removes it, and a block that says nothing else unless others refer to
- * it (`isReferredTo` tells by its id). The block that has
- * the name is changed; else the first block without rules; else a block is added. Conditional blocks are changed only
- * where they alone have the name. With ids only what has them is changed, and what is made gets them.
+ * Sets a name in a list of blocks, or removes it if `value` is null. Updates the unconditional block that has the name,
+ * or else the first unconditional block, or else adds a block. A block that becomes empty is removed unless
+ * `isReferredTo` its id. With `ids`, only the block and pair with those ids are changed, and new ones get those ids.
  */
 export function setInBlocks(
   blocks: readonly AttributeBlock[],
@@ -33,7 +32,7 @@ export function setInBlocks(
   return blocks.map((each) => (each === target ? assigned(each, name, value, ids) : each));
 }
 
-/** The first pair of a name in the blocks that always apply, or in the one that is named. */
+/** Finds the first pair with this name in the unconditional blocks, or in the block selected by `ids`. */
 export function findPair(
   blocks: readonly AttributeBlock[],
   name: string | undefined,
@@ -46,14 +45,14 @@ export function findPair(
   return undefined;
 }
 
-/** The value a name has in the blocks that always apply; undefined when it is not set. */
+/** Returns the value of a name in the unconditional blocks, or undefined if it is not set. */
 export function findInBlocks(blocks: readonly AttributeBlock[], name: string): string | undefined {
   return findPair(blocks, name)?.pair.value;
 }
 
 /**
- * One block with all names of another set in it. `currentName` gives the current spelling of a name: a value set under
- * an old spelling is replaced, so that the two never stand side by side.
+ * Merges the pairs of `from` into `into`. `currentName` maps aliases to the current name, so that a value set under an
+ * alias is replaced instead of duplicated.
  */
 export function mergeBlocks(
   into: AttributeBlock,
@@ -77,7 +76,7 @@ function isPlain(block: AttributeBlock): boolean {
   return block.rules.length === 0 && block.idRef === undefined;
 }
 
-/** True for a block in which a name is looked for: who names it by its id means it with its rules. */
+/** Returns whether to search a block. A block selected by id is searched even if it has rules. */
 function isOpen(block: AttributeBlock, { set }: PairIds): boolean {
   return set === undefined ? isPlain(block) : block.id === set;
 }

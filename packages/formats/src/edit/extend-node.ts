@@ -3,8 +3,8 @@ import type { WrittenNode } from '../crm-syntax/statement.ts';
 import { setInBlocks } from './edit-attributes.ts';
 
 /**
- * A node that a statement names again: nodes are there once they have joined, so the statement adds to what is said of
- * them. The id stays.
+ * Merges a `node` statement into an existing node, keeping its id. Nodes exist as soon as they have joined, so the
+ * statement adds to their settings instead of conflicting.
  */
 export function extendNode(before: WrittenNode, written: WrittenNode): WrittenNode {
   const { id = written.id, name } = before;

@@ -2,8 +2,8 @@ import { diffConfigurations, runtimeRecords, withRecordsOf } from '@holdfast/mod
 import type { ConfigurationDraft } from './configuration-draft.ts';
 
 /**
- * Makes a bulk edit, such as loading a file, that leaves the runtime records as they are. The draft gets a note for
- * each record that the edit would have set to another value.
+ * Runs a bulk edit, such as loading a file, while preserving the runtime records. Adds a note to the draft for each
+ * record that the edit would have changed.
  */
 export function keepingRecords(draft: ConfigurationDraft, edit: () => void): void {
   const present = draft.configuration();

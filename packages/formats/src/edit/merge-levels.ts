@@ -1,17 +1,17 @@
 import type { FencingLevel } from '@holdfast/model';
 import { hasTarget } from './draft-object.ts';
 
-/** Surroundings that levels are put beside. */
+/** Context for merging fencing levels. */
 export interface LevelContext {
-  /** Collects the targets that the present text has named. */
+  /** The targets that the current input has named so far. Updated by `mergeLevels`. */
   readonly written: Set<string>;
-  /** Names of the configured nodes: levels without a target are for each of them. */
+  /** Names of the configured nodes. A level without a target applies to each of them. */
   readonly nodes: readonly string[];
 }
 
 /**
- * Levels beside those there are. Those of a target take the place of the ones it had, except where the same text
- * named the target before: then they follow.
+ * Merges new fencing levels into the existing ones. They replace a target's existing levels, or are appended if the
+ * same input has already named that target.
  */
 export function mergeLevels(
   had: readonly FencingLevel[],

@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/model';
 import type { ConfigurationDraft } from './configuration-draft.ts';
 
-/** A place in a group. */
+/** A position in a group, relative to a member. */
 export interface GroupPlace {
   readonly where: 'before' | 'after';
   /** A member of the group. */
@@ -9,8 +9,8 @@ export interface GroupPlace {
 }
 
 /**
- * Adds a primitive to a group or takes it out; without a place it is added at the end.
- * @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID, CONFIG_EXISTS (it is a member already)
+ * Adds a primitive to a group or removes it. Without a position it is appended.
+ * @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID, CONFIG_EXISTS (already a member)
  */
 export function modifyGroup(
   draft: ConfigurationDraft,

@@ -2,7 +2,7 @@ import type { NameValue } from '@holdfast/model';
 import { MOVED_OPTIONS } from '../cib-xml/upgrade/upgrade-legacy-options.ts';
 import type { Statement } from '../crm-syntax/statement.ts';
 
-/** A statement about options or defaults. */
+/** A statement that sets cluster options or defaults. */
 export type SetStatement = Extract<
   Statement,
   { kind: 'options' | 'resource-defaults' | 'operation-defaults' }
@@ -17,8 +17,8 @@ export function isSet(statement: Statement): statement is SetStatement {
 const KINDS = { rsc_defaults: 'resource-defaults', op_defaults: 'operation-defaults' } as const;
 
 /**
- * Options that became defaults of resources or operations are set there, as when an old CIB is read. The defaults come
- * first, so that what the statement's text says of them itself counts. Each is told in `notes`.
+ * Converts deprecated cluster options to the resource or operation defaults that replaced them, as a CIB upgrade does,
+ * and adds a note for each. The converted defaults come first, so that explicit defaults in the input override them.
  */
 export function withoutMovedOptions(statement: SetStatement, notes: string[]): SetStatement[] {
   const { block } = statement;

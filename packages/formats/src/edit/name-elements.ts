@@ -1,7 +1,7 @@
 import type { RawElement } from '@holdfast/model';
 import type { Statement } from '../crm-syntax/statement.ts';
 
-/** Elements of resources by the kind of their statements. */
+/** The CIB element name for each resource statement kind other than `primitive`. */
 const ELEMENTS: Partial<Record<Statement['kind'], string>> = {
   group: 'group',
   clone: 'clone',
@@ -10,8 +10,8 @@ const ELEMENTS: Partial<Record<Statement['kind'], string>> = {
 };
 
 /**
- * Permissions that are written in short (`meta:web`) are about primitives. Where the id is that of something else, its
- * element is named instead: they would allow nothing.
+ * Corrects the element name in a role's XPaths. ACL shortcuts such as `meta:web` expand to `//primitive`, which would
+ * match nothing if the id belongs to a group, clone, bundle or template.
  */
 export function nameElements(role: RawElement, find: (id: string) => Statement | undefined): RawElement {
   const named = (xpath: string): string =>

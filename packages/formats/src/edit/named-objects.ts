@@ -5,39 +5,39 @@ import { nameElements } from './name-elements.ts';
 import { resolveReferences } from './resolve-references.ts';
 import { resourcesOf, withResourceReplaced } from './without-resource.ts';
 
-/** The objects of a draft by their keys, with all ids that they take, and a memory of what became of others. */
+/** The storage of a draft: its objects by key, all ids in use, and a record of side effects and deleted templates. */
 export class NamedObjects {
   readonly byKey = new Map<string, Statement>();
   readonly ids = new Set<string>();
-  /** Changes beyond what was asked, in words. */
+  /** Messages that describe the side effects of the edits. */
   readonly notes: string[] = [];
   readonly goneTemplates = new Set<string>();
-  /** Keys of what the present text writes anew: what becomes of the old is nobody's concern. */
+  /** Keys of the objects that the current input redefines. Side effects on their old versions are not reported. */
   rewritten: ReadonlySet<string> = new Set();
 
-  /** All objects in their order. */
+  /** Returns all objects in order. */
   all(): readonly Statement[] {
     return [...this.byKey.values()];
   }
 
-  /** The object with an id, or the node, user or group with a name; undefined when there is none. */
+  /** Returns the object with this id, or the node or ACL user or group with this name, if there is one. */
   find(id: string): Statement | undefined {
     return this.byKey.get(this.keysOf(id)[0] ?? '') ?? this.#nodeById(id);
   }
 
-  /** Keys of all objects that are called so. */
+  /** Returns the keys of all objects with this name, in any namespace. */
   keysOf(id: string): string[] {
     return [id, `node ${id}`, `acl ${id}`].filter((key) => this.byKey.has(key));
   }
 
-  /** The container a resource is in. */
+  /** Returns the group, clone or bundle that contains a resource. */
   parentOf(id: string): ContainerStatement | undefined {
     for (const each of this.byKey.values())
       if (isContainer(each) && membersOf(each).includes(id)) return each;
     return undefined;
   }
 
-  /** Puts an object in the place of one with the same key; ids are given where they are missing. */
+  /** Stores an object, replacing any with the same key, and generates its missing inner ids. */
   store(statement: Statement): void {
     const key = keyOf(statement);
     for (const id of idsIn(this.byKey.get(key))) this.ids.delete(id);
@@ -50,7 +50,7 @@ export class NamedObjects {
     idsIn(complete, this.ids);
   }
 
-  /** Puts constraints on another resource; those between resources that stay together say what they said. */
+  /** Moves constraints from one resource to another, except those that relate it only to `to` or `together`. */
   redirect(from: string, to: string, together: readonly string[] = []): void {
     for (const [key, each] of this.byKey) {
       if (each.kind !== 'constraint') continue;

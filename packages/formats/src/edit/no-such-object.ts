@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/model';
 import { suggestName } from '../agent-metadata/suggest-name.ts';
 
-/** The error for a name that nothing has; `meant` in its details is the known name that comes near, if one does. */
+/** Builds a NO_SUCH_OBJECT error. If a known name is similar, the `meant` detail suggests it. */
 export function noSuchObject(kind: string, id: string, known: readonly string[]): HoldfastError {
   const meant = suggestName(
     id,

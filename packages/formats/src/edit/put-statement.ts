@@ -27,27 +27,27 @@ import { refuseEmpty } from './refuse-empty.ts';
 import { refuseOddId } from './refuse-odd-id.ts';
 import { resourcesOf, withResourceReplaced } from './without-resource.ts';
 
-/** Way to treat a statement that names an object that exists. */
+/** How to handle a statement for an object that already exists. */
 export type PutMode =
-  /** It is refused; sets of options and defaults are merged. */
+  /** Rejects the statement, but merges option and default sets. */
   | 'create'
-  /** It is replaced; sets of options and defaults are merged. */
+  /** Replaces the object, but merges option and default sets. */
   | 'update'
-  /** It is replaced, also sets of options and defaults. */
+  /** Replaces the object, including option and default sets. */
   | 'replace';
 
-/** Treatment of the statements of one text. */
+/** State shared while the statements of one input are applied. */
 export interface Putting {
   readonly mode: PutMode;
-  /** Keys of sets and targets of levels that this text has spoken of: what follows adds to them. */
+  /** The option sets and fencing targets that this input has already written. Later statements add to them. */
   readonly written: Set<string>;
-  /** Containers as they were, by their keys. */
+  /** The previous versions of the groups, clones and bundles being replaced, by key. */
   readonly replaced?: ReadonlyMap<string, ContainerStatement>;
 }
 
 type ConstraintStatement = Extract<Statement, { kind: 'constraint' }>;
 
-/** Adds or replaces what a statement says. @throws HoldfastError CONFIG_EXISTS, NO_SUCH_OBJECT, CONFIG_SYNTAX */
+/** Applies one statement to a draft. @throws HoldfastError CONFIG_EXISTS, NO_SUCH_OBJECT, CONFIG_SYNTAX */
 export function putStatement(
   objects: NamedObjects,
   { statement, position }: ParsedStatement,
@@ -104,7 +104,7 @@ function putObject(
   objects.store(mode === 'create' && current.kind === 'constraint' ? onClones(objects, current) : current);
 }
 
-/** Copies of a clone are placed through the clone: a constraint on what it multiplies is meant for it. */
+/** Redirects a constraint on a cloned resource to its clone, because instances are placed through the clone. */
 function onClones(objects: NamedObjects, statement: ConstraintStatement): ConstraintStatement {
   let { constraint } = statement;
   const named = resourcesOf(constraint);
@@ -119,7 +119,7 @@ function onClones(objects: NamedObjects, statement: ConstraintStatement): Constr
   return { ...statement, constraint };
 }
 
-/** Takes members out of where they were, and puts constraints on them on the container instead. */
+/** Checks that the new members of a group, clone or bundle are available, and moves their constraints to it. */
 function adopt(
   objects: NamedObjects,
   container: ContainerStatement,
@@ -142,7 +142,7 @@ function adopt(
   }
 }
 
-/** The id of a set of options or defaults: its own, or the one that such a set has by default. */
+/** Returns the id of an option or default set: the explicit one, or else the default. */
 export function setIdOf(objects: NamedObjects, statement: SetStatement): string {
   const isTaken = (id: string): boolean => objects.ids.has(id);
   return statement.block.id ?? defaultSetId(statement, objects.all(), isTaken);
@@ -163,7 +163,7 @@ function putSet(
   const isFirst = mode === 'replace' && !written.has(key);
   written.add(key);
   const isMerge = before && before.kind === kind && !isFirst && block.rules.length === 0;
-  // Of a name that is given twice the last value counts.
+  // Merge into an empty block even for a new set, so that the last value of a duplicate name wins.
   const into = isMerge ? before.block : { ...block, id, pairs: [] };
   objects.store({
     kind,
@@ -194,7 +194,7 @@ function putMonitor(
   objects.store({ ...found, primitive: { ...primitive, operations: [...primitive.operations, operation] } });
 }
 
-/** Levels replace those of the same targets; those without a target are for every node that has none of its own. */
+/** Replaces the fencing levels of the named targets. Levels without a target apply to every node not named before. */
 function putLevels(objects: NamedObjects, levels: readonly FencingLevel[], { mode, written }: Putting): void {
   const before = objects.byKey.get('fencing_topology');
   const isFirst = mode === 'replace' && !written.has('fencing_topology');

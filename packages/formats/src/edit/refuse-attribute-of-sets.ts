@@ -2,7 +2,7 @@ import { HoldfastError, type TextPosition } from '@holdfast/model';
 import type { Statement } from '../crm-syntax/statement.ts';
 
 /**
- * Sets of resources are placed by node, whatever attribute of nodes a statement names.
+ * Rejects `node-attribute` in a colocation with sets, because sets are always colocated by node.
  * @throws HoldfastError CONFIG_SYNTAX
  */
 export function refuseAttributeOfSets(statement: Statement, position: TextPosition): void {

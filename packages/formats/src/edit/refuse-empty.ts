@@ -1,7 +1,7 @@
 import { type AttributeBlock, HoldfastError, type TextPosition } from '@holdfast/model';
 
 /**
- * Options and defaults are set to something: an empty one would count as a wrong one.
+ * Rejects options and defaults without a value, because an empty value would be invalid.
  * @throws HoldfastError CONFIG_SYNTAX
  */
 export function refuseEmpty({ pairs }: AttributeBlock, position: TextPosition): void {

@@ -1,7 +1,7 @@
 import { HoldfastError, type TextPosition } from '@holdfast/model';
 import type { Statement } from '../crm-syntax/statement.ts';
 
-/** Names of nodes, and of sets that other tools made, are what they are. */
+/** Statement kinds whose ids are not checked, because host names and other tools determine them. */
 const FREE: ReadonlySet<Statement['kind']> = new Set([
   'node',
   'options',
@@ -13,8 +13,8 @@ const FREE: ReadonlySet<Statement['kind']> = new Set([
 ]);
 
 /**
- * Ids are names of XML: with others no CIB could be written for Pacemaker's programs. Those that are there already may
- * stay. @throws HoldfastError CONFIG_SYNTAX
+ * Rejects a new id that is not a valid XML name, since Pacemaker's tools could not read the resulting CIB. Existing ids
+ * are not checked. @throws HoldfastError CONFIG_SYNTAX
  */
 export function refuseOddId({ kind }: Statement, id: string, position?: TextPosition): void {
   if (FREE.has(kind) || /^[\p{L}_][\p{L}\p{M}\p{N}_.-]*$/u.test(id)) return;

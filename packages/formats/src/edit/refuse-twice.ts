@@ -2,7 +2,7 @@ import { entityId, HoldfastError } from '@holdfast/model';
 import type { ParsedStatement, Statement } from '../crm-syntax/statement.ts';
 import { keyOf } from './draft-object.ts';
 
-/** Statements that may stand several times, as each adds something. */
+/** Statement kinds that may be repeated, because each occurrence adds to the previous ones. */
 const ADDING: ReadonlySet<Statement['kind']> = new Set([
   'options',
   'resource-defaults',
@@ -12,8 +12,8 @@ const ADDING: ReadonlySet<Statement['kind']> = new Set([
 ]);
 
 /**
- * Of two statements about one object in one text one would be lost. The same statement twice does no harm.
- * @throws HoldfastError CONFIG_SYNTAX at the second one
+ * Rejects conflicting definitions of one object in an input, since one would be lost. Identical ones are allowed.
+ * @throws HoldfastError CONFIG_SYNTAX at the second definition
  */
 export function refuseTwice(statements: readonly ParsedStatement[]): void {
   const seen = new Map<string, { readonly text: string; readonly line: number }>();
@@ -29,7 +29,7 @@ export function refuseTwice(statements: readonly ParsedStatement[]): void {
     }
 }
 
-/** Objects that a statement is about. Members of an element given as XML may have statements of their own beside it. */
+/** Returns the top-level objects that a statement defines. Members nested in XML may also have their own statements. */
 function objectsOf(statement: Statement): readonly { readonly key: string; readonly value: unknown }[] {
   if (statement.kind !== 'xml')
     return ADDING.has(statement.kind) ? [] : [{ key: keyOf(statement), value: statement }];

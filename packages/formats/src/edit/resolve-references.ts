@@ -5,8 +5,8 @@ import type { Statement } from '../crm-syntax/statement.ts';
 export type FindObject = (id: string) => Statement | undefined;
 
 /**
- * References by `$id-ref` may name the object that has the part, instead of the part: the operations or parameters of
- * a resource, the rule of a constraint. They are turned into references to the part itself.
+ * Resolves `$id-ref` references that name a whole object, such as a resource or constraint, to the id of the intended
+ * part: its operations, parameters or rule.
  */
 export function resolveReferences(statement: Statement, find: FindObject): Statement {
   switch (statement.kind) {
@@ -36,7 +36,7 @@ export function resolveReferences(statement: Statement, find: FindObject): State
   }
 }
 
-/** True if something in a value, at any depth, refers to the part with an id. */
+/** Returns whether a value contains an `id-ref` to the given id, at any depth. */
 export function refersTo(value: unknown, id: string): boolean {
   if (Array.isArray(value)) return value.some((each) => refersTo(each, id));
   if (typeof value !== 'object' || value === null) return false;

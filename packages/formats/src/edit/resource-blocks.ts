@@ -4,10 +4,10 @@ import type { ConfigurationDraft } from './configuration-draft.ts';
 import { isResource, type ResourceStatement } from './draft-object.ts';
 import { noSuchObject } from './no-such-object.ts';
 
-/** The kinds of names a resource has. */
+/** The kinds of attribute blocks that a resource has. */
 export type ResourceSection = 'meta' | 'params' | 'utilization';
 
-/** Blocks of one kind that a resource has itself. @throws HoldfastError NO_SUCH_OBJECT */
+/** Returns a resource's own blocks of one kind, without inherited ones. @throws HoldfastError NO_SUCH_OBJECT */
 export function blocksOf(
   draft: ConfigurationDraft,
   id: string,
@@ -26,7 +26,7 @@ export function blocksOf(
   }
 }
 
-/** Gives a resource other blocks of one kind. @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID */
+/** Transforms a resource's blocks of one kind. @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID */
 export function changeBlocks(
   draft: ConfigurationDraft,
   id: string,
@@ -77,7 +77,7 @@ function changed(
   return { [section]: change(resource[section]) };
 }
 
-/** @throws HoldfastError NO_SUCH_OBJECT */
+/** Returns the resource with this id. @throws HoldfastError NO_SUCH_OBJECT */
 export function resourceOf(draft: ConfigurationDraft, id: string): ResourceStatement {
   const found = draft.find(id);
   if (found && isResource(found)) return found;

@@ -9,8 +9,8 @@ import { blocksOf, changeBlocks, type ResourceSection, resourceOf } from './reso
 import { endStop } from './timed-stop.ts';
 
 /**
- * Sets one meta attribute, parameter or utilization of a resource; null removes it.
- * @param ids of the set and the pair, where others of the same name stay as they are
+ * Sets a meta attribute, parameter or utilization value of a resource; null removes it.
+ * @param ids selects one block and pair, leaving others with the same name unchanged
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export function setResourceValue(
@@ -22,14 +22,14 @@ export function setResourceValue(
   ids: PairIds = {},
 ): void {
   const { kind } = resourceOf(draft, id);
-  // Only primitives have one: of the others there is nothing to remove.
+  // Only primitives have utilization, so for other resources there is nothing to remove.
   if (section === 'utilization' && kind !== 'primitive' && value === null) return;
   changeBlocks(draft, id, section, (blocks) =>
     setInBlocks(blocks, name, value, (block) => refersTo(draft.objects(), block), ids),
   );
 }
 
-/** The value of one name of a resource; undefined when it is not set. @throws HoldfastError NO_SUCH_OBJECT */
+/** Returns a resource's own value for a name, or undefined if it is not set. @throws HoldfastError NO_SUCH_OBJECT */
 export function resourceValue(
   draft: ConfigurationDraft,
   id: string,
@@ -39,7 +39,7 @@ export function resourceValue(
   return findInBlocks(blocksOf(draft, id, section), name);
 }
 
-/** The resources that a command names: those that carry a tag, or the one itself. */
+/** Expands a tag to its resources. Any other id is returned as it is. */
 export function resourcesNamed(draft: ConfigurationDraft, id: string): readonly string[] {
   const found = draft.find(id);
   if (found?.kind !== 'tag') return [id];
@@ -50,15 +50,16 @@ export function resourcesNamed(draft: ConfigurationDraft, id: string): readonly 
   return tagged.length === 0 ? [id] : tagged;
 }
 
-/** Fate of what members of the resource say themselves. */
+/** How a command treats values set on the members of the resource. */
 export interface MemberOptions {
-  /** Leave it, also where it contradicts. @default false */
+  /** Whether to keep the members' own values, even if they conflict. @default false */
   readonly keepMembers?: boolean;
 }
 
 /**
- * Asks for a role: `Started`, `Stopped`, `Promoted`. What a clone multiplies is asked through the clone; members of
- * what is asked lose their own `target-role`, which would contradict. A tag stands for what carries it. @throws HoldfastError NO_SUCH_OBJECT
+ * Sets `target-role` (`Started`, `Stopped`, `Promoted`) on a resource, or on each resource of a tag. For a cloned
+ * resource it is set on the clone. Members lose their own `target-role`, which would conflict. @throws HoldfastError
+ * NO_SUCH_OBJECT
  */
 export function setTargetRole(
   draft: ConfigurationDraft,
@@ -72,11 +73,11 @@ export function setTargetRole(
   }
 }
 
-/** Switches maintenance of a resource on or off; also what it holds. @throws HoldfastError NO_SUCH_OBJECT */
+/** Turns maintenance on or off for a resource and its members. @throws HoldfastError NO_SUCH_OBJECT */
 export function setResourceMaintenance(draft: ConfigurationDraft, id: string, on: boolean): void {
   for (const each of resourcesNamed(draft, id)) {
     const target = commandTarget(draft, each);
-    // Said of what is managed anyway; that somebody wants it unmanaged outlives the maintenance.
+    // `is-managed=true` is redundant and is removed. `is-managed=false` is kept so that it outlasts the maintenance.
     if (resourceValue(draft, target, 'meta', 'is-managed') === 'true')
       setResourceValue(draft, target, 'meta', 'is-managed', null);
     setAndClearMembers(draft, each, 'maintenance', String(on));
@@ -84,7 +85,7 @@ export function setResourceMaintenance(draft: ConfigurationDraft, id: string, on
 }
 
 /**
- * Lets the cluster manage a resource, which ends its maintenance too, or leave it alone.
+ * Makes a resource managed or unmanaged. Making it managed also takes it out of maintenance.
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export function setManaged(draft: ConfigurationDraft, id: string, managed: boolean): void {
@@ -109,7 +110,7 @@ function setAndClearMembers(
       setResourceValue(draft, member, 'meta', name, null);
 }
 
-/** The resource a command about `id` acts on: a clone for what it multiplies. */
+/** Returns the resource that a command on `id` acts on: its clone if it is cloned, otherwise itself. */
 export function commandTarget(draft: ConfigurationDraft, id: string): string {
   resourceOf(draft, id);
   const parent = draft.parentOf(id);
@@ -122,23 +123,23 @@ function descendants(draft: ConfigurationDraft, id: string): string[] {
   return membersOf(statement).flatMap((member) => [member, ...descendants(draft, member)]);
 }
 
-/** Resource, place and time of a move or ban. */
+/** The node, role and lifetime of a move or ban. */
 export interface MoveOptions {
   readonly node: string;
-  /** Role the constraint is about. Default `Started`, which every running role implies. */
+  /** The role that the constraint applies to. Default `Started`, which includes every running role. */
   readonly role?: string;
-  /** Time at which it ends, as ISO 8601. @default never */
+  /** When the constraint expires, in ISO 8601 format. @default never */
   readonly until?: string;
   /** With `until`: the constraint applies only while this attribute of the node is greater than 0. */
   readonly whilePositive?: string;
 }
 
-/** Prefers a node with all weight: the constraint `cli-prefer-ID`. @throws HoldfastError NO_SUCH_OBJECT */
+/** Moves a resource to a node with the INFINITY constraint `cli-prefer-ID`. @throws HoldfastError NO_SUCH_OBJECT */
 export function preferNode(draft: ConfigurationDraft, id: string, options: MoveOptions): void {
   putLocation(draft, `cli-prefer-${id}`, id, 'INFINITY', options);
 }
 
-/** Keeps a resource from a node: the constraint `cli-ban-ID-on-NODE`. @throws HoldfastError NO_SUCH_OBJECT */
+/** Bans a resource from a node with the constraint `cli-ban-ID-on-NODE`. @throws HoldfastError NO_SUCH_OBJECT */
 export function banNode(draft: ConfigurationDraft, id: string, options: MoveOptions): void {
   putLocation(draft, `cli-ban-${id}-on-${options.node}`, id, '-INFINITY', options);
 }
@@ -190,7 +191,7 @@ export function timedRule(
     kind: 'rule',
     id: `${id}-rule`,
     score,
-    // The role of the constraint does not apply to its rules.
+    // The constraint's role does not apply to its rules, so the rule repeats it.
     ...(role === undefined || role === 'Started' ? {} : { role }),
     booleanOp: 'and',
     expressions: [
@@ -205,7 +206,7 @@ export function timedRule(
 }
 
 /**
- * Removes the constraints that moves and bans of a resource left behind, for one node or for all; returns their ids.
+ * Removes a resource's move and ban constraints, for one node or for all, and returns their ids.
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export function clearMoves(draft: ConfigurationDraft, id: string, node?: string): string[] {
@@ -214,7 +215,7 @@ export function clearMoves(draft: ConfigurationDraft, id: string, node?: string)
   return ids;
 }
 
-/** The constraints that moves and bans of a resource made. @throws HoldfastError NO_SUCH_OBJECT */
+/** Returns the constraints created by moves and bans of a resource. @throws HoldfastError NO_SUCH_OBJECT */
 export function movesOf(draft: ConfigurationDraft, id: string, node?: string): Statement[] {
   resourceOf(draft, id);
   return draft.objects().filter((each) => isMove(each, id, node));
@@ -234,7 +235,7 @@ function nodeInRule({ rules }: LocationConstraint): string | undefined {
   return named?.kind === 'attribute' ? named.value : undefined;
 }
 
-/** Sets a permanent attribute of a node; null removes it. A node not configured yet is added. */
+/** Sets a permanent node attribute; null removes it. Adds the node to the configuration if necessary. */
 export function setNodeAttribute(
   draft: ConfigurationDraft,
   name: string,
@@ -251,10 +252,10 @@ export function setNodeAttribute(
   draft.replace({ kind: 'node', node: { ...node, id, attributes } });
 }
 
-/** The words that crmsh writes, which scripts look for. */
+/** The values that crmsh writes for "on". Existing scripts depend on them. */
 const SWITCHED_ON = { standby: 'on', maintenance: 'true' } as const;
 
-/** Switches an attribute of a node on, or off; a node that never was in standby stays as it is. */
+/** Turns standby or maintenance on or off for a node. Turning standby off is a no-op if it was never set. */
 export function setNodeSwitch(
   draft: ConfigurationDraft,
   name: string,
@@ -267,7 +268,7 @@ export function setNodeSwitch(
   setNodeAttribute(draft, name, attribute, on ? SWITCHED_ON[attribute] : 'off');
 }
 
-/** Sets a capacity of a node; null removes it. @throws HoldfastError NO_SUCH_OBJECT */
+/** Sets a utilization capacity of a node; null removes it. @throws HoldfastError NO_SUCH_OBJECT */
 export function setNodeCapacity(
   draft: ConfigurationDraft,
   name: string,

@@ -23,7 +23,7 @@ const TYPES: Readonly<Record<string, Statement['kind']>> = {
   acl_group: 'acl',
   user: 'acl',
 };
-/** Elements of permissions whose statements have other names. */
+/** ACL statement keywords whose CIB element has a different name. */
 const ACL_ELEMENTS: Readonly<Record<string, string>> = { role: 'acl_role', user: 'acl_target' };
 const CONSTRAINTS: Readonly<Record<string, string>> = {
   location: 'location',
@@ -32,17 +32,18 @@ const CONSTRAINTS: Readonly<Record<string, string>> = {
   rsc_ticket: 'ticket',
 };
 
-/** Options for choosing objects by words. */
+/** Options for `selectObjects`. */
 export interface SelectOptions {
-  /** The objects as they were, which `changed` compares with. @default none */
+  /** The original objects, which the `changed` selector compares with. @default none */
   readonly before?: readonly Statement[];
 }
 
 /**
- * Selects objects by words: ids, also with `*` and `?`, `changed`, `type:T` (`type:stonith`: fence devices,
- * `type:resource`: all other resources), `tag:T`, `related:ID`, `stonith:ID` (a fence device), `resource:ID` (another
- * resource with all that is in it); words are united, `and` narrows what was selected so far by the next word. No words select everything.
- * @throws HoldfastError NO_SUCH_OBJECT for an id that is not there, USAGE for an unknown type
+ * Selects objects by selectors: ids (with the wildcards `*` and `?`), `changed`, `type:T` (`type:stonith` for fence
+ * devices, `type:resource` for all other resources), `tag:T`, `related:ID`, `stonith:ID` (a fence device) and
+ * `resource:ID` (another resource with its members). The result is their union, except that `and` intersects it with
+ * the next selector. An empty list selects everything.
+ * @throws HoldfastError NO_SUCH_OBJECT for an unknown id, USAGE for an unknown type
  */
 export function selectObjects(
   objects: readonly Statement[],
@@ -103,7 +104,7 @@ function changedSince(objects: readonly Statement[], before: readonly Statement[
   return objects.filter((each) => !old.has(JSON.stringify(each)));
 }
 
-/** @throws HoldfastError NO_SUCH_OBJECT */
+/** Returns a resource and all its descendants. @throws HoldfastError NO_SUCH_OBJECT */
 function wholeResource(
   objects: readonly Statement[],
   kind: 'stonith' | 'resource',
@@ -121,9 +122,9 @@ function wholeResource(
 function ofType(objects: readonly Statement[], name: string): Statement[] {
   if (name === 'stonith') return objects.filter(isFenceDevice);
   if (name === 'resource') return objects.filter((each) => isResource(each) && !isFenceDevice(each));
-  // The old word for clones that can be promoted.
+  // `ms` is the deprecated name for promotable clones.
   if (name === 'ms') return objects.filter(isPromotable);
-  // An element of old schemas, which becomes a clone when it is read.
+  // `master` elements of old schemas become clones when they are parsed, so none can match.
   if (name === 'master') return [];
   const kind = Object.hasOwn(TYPES, name) ? TYPES[name] : undefined;
   const constraint = Object.hasOwn(CONSTRAINTS, name) ? CONSTRAINTS[name] : undefined;
@@ -147,7 +148,7 @@ function isNode(statement: Statement, isMeant: (name: string) => boolean): boole
   return statement.kind === 'node' && isMeant(statement.node.name);
 }
 
-/** `*` stands for any characters, `?` for one. */
+/** Returns a matcher for a glob pattern, in which `*` matches any characters and `?` matches one. */
 function meant(word: string): (id: string) => boolean {
   if (!/[*?]/.test(word)) return (id) => id === word;
   const parts = word
@@ -157,7 +158,7 @@ function meant(word: string): (id: string) => boolean {
   return (id) => expression.test(id);
 }
 
-/** Of an agent, named as in a statement. */
+/** Returns whether a primitive or template uses the agent, given by its type or its full name. */
 function isMadeOf(statement: Statement, agent: string): boolean {
   if (statement.kind !== 'primitive' && statement.kind !== 'template') return false;
   const {

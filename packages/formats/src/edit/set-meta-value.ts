@@ -5,8 +5,8 @@ import { findInBlocks } from './edit-attributes.ts';
 import { commandTarget, resourceValue, setResourceValue, setTargetRole } from './resource-commands.ts';
 
 /**
- * Sets a meta attribute so that it counts: what a clone multiplies is told through the clone, unless it says the name
- * itself, and members that say it themselves follow. @throws HoldfastError NO_SUCH_OBJECT
+ * Sets a meta attribute so that it takes effect. For a cloned resource it is set on the clone, unless the resource has
+ * its own value. Members that have their own value are updated too. @throws HoldfastError NO_SUCH_OBJECT
  */
 export function setMetaValue(draft: ConfigurationDraft, id: string, name: string, value: string): void {
   const saysIt = (resource: string): boolean => resourceValue(draft, resource, 'meta', name) !== undefined;
@@ -18,8 +18,8 @@ export function setMetaValue(draft: ConfigurationDraft, id: string, name: string
 }
 
 /**
- * Asks a promotable clone, or the one that multiplies a resource, for a role of its instances.
- * @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID for what cannot be promoted
+ * Sets the target role of a promotable clone, given the clone or its child.
+ * @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID if the resource is not promotable
  */
 export function setPromotion(draft: ConfigurationDraft, id: string, role: 'Promoted' | 'Unpromoted'): void {
   const target = draft.get(commandTarget(draft, id));

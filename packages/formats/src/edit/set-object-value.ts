@@ -8,9 +8,9 @@ import { resourceValue, setResourceValue } from './resource-commands.ts';
 const SECTIONS = ['params', 'meta', 'utilization'] as const;
 
 /**
- * Sets what a path names: `ID.NAME` of a resource, a node or a set of options, `ID.OPERATION.NAME` or
- * `ID.OPERATION.INTERVAL.NAME` of an operation. The value must have been set before.
- * @throws HoldfastError NO_SUCH_OBJECT, USAGE for a path that names several operations
+ * Changes an existing value by path: `ID.NAME` for a resource, node or option set, and `ID.OPERATION.NAME` or
+ * `ID.OPERATION.INTERVAL.NAME` for an operation.
+ * @throws HoldfastError NO_SUCH_OBJECT, USAGE if the path matches several operations
  */
 export function setObjectValue(draft: ConfigurationDraft, path: string, value: string): void {
   const { id, steps } = splitPath(draft, path);
@@ -50,7 +50,7 @@ export function setObjectValue(draft: ConfigurationDraft, path: string, value: s
   }
 }
 
-/** Ids may have dots in them: the longest one that is there is meant. */
+/** Splits a path into the object id and the rest. Ids may contain dots, so the longest existing id is used. */
 function splitPath(draft: ConfigurationDraft, path: string): { id: string; steps: readonly string[] } {
   const parts = path.split('.');
   for (let length = parts.length - 1; length > 0; length--) {
@@ -85,7 +85,7 @@ function withOperationValue(
   return operations.map((each) => (each === only ? changed : each));
 }
 
-/** Sets what an operation says already, or one of the attributes that every operation may have. */
+/** Sets a value that the operation already has, or a standard operation attribute. Otherwise returns undefined. */
 function changedOperation(
   operation: OperationDefinition,
   name: string,

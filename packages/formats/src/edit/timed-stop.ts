@@ -3,9 +3,9 @@ import type { ConfigurationDraft } from './configuration-draft.ts';
 import { blocksOf, changeBlocks } from './resource-blocks.ts';
 
 /**
- * Keeps a resource stopped until a time, whatever else is asked of it. The end is in the configuration, so that it
- * comes also when nobody is left to ask for it.
- * @param until as ISO 8601
+ * Keeps a resource stopped until the given time, overriding any other target role. The expiry is a rule in the
+ * configuration, so it takes effect even if the client has exited.
+ * @param until in ISO 8601 format
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export function stopUntil(draft: ConfigurationDraft, id: string, until: string): void {
@@ -26,7 +26,7 @@ export function stopUntil(draft: ConfigurationDraft, id: string, until: string):
   changeBlocks(draft, id, 'meta', (blocks) => [...blocks.filter((each) => each.id !== set), block]);
 }
 
-/** Takes that back, or what is left of it after its time. @throws HoldfastError NO_SUCH_OBJECT */
+/** Removes the block added by `stopUntil`, whether or not it has expired. @throws HoldfastError NO_SUCH_OBJECT */
 export function endStop(draft: ConfigurationDraft, id: string): void {
   const set = setOf(id);
   if (blocksOf(draft, id, 'meta').some((each) => each.id === set))

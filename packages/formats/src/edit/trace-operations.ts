@@ -4,22 +4,22 @@ import type { ConfigurationDraft } from './configuration-draft.ts';
 import { findInBlocks, setInBlocks } from './edit-attributes.ts';
 import { refersTo } from './resolve-references.ts';
 
-/** Folder in which agents of the shell library write their traces unless they are told otherwise. */
+/** The default directory in which the OCF shell library writes agent traces. */
 const DEFAULT_TRACE_FOLDER = '/var/lib/heartbeat/trace_ra';
 
-/** Choice of a resource's operations that are traced. */
+/** Selects the operations of a resource to trace. */
 export interface TraceOptions {
-  /** Name of the operation; `probe` is the monitor with interval 0. Absent: all configured, and those of every start. */
+  /** Operation name; `probe` is the monitor with interval 0. If absent, all configured and implicit operations. */
   readonly operation?: string;
-  /** Interval as written, to choose one of several. */
+  /** The interval as written, to select one of several operations with the same name. */
   readonly interval?: string;
   /** @default DEFAULT_TRACE_FOLDER */
   readonly folder?: string;
 }
 
 /**
- * Makes an agent write what it does for some operations (`trace_ra`, a feature of the shell library agents are written
- * with). An operation that is done once and is not configured is added. @throws HoldfastError NO_SUCH_OBJECT
+ * Enables agent tracing (`trace_ra`, a feature of the OCF shell library) for the selected operations. Adds a
+ * non-recurring operation if it is not configured. @throws HoldfastError NO_SUCH_OBJECT
  */
 export function traceOperations(draft: ConfigurationDraft, id: string, options: TraceOptions = {}): void {
   const primitive = primitiveOf(draft, id);
@@ -48,7 +48,7 @@ export function traceOperations(draft: ConfigurationDraft, id: string, options: 
 }
 
 /**
- * Ends what `traceOperations` began; an operation that says nothing else goes.
+ * Disables the tracing enabled by `traceOperations`, and removes operations that have no other settings.
  * @throws HoldfastError NO_SUCH_OBJECT, also for an operation that is not configured
  */
 export function untraceOperations(draft: ConfigurationDraft, id: string, options: TraceOptions = {}): void {
@@ -65,7 +65,7 @@ export function untraceOperations(draft: ConfigurationDraft, id: string, options
   draft.replace({ kind: 'primitive', primitive: { ...primitive, operations } });
 }
 
-/** Operations that are done with every copy, also where they are not configured. */
+/** Returns the operations that run for every instance even if they are not configured. */
 function alwaysDone(draft: ConfigurationDraft, id: string): string[] {
   const clone = draft.parentOf(id);
   const isPromotable = clone?.kind === 'clone' && findInBlocks(clone.clone.meta, 'promotable') === 'true';
@@ -87,7 +87,7 @@ function operationName(name: string): string {
   return name === 'probe' ? 'monitor' : name;
 }
 
-/** The interval that is meant; undefined: any. */
+/** Returns the selected interval, or undefined to match any. */
 function intervalMs({ operation, interval }: TraceOptions): number | undefined {
   return interval === undefined ? (operation === 'probe' ? 0 : undefined) : parseDurationMs(interval);
 }
@@ -102,7 +102,7 @@ function matcher(options: TraceOptions): (each: OperationDefinition) => boolean 
   };
 }
 
-/** Without any setting of its own, and not repeated: it is done all the same. */
+/** Returns whether an operation is non-recurring and has no settings, so that removing it changes nothing. */
 function saysNothing({ attributes, params, meta }: OperationDefinition): boolean {
   const { interval = '0', ...others } = attributes;
   return (

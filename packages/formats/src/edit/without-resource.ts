@@ -1,8 +1,8 @@
 import type { ColocationConstraint, Constraint, OrderConstraint, ResourceSet } from '@holdfast/model';
 
 /**
- * A constraint after one of the resources it names is gone; undefined when nothing meaningful is left. Sets lose the
- * member; what is left of two sets of one member each, or of one set of two in sequence, becomes the simple form.
+ * Removes a resource from a constraint. Returns undefined if nothing meaningful remains. If two sets of one member or
+ * one sequential set of two remain, the constraint is converted to the simple form.
  */
 export function withoutResource(constraint: Constraint, id: string): Constraint | undefined {
   if (namedDirectly(constraint).includes(id)) return undefined;
@@ -16,13 +16,13 @@ export function withoutResource(constraint: Constraint, id: string): Constraint 
   if (members.length === 1) return undefined;
   const isSimple = members.length === 2 && (sets.length === 2 || isSequential(sets[0]));
   if (!isSimple) return { ...constraint, sets };
-  // That one of several is enough stays said, as crmsh has it.
+  // The simple form cannot express `require-all`, so the sets are kept, as in crmsh.
   if (sets.some((set) => 'require-all' in set.attributes))
     return { ...constraint, sets: sets.length === 2 ? sets.map(withoutSequence) : sets };
   return constraint.kind === 'order' ? simpleOrder(constraint, sets) : simpleColocation(constraint, sets);
 }
 
-/** The same constraint with every mention of one resource replaced by another. */
+/** Returns the constraint with all references to `from` replaced by `to`. */
 export function withResourceReplaced(constraint: Constraint, from: string, to: string): Constraint {
   const swap = (id: string): string => (id === from ? to : id);
   const sets = constraint.sets.map((set) => ({ ...set, members: dedupe(set.members.map(swap)) }));
@@ -47,7 +47,7 @@ export function withResourceReplaced(constraint: Constraint, from: string, to: s
   }
 }
 
-/** All resources a constraint names. */
+/** Returns all resources that a constraint refers to. */
 export function resourcesOf(constraint: Constraint): string[] {
   return [...namedDirectly(constraint), ...constraint.sets.flatMap((set) => set.members)];
 }
@@ -62,7 +62,7 @@ function namedDirectly(constraint: Constraint): string[] {
   return named.filter((each) => each !== undefined);
 }
 
-/** One member has no sequence. */
+/** Drops `sequential`, which has no meaning for a set with one member. */
 function withoutSequence(set: ResourceSet): ResourceSet {
   const { sequential: _, ...attributes } = set.attributes;
   return { ...set, attributes };
@@ -82,7 +82,7 @@ function simpleOrder(order: OrderConstraint, sets: readonly ResourceSet[]): Orde
   };
 }
 
-/** Within a set the later member depends on the earlier one; of two sets the earlier one depends on the later. */
+/** Converts to a simple colocation. In a set, later members depend on earlier ones; between sets it is the reverse. */
 function simpleColocation(
   colocation: ColocationConstraint,
   sets: readonly ResourceSet[],

@@ -9,9 +9,9 @@ const ELEMENTS: Readonly<Record<GraphActionKind, string>> = {
 };
 
 /**
- * Prints a transition graph as the reference's XML (`.exp`): attributes sorted by name, synapses as given. A graph may
- * have millions of inputs, so it is printed piece by piece.
- * @throws HoldfastError if the text would be too large
+ * Serializes a transition graph as Pacemaker's XML (`.exp`), with attributes sorted by name and synapses in the given
+ * order. Works one synapse at a time, because a graph may have millions of inputs.
+ * @throws HoldfastError if the output would be too large
  */
 export function formatActionGraph(graph: ActionGraph): string {
   const { header, synapses } = graph;
@@ -90,7 +90,7 @@ function formatAction(action: GraphAction): XmlOutput {
   ]);
 }
 
-/** A name that starts with a digit cannot be an XML attribute and becomes a `param` element. */
+/** Converts parameters to XML attributes. A name that starts with a digit is invalid there and becomes a `param`. */
 function formatParameters(parameters: Readonly<Record<string, string>>): XmlOutput {
   const names = Object.keys(parameters).sort();
   const odd = names.filter((name) => /^\d/.test(name));

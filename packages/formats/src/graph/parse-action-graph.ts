@@ -10,7 +10,7 @@ const KINDS: Readonly<Record<string, GraphActionKind>> = {
 };
 
 /**
- * Reads a transition graph from the reference's XML (`.exp`).
+ * Parses a transition graph in Pacemaker's XML format (`.exp`).
  * @throws HoldfastError XML_SYNTAX, XML_LIMIT, or GRAPH_INVALID with line and column
  */
 export function parseActionGraph(input: string | Uint8Array, limits?: XmlLimits): ActionGraph {
@@ -83,7 +83,7 @@ function readAction(element: XmlElement): GraphAction {
   };
 }
 
-/** A name that XML does not allow for an attribute (it starts with a digit) stands in a `param` element. */
+/** Reads parameters from XML attributes, and from `param` elements for names that start with a digit. */
 function readParameters(element: XmlElement): Record<string, string> {
   const result = without(element);
   for (const { attributes } of childrenOf(element, 'param')) {

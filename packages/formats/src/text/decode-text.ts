@@ -1,28 +1,28 @@
 import { HoldfastError } from '@holdfast/model';
 
-/** A document with a declaration says how it is written; without one an XML document is UTF-8 (XML 1.0, 4.3.3). */
+/** Matches the encoding in an XML declaration. Without one, a document is UTF-8 (XML 1.0, 4.3.3). */
 const XML_DECLARATION = /^<\?xml\s[^>]*?\bencoding\s*=\s*["']([A-Za-z][A-Za-z0-9._-]*)["']/;
-/** Characters of a declaration that are looked at. */
+/** Number of leading bytes that are searched for an XML declaration. */
 const DECLARATION_LENGTH = 200;
-/** First bytes of packed files with what unpacks them: Pacemaker keeps its inputs so. */
+/** Magic numbers of compressed files and the program that unpacks each. Pacemaker compresses its scheduler inputs. */
 const PACKED: readonly (readonly [bytes: readonly number[], program: string])[] = [
   [[0x42, 0x5a, 0x68], 'bunzip2'],
   [[0x1f, 0x8b], 'gunzip'],
   [[0xfd, 0x37, 0x7a], 'unxz'],
   [[0x28, 0xb5, 0x2f, 0xfd], 'unzstd'],
 ];
-/** Colours of a terminal, which come along with what is copied from one. */
+/** ANSI color sequences, which can be included in text copied from a terminal. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences begin with one.
 const COLOURS = /\x1b\[[\d;]*m/g;
 const START = { line: 1, column: 1 };
-/** Bytes by which UTF-16 without a byte-order mark is known. */
+/** Number of bytes sampled to detect UTF-16 without a byte order mark. */
 const SAMPLE_BYTES = 64;
 
 /**
- * Texts that people and editors save: UTF-8 with or without a byte-order mark, UTF-16, and XML in the encoding that
- * it declares, without the colours of a terminal. Every line ends with `\n`.
- * @param source name of the text in errors, such as a file name
- * @throws HoldfastError TEXT_ENCODING with the place of the first byte that cannot be read
+ * Decodes a text file: UTF-8 with or without a byte order mark, UTF-16, or XML in its declared encoding. Strips ANSI
+ * colors and normalizes line endings to `\n`.
+ * @param source name of the input for errors, such as a file name
+ * @throws HoldfastError TEXT_ENCODING with the position of the first invalid byte
  */
 export function decodeText(bytes: Uint8Array, source?: string): string {
   const text = decode(bytes, source).replace(COLOURS, '');
@@ -36,12 +36,12 @@ function decode(bytes: Uint8Array, source: string | undefined): string {
   if (wide !== undefined) return decodeAs(wide, bytes, source);
   const head = new TextDecoder('latin1').decode(bytes.subarray(0, DECLARATION_LENGTH));
   const declared = XML_DECLARATION.exec(head)?.[1];
-  // A declaration that says UTF-16 and can be read as bytes is wrong: it was converted, and left as it was.
+  // If a UTF-16 declaration is readable as single bytes, the file was converted without updating it.
   if (declared === undefined || /^utf-?(8|16)|^us-ascii$/i.test(declared)) return utf8(bytes, source);
   return decodeAs(declared, bytes, source);
 }
 
-/** `utf-16le` or `utf-16be`, told by a byte-order mark or by every second byte being 0. */
+/** Detects `utf-16le` or `utf-16be` from a byte order mark, or from every second byte being 0. */
 function utf16(bytes: Uint8Array): string | undefined {
   const [first, second, third, fourth] = bytes;
   if (first === 0xff && second === 0xfe) return third === 0 && fourth === 0 ? 'utf-32le' : 'utf-16le';
@@ -84,7 +84,7 @@ function utf8(bytes: Uint8Array, source: string | undefined): string {
   }
 }
 
-/** Offset of the first byte that begins no character. */
+/** Returns the offset of the first invalid UTF-8 sequence. */
 function firstUnreadable(bytes: Uint8Array): number {
   for (let at = 0; at < bytes.length; ) {
     const lead = bytes[at] ?? 0;

@@ -1,8 +1,8 @@
-/** Characters that nobody sees but that make another word of a word. */
+/** Invisible characters, which make a token differ from what it appears to be. */
 const INVISIBLE = /\p{Default_Ignorable_Code_Point}|\p{Cc}/u;
-/** Marks that word processors make of `"` and `'`. A lone apostrophe inside a word is text. */
+/** Typographic replacements for `"` and `'`. An apostrophe inside a word is not matched. */
 const QUOTES = /[“”„‟«»″＂]|(?<=^|=)[‘’‚‛`´‹′＇]/;
-/** Marks that they make of `-`: in front of a number, an option or `inf`, and within the name of a value. */
+/** Typographic replacements for `-`, before a number, an option or `inf`, or within an attribute name. */
 const DASHES =
   /(?<=^|=)[\u2010-\u2015\u2212\uFE63\uFF0D](?=[\w.])|(?<=^[\w.-]+)[\u2010-\u2015\u2212\uFE63\uFF0D](?=[^=]*=)/;
 
@@ -17,9 +17,9 @@ const NAMES: Readonly<Record<string, string>> = {
   '\uFEFF': 'a byte-order mark',
 };
 
-/** A character that is not what it looks like. */
+/** An invisible or lookalike character. */
 export interface OddCharacter {
-  /** Offset in the text that was looked at. */
+  /** Offset in the token that was checked. */
   readonly at: number;
   readonly problem: string;
 }
@@ -27,8 +27,8 @@ export interface OddCharacter {
 const QUOTED = /"(?:\\.|[^"\\])*"|'[^']*'/gs;
 
 /**
- * The first character of a word that is not what it looks like. In quotes every character is meant.
- * @param word as it stands in the text, with its quotes
+ * Finds the first invisible or lookalike character in a token. Characters inside quotes are not checked.
+ * @param word the token as written, including its quotes
  */
 export function findOddCharacter(word: string): OddCharacter | undefined {
   const plain = word.replace(QUOTED, (part) => '_'.repeat(part.length));

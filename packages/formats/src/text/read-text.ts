@@ -8,22 +8,22 @@ import type { ParsedStatement } from '../crm-syntax/statement.ts';
 import { ConfigurationDraft } from '../edit/configuration-draft.ts';
 import { scriptStatements } from './script-text.ts';
 
-/** Options for reading a text that holds statements, a script for the shell, or a CIB as XML. */
+/** Options for parsing crm statements, a crmsh script or CIB XML. */
 export interface ReadTextOptions {
-  /** Name of the text in errors. */
+  /** Name of the input for error messages. */
   readonly source?: string;
-  /** Told what no schema of a CIB allows, with its place. */
+  /** Called for each violation of the CIB schema, with its position. */
   readonly onStructure?: (problem: string) => void;
-  /** Told what was read otherwise than it was written: old options that are defaults now. */
+  /** Called when the input is interpreted differently than written, as for options that became defaults. */
   readonly onNote?: (note: string) => void;
 }
 
-/** True when a text is XML and not statements. */
+/** Returns whether the input is XML rather than crm syntax. */
 export function isXml(text: string): boolean {
   return text.trimStart().startsWith('<');
 }
 
-/** The statements of a text, to be put into a configuration that there is. @throws HoldfastError with the position */
+/** Parses the input into statements to apply to an existing configuration. @throws HoldfastError with the position */
 export function readStatements(text: string, options: ReadTextOptions = {}): ParsedStatement[] {
   const source = options.source === undefined ? {} : { source: options.source };
   if (!isXml(text)) return parseStatements(scriptStatements(text), source);
@@ -31,7 +31,7 @@ export function readStatements(text: string, options: ReadTextOptions = {}): Par
   return showObjects(parseCib(text, source).configuration).map(({ statement }) => ({ statement, position }));
 }
 
-/** The configuration that a text is by itself. @throws HoldfastError with the position */
+/** Parses the input as a complete configuration. @throws HoldfastError with the position */
 export function readConfiguration(text: string, options: ReadTextOptions = {}): Configuration {
   const { source, onStructure, onNote } = options;
   const named = source === undefined ? {} : { source };

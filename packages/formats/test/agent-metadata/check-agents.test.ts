@@ -31,7 +31,7 @@ const KNOWN = knownAgents([
   { agent: 'ocf:acme:mute', metadata: null, reads: [] },
 ]);
 
-/** Problems of statements, errors with a mark. */
+/** Returns the problems found in the statements, with errors prefixed by `!`. */
 function problems(...statements: readonly string[]): string[] {
   const draft = new ConfigurationDraft();
   for (const each of parseStatements(statements.join('\n'))) draft.put(each);
@@ -42,7 +42,7 @@ function problems(...statements: readonly string[]): string[] {
 
 const START = 'op start timeout=40s';
 
-test('a misspelt parameter is named with what was meant', () => {
+test('reports a misspelt parameter with a suggestion', () => {
   expect(problems(`primitive a ocf:acme:vip params address=10.0.0.1 ${START}`)).toEqual([
     '! a: address: no such parameter, did you mean ip?',
     '! a: parameter ip is required',
@@ -56,7 +56,7 @@ test('a misspelt parameter is named with what was meant', () => {
   ]);
 });
 
-test('values are compared with the type, and with the words of the description', () => {
+test('checks values against the parameter type and the keywords in its description', () => {
   const values = 'prefix=abc arp=maybe family=v5';
   expect(problems(`primitive a ocf:acme:vip params ip=10.0.0.1 ${values} ${START}`)).toEqual([
     '! a: parameter prefix "abc" is not a number',
@@ -68,7 +68,7 @@ test('values are compared with the type, and with the words of the description',
   ).toEqual([]);
 });
 
-test('what an agent reads without describing it is no error, nor are the types of one that lies', () => {
+test('only warns about parameters that an agent reads but does not declare, and about types in unreliable metadata', () => {
   expect(
     problems(`primitive a ocf:acme:vip params ip=10.0.0.1 netmask=24 ${START} op notify timeout=9`),
   ).toEqual(['a: netmask: the agent reads this parameter, but does not describe it']);
@@ -90,7 +90,7 @@ test('parameters may come from a template, a reference or the container', () => 
   expect(problems(`primitive a ocf:acme:vip ${START}`, 'clone c a params ip=10.0.0.1')).toEqual([]);
 });
 
-test('operations: what an agent lacks, what it advises, and who can be promoted', () => {
+test('checks operations for missing actions, advised timeouts and support for promotion', () => {
   expect(
     problems('primitive a ocf:acme:vip params ip=1 op montor interval=10s op start timeout=30s'),
   ).toEqual([
@@ -106,7 +106,7 @@ test('operations: what an agent lacks, what it advises, and who can be promoted'
   expect(problems('op_defaults timeout=2min', 'primitive a ocf:acme:vip params ip=1')).toEqual([]);
 });
 
-test('fence devices have options of the cluster, old names, and a target that is filled in', () => {
+test('fence devices accept pcmk_ options and deprecated names, and need no target parameter', () => {
   expect(problems('primitive f stonith:fence_box params ipaddr=1 pcmk_host_list="a b" power-wait=5')).toEqual(
     [],
   );
@@ -118,7 +118,7 @@ test('fence devices have options of the cluster, old names, and a target that is
   ]);
 });
 
-describe('a pool of servers', () => {
+describe('a server pool', () => {
   const names = [
     'ip',
     'port',
@@ -158,12 +158,12 @@ describe('a pool of servers', () => {
     ['check=dns', 'check_ask'],
     ['fall=1.5', 'not a whole number'],
     ['sticky=0.5h', 'counts as no time at all; half a second is 500ms, half an hour 30min'],
-  ])('with %s is refused before it stops what runs', (params, text) => {
+  ])('with %s is rejected before it can disrupt the running pool', (params, text) => {
     expect(problem(params)).toMatch(/^error p: /);
     expect(problem(params)).toContain(text);
   });
 
-  test('may keep no client at its server', () => {
+  test('accepts a sticky time of zero', () => {
     expect(['0', '0s', '30min'].map((each) => problem(`sticky=${each}`))).toEqual([
       undefined,
       undefined,
@@ -171,7 +171,7 @@ describe('a pool of servers', () => {
     ]);
   });
 
-  test('may have its servers with commas, and each in any spelling', () => {
+  test('accepts a comma-separated server list in any notation', () => {
     expect(problem('servers="10.0.0.2:80, web=10.0.0.3:80*2,10.0.0.2:81" check_status="200-299, 401"')).toBe(
       undefined,
     );
@@ -181,7 +181,7 @@ describe('a pool of servers', () => {
 test.each([
   ['10.0.0.300', ['a: parameter ip: "10.0.0.300" is not an IP address']],
   ['fd00::1', []],
-])('the address %s of an agent of ours is looked at', (ip, expected) => {
+])('validates the address %s for a Holdfast agent', (ip, expected) => {
   const metadata =
     '<resource-agent name="vip"><parameters><parameter name="ip"><content type="string"/></parameter></parameters><actions/></resource-agent>';
   const draft = new ConfigurationDraft();
@@ -193,7 +193,7 @@ test.each([
   expect(found.map(({ problem }) => problem)).toEqual(expected);
 });
 
-test('a server that names the clone of its pool is told so', () => {
+test('warns about a pool member that names the clone instead of the pool', () => {
   const agent = (type: string, names: readonly string[]) => ({
     agent: `ocf:holdfast:${type}`,
     metadata: `<resource-agent name="${type}"><parameters>${names

@@ -30,8 +30,8 @@ text.</longdesc>
 </resource-agent>
 `;
 
-describe('meta-data of a resource agent', () => {
-  test('is read with parameters, defaults, unique groups and advised times', () => {
+describe('resource agent metadata', () => {
+  test('is parsed with parameters, defaults, unique groups and advised timeouts', () => {
     const metadata = parsed(OCF);
     expect(metadata).toMatchObject({
       name: 'demo',
@@ -66,7 +66,7 @@ describe('meta-data of a resource agent', () => {
     ]);
   });
 
-  test('that is something else is a problem, not an exception', () => {
+  test('that is invalid returns a problem instead of throwing', () => {
     expect(parseAgentMetadata('')).toMatchObject({ ok: false });
     expect(parseAgentMetadata('usage: agent start|stop')).toMatchObject({ ok: false });
     expect(parseAgentMetadata('<cib/>')).toEqual({
@@ -79,7 +79,7 @@ describe('meta-data of a resource agent', () => {
   });
 });
 
-test('metadata of a fence agent says that unfencing is automatic and done by the target', () => {
+test('fence agent metadata declares that unfencing is automatic and runs on the target', () => {
   const metadata = parsed(
     '<resource-agent name="fence_x" shortdesc="Fence"><parameters><parameter name="plug" required="1"/></parameters>' +
       '<actions><action name="on" on_target="1" automatic="1"/><action name="off"/></actions></resource-agent>',
@@ -91,7 +91,7 @@ test('metadata of a fence agent says that unfencing is automatic and done by the
 
 const AGENTS = '/usr/lib/ocf/resource.d/heartbeat';
 test.skipIf(!existsSync(AGENTS))(
-  'of every fourth agent of Debian is read',
+  'parses the metadata of every fourth Debian agent',
   () => {
     const unread: string[] = [];
     for (const name of readdirSync(AGENTS).filter((_, index) => index % 4 === 0)) {

@@ -17,7 +17,7 @@ function pidFile(parameters: string, note = '', environment: Readonly<Record<str
 const parameter = (name: string, initial = '') =>
   `<parameter name="${name}"><content type="string" default="${initial}"/></parameter>`;
 
-test('an agent notes its pid file as a shell would write it', () => {
+test('expands shell variables in the pid file path that an agent declares', () => {
   const note = (path: string) => pidFile('', `<?holdfast pid-file="${path}" hosted="1"?>`);
   expect(note('${HA_RSCTMP}/a-${OCF_RESOURCE_INSTANCE}.pid')).toBe('/run/agents/a-web:1.pid');
   expect(note('${OCF_RESKEY_pid:-${HA_RSCTMP}/a.pid}')).toBe('/srv/own.pid');
@@ -25,7 +25,7 @@ test('an agent notes its pid file as a shell would write it', () => {
   expect(note('${OCF_RESKEY_other}')).toBeUndefined();
 });
 
-test('without a note, the parameter that agents have for it is taken, by value or default', () => {
+test('without a declared pid file, uses the value or default of a conventional pid file parameter', () => {
   expect(pidFile(parameter('pid', '/run/a.pid'))).toBe('/srv/own.pid');
   expect(pidFile(parameter('named_pidfile', '/run/named.pid'))).toBe('/run/named.pid');
   expect(pidFile(parameter('pidfile'))).toBeUndefined();

@@ -1,27 +1,27 @@
 import { isOn } from './option-fates.ts';
 import { type CorosyncSection, entriesOf, entryOf, sectionsOf } from './parse-corosync.ts';
 
-/** A node as Pacemaker's configuration names it. */
+/** A node as listed in Pacemaker's configuration. */
 export interface NamedNode {
-  /** Number of the node in corosync. */
+  /** The node's Corosync node id. */
   readonly id: string;
   readonly name: string;
 }
 
-/** A machine of the old cluster. */
+/** A node of the cluster being imported. */
 export interface CorosyncMember {
   readonly name: string;
-  /** Address or host name for each link that it has; empty when the files do not say. */
+  /** Address or host name of each link. Empty if the files do not contain them. */
   readonly addresses: readonly string[];
   readonly line: number;
 }
 
-/** Links of corosync: knet has eight. */
+/** Maximum number of Corosync links; knet supports eight. */
 const LINKS = 8;
 
 /**
- * The machines that a `corosync.conf` names, or, where it names none (multicast), those of Pacemaker's configuration. A
- * machine without a name has that under which Pacemaker knows its number.
+ * Returns the nodes listed in a `corosync.conf` or, if it lists none (multicast), those in Pacemaker's configuration. A
+ * node without a name gets the name that Pacemaker has for its node id.
  */
 export function corosyncMembers(root: CorosyncSection, nodes: readonly NamedNode[]): CorosyncMember[] {
   const listed = sectionsOf(root, 'nodelist.node');
@@ -55,7 +55,7 @@ export function corosyncMembers(root: CorosyncSection, nodes: readonly NamedNode
   });
 }
 
-/** The number that corosync gives a node which has none: its IPv4 address, with the highest bit cleared if asked. */
+/** Returns Corosync's automatic node id: the IPv4 address as a number, optionally with the high bit cleared. */
 function numberOf(address: string, clearHighBit: boolean): string | undefined {
   const octets = /^(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address)?.slice(1).map(Number);
   if (!octets) return undefined;
@@ -63,7 +63,7 @@ function numberOf(address: string, clearHighBit: boolean): string | undefined {
   return String(clearHighBit ? number % HIGH_BIT : number);
 }
 
-/** The address that a number was made of, in a network that begins as `network` does. */
+/** Recovers the IPv4 address from an automatic node id, if its first octet matches that of `network`. */
 function addressOf(id: string, network: string, clearHighBit: boolean): string | undefined {
   const [begin = ''] = network.split('.');
   const number = Number(id) + (clearHighBit && Number(begin) > 127 ? HIGH_BIT : 0);

@@ -4,23 +4,23 @@ import { type CorosyncMember, corosyncMembers, type NamedNode } from './corosync
 import { fateOf, unreadLines } from './option-fates.ts';
 import { type CorosyncSection, entriesOf, entryOf, parseCorosync } from './parse-corosync.ts';
 
-/** Surroundings of an import of `corosync.conf`. */
+/** Context for importing a `corosync.conf`. */
 export interface CorosyncContext {
-  /** Nodes of Pacemaker's configuration. */
+  /** The nodes in Pacemaker's configuration. */
   readonly nodes: readonly NamedNode[];
-  /** The address of a host name; undefined when nobody knows it. */
+  /** Resolves a host name to an address. Returns undefined if the name is unknown. */
   readonly resolve: (name: string) => string | undefined;
 }
 
-/** Sections of which every file has one. */
+/** A valid `corosync.conf` has at least one of these sections. */
 const SECTIONS = ['totem', 'nodelist', 'quorum'];
-/** Bounds of `detectionTimeoutMs` in `holdfast.json`, and the heartbeat that it goes with. */
+/** The allowed range of `detectionTimeoutMs` in `holdfast.json`, and the default heartbeat interval. */
 const DETECTION_MS = { least: 100, most: 60_000 };
 const HEARTBEAT_MS = 200;
-/** Milliseconds that corosync adds for each node beyond the second, unless told otherwise. */
+/** Corosync's default `token_coefficient`: the milliseconds added for each node beyond the second. */
 const TOKEN_COEFFICIENT_MS = 650;
 
-/** Reads a `corosync.conf` of version 1 to 3. @throws HoldfastError CONFIG_SYNTAX */
+/** Imports a `corosync.conf` of Corosync 1 to 3. @throws HoldfastError CONFIG_SYNTAX */
 export function importCorosync(
   { name: file, text }: ForeignFile,
   { nodes, resolve }: CorosyncContext,
@@ -37,9 +37,9 @@ export function importCorosync(
   const timing = timingOf(root, members.length);
   for (const entry of entriesOf(root)) {
     const { path, key, value, line } = entry;
-    // Said with the machine below.
+    // Link addresses are reported per node below.
     if (/^nodelist\.node\.ring\d_addr$/.test(path)) continue;
-    // `key` is the one that everything was encrypted with.
+    // `key` is the cluster's encryption key, so its value is omitted like other secrets.
     const subject = key === 'key' || isSecretName(key) ? path : `${path}: ${value}`;
     const fate = timing?.fates.get(path) ?? fateOf(entry, members.length);
     list.add(fate[0], file, line, subject, fate[1]);
@@ -56,8 +56,8 @@ export function importCorosync(
 }
 
 /**
- * The time after which corosync takes a silent node for lost, where somebody has set it: whoever made it longer knows
- * machines that pause.
+ * Converts an explicit Corosync token timeout to failure detection settings. It is carried over because a longer
+ * timeout usually means that the hosts are known to pause.
  */
 function timingOf(root: CorosyncSection, members: number) {
   const written = Number(entryOf(root, 'totem.token')?.value);
@@ -103,7 +103,7 @@ function linksOf(
   return { links };
 }
 
-/** An address and no host name; the daemon looks closer. */
+/** Roughly distinguishes an IP address from a host name. The daemon validates it fully. */
 function isAddress(text: string): boolean {
   return /^[\d.]+$/.test(text) || text.includes(':');
 }

@@ -16,7 +16,7 @@ const CONTACT: Fate = ['dropped', 'every link is used at once, and is watched by
 const OLD_SERVICE: Fate = ['dropped', 'is about a service of openais or corosync 1'];
 const QNETD: Fate = ['dropped', 'is about the connection to qnetd, which a witness replaces'];
 
-/** Fates of options by their paths; of all in a section by its path and a star. */
+/** Import outcomes by option path. `SECTION.*` covers all other options of a section. */
 const FATES: Readonly<Record<string, Fate>> = {
   'totem.version': ['kept', 'no meaning but that of the file'],
   'totem.cluster_name': ['kept', 'say it to the first machine: holdfast cluster init --name'],
@@ -63,7 +63,7 @@ const FATES: Readonly<Record<string, Fate>> = {
   'amf.*': OLD_SERVICE,
 };
 
-/** Options of which the value matters. */
+/** Options whose import outcome depends on their value. */
 const BY_VALUE: Readonly<Record<string, (value: string, members: number) => Fate>> = {
   'quorum.two_node': (value) =>
     isOn(value)
@@ -104,7 +104,7 @@ const BY_VALUE: Readonly<Record<string, (value: string, members: number) => Fate
   ],
 };
 
-/** The fate of an entry, unless the import reads it itself. */
+/** Returns the import outcome of an entry that the importer does not translate itself. */
 export function fateOf(entry: CorosyncEntry & { readonly path: string }, members: number): Fate {
   const { path, value } = entry;
   const byValue = Object.hasOwn(BY_VALUE, path) ? BY_VALUE[path] : undefined;
@@ -115,7 +115,7 @@ export function fateOf(entry: CorosyncEntry & { readonly path: string }, members
   return ['dropped', 'corosync has no such option, or one that is unknown here'];
 }
 
-/** Booleans of corosync: `1`, `yes`, `on`. */
+/** Parses a Corosync boolean: `1`, `yes`, `on` or `true`. */
 export function isOn(value: string | undefined): boolean {
   return /^(1|yes|on|true)$/i.test(value ?? '');
 }
@@ -127,7 +127,7 @@ function oneVote(value: string): Fate {
   return ['dropped', 'each member has one vote; to give one side more, add a witness (docs/two-machines.md)'];
 }
 
-/** Lines that corosync itself passes over. */
+/** Returns the numbers of the lines that Corosync itself ignores. */
 export function unreadLines(section: CorosyncSection): number[] {
   return [...section.unread, ...section.sections.flatMap(unreadLines)];
 }

@@ -1,19 +1,19 @@
 import { HoldfastError } from '@holdfast/model';
 
-/** A line `key: value`. */
+/** A `key: value` line. */
 export interface CorosyncEntry {
   readonly key: string;
   readonly value: string;
   readonly line: number;
 }
 
-/** A section with what is in it; the whole file is one without a name. */
+/** A section and its contents. The whole file is a section with an empty name. */
 export interface CorosyncSection {
   readonly name: string;
   readonly line: number;
   readonly entries: readonly CorosyncEntry[];
   readonly sections: readonly CorosyncSection[];
-  /** Numbers of lines that are neither an entry nor a section: corosync 1 and 2 pass over them. */
+  /** Numbers of the lines that are neither an entry nor a section. Corosync 1 and 2 ignore them. */
   readonly unread: readonly number[];
 }
 
@@ -24,9 +24,9 @@ interface OpenSection extends CorosyncSection {
 }
 
 /**
- * Reads a `corosync.conf` of any version as corosync does: in each line the first of `{`, `:` and `}` that is there decides
- * what it is, in this order; comments have lines of their own.
- * @throws HoldfastError CONFIG_SYNTAX for a section that is not closed, or closed twice
+ * Parses a `corosync.conf` of any version as Corosync does. A line is classified by testing for `{`, `:` and `}`, in
+ * that order. Comments must be on their own lines.
+ * @throws HoldfastError CONFIG_SYNTAX for unbalanced braces
  */
 export function parseCorosync(text: string, source?: string): CorosyncSection {
   const root = openSection('', 1);
@@ -65,7 +65,7 @@ function openSection(name: string, line: number): OpenSection {
   return { name, line, entries: [], sections: [], unread: [] };
 }
 
-/** The sections with a path, such as `totem.interface`, wherever they are in the file. */
+/** Returns all sections with the given path, such as `totem.interface`. */
 export function sectionsOf(root: CorosyncSection, path: string): readonly CorosyncSection[] {
   return path
     .split('.')
@@ -75,14 +75,14 @@ export function sectionsOf(root: CorosyncSection, path: string): readonly Corosy
     );
 }
 
-/** The entry with a path, such as `totem.token`; as in corosync the last one counts. */
+/** Returns the entry with the given path, such as `totem.token`. As in Corosync, the last one wins. */
 export function entryOf(root: CorosyncSection, path: string): CorosyncEntry | undefined {
   const dot = path.lastIndexOf('.');
   const within = dot < 0 ? [root] : sectionsOf(root, path.slice(0, dot));
   return within.flatMap(({ entries }) => entries.filter(({ key }) => key === path.slice(dot + 1))).at(-1);
 }
 
-/** Every entry with the path that it stands at. */
+/** Returns all entries with their full paths. */
 export function entriesOf(
   section: CorosyncSection,
   path = '',

@@ -1,16 +1,16 @@
-/** A line that is read several times, each time with other values. */
+/** A line that is expanded several times with different parameter values. */
 export interface Repetition {
   readonly rest: string;
-  /** Each sets the values of one round. */
+  /** One callback per iteration, which sets that iteration's parameter values. */
   readonly rounds: readonly (() => void)[];
 }
 
-/** More rounds are a mistake. */
+/** A sequence with more iterations than this is assumed to be a mistake. */
 const MOST_ROUNDS = 65_536;
 
-/** Parameters of a configuration of keepalived: `$NAME=VALUE`, `~SEQ` and `~LST`. */
+/** Implements keepalived's configuration parameters: `$NAME=VALUE`, `~SEQ` and `~LST`. */
 export class Definitions {
-  /** Folder of the file that is read (`_PWD`). */
+  /** Directory of the file being read (`_PWD`). */
   directory = '.';
   readonly #host: string;
   readonly #values = new Map<string, string>();
@@ -19,7 +19,7 @@ export class Definitions {
     this.#host = host;
   }
 
-  /** Takes a definition; false when the text is none. A value may have several lines. */
+  /** Records a `$NAME=VALUE` definition, which may span lines. Returns false if the line is not one. */
   define(text: string): boolean {
     const [, name, value = ''] = /^\$([A-Za-z_]\w*)[ \t]*=[ \t]*(.*)$/s.exec(text) ?? [];
     if (name === undefined) return false;
@@ -33,7 +33,10 @@ export class Definitions {
     return true;
   }
 
-  /** Replaces each defined parameter once; undefined when there is none. A value of several lines ends its line. */
+  /**
+   * Substitutes each defined parameter once, or returns undefined if none occurs. A multi-line value is substituted
+   * only at the end of a line.
+   */
   replace(text: string): string | undefined {
     let hasFound = false;
     const replaced = text.replace(
@@ -54,7 +57,7 @@ export class Definitions {
     return hasFound ? replaced : undefined;
   }
 
-  /** A line that begins with `~SEQ(...)`, `~SEQx(...)` or `~LST(...)`; undefined for others, and for wrong ones. */
+  /** Parses a line that starts with `~SEQ(...)`, `~SEQx(...)` or `~LST(...)`. Undefined for other or invalid lines. */
   repeat(text: string): Repetition | undefined {
     const [, kind, inside = '', rest = ''] = /^~(SEQx?|LST)\s*\(([^)]*)\)\s*(.*)$/s.exec(text) ?? [];
     if (kind === undefined) return undefined;
@@ -81,7 +84,7 @@ export class Definitions {
         return '#';
       case '_BANG':
         return '!';
-      // Any number of the range will do: the least one, so that an import gives the same each time.
+      // Any number in the range is valid. Use the lowest so that the import is deterministic.
       case '_RANDOM':
         return args.split(' ')[0] || '0';
       default:
@@ -92,7 +95,7 @@ export class Definitions {
 
 type Round = readonly (readonly [string, string])[];
 
-/** `var, start, step, end`, of which `step` and `start` may be missing. */
+/** Expands the `~SEQ` arguments `var, start, step, end`, of which `start` and `step` are optional. */
 function sequenceRounds(inside: string, isHex: boolean): Round[] | undefined {
   const [name = '', ...words] = inside.split(',').map((each) => each.trim());
   const numbers = words.map((each) => (/^[+-]?(0x[\da-f]+|\d+)$/i.test(each) ? numberOf(each) : Number.NaN));
@@ -113,7 +116,7 @@ function numberOf(text: string): number {
   return sign * Number(text.replace(/^[+-]/, ''));
 }
 
-/** `var, a, b, c` or `{v1, v2}, {a1, a2}, {b1, b2}`. */
+/** Expands the `~LST` arguments `var, a, b, c` or `{v1, v2}, {a1, a2}, {b1, b2}`. */
 function listRounds(inside: string): Round[] | undefined {
   const items = [...inside.matchAll(/\{([^}]*)\}|([^,{}]+)/g)]
     .map(([, several, one]) =>

@@ -5,28 +5,28 @@ import type { ReadHost } from './shared-instances.ts';
 import { keywordOf } from './statement-fates.ts';
 import type { VrrpTrack } from './vrrp-instance.ts';
 
-/** A check that runs on every machine as a clone. */
+/** A keepalived check, translated to a clone that runs on every node. */
 export interface HealthCheck {
   /** Id of the clone. */
   readonly id: string;
   readonly statements: readonly string[];
-  /** Weight that a tracking instance gives it, unless it says another one. */
+  /** The default weight for VRRP instances that track the check. */
   readonly weight: number;
-  /** It counts the other way round, unless the instance says otherwise. */
+  /** Whether the result is inverted by default (`reverse`). A tracking instance may override this. */
   readonly isReverse: boolean;
 }
 
-/** A check by a command line that exits with 0 while all is well. */
+/** A check command that exits with 0 while the check passes. */
 interface Command {
   readonly command: string;
   readonly intervalS: number;
   readonly timeoutS: number;
-  /** Failures in a row that count. */
+  /** Number of consecutive failures after which the check fails. */
   readonly fall: number;
   readonly user: string | undefined;
 }
 
-/** The check behind something that is tracked; undefined when no host defines it. */
+/** Translates a tracked script, process or interface to a health check. Undefined if no host defines it. */
 export function healthCheck(track: VrrpTrack, hosts: readonly ReadHost[]): HealthCheck | undefined {
   const { kind, name } = track;
   const id = `check-${KINDS[kind]}${name.replace(/[^\w.-]+/g, '-')}`;
@@ -60,14 +60,14 @@ export function healthCheck(track: VrrpTrack, hosts: readonly ReadHost[]): Healt
   return clone(id, check, counts);
 }
 
-/** Parts of ids: a script and an interface may have one name. */
+/** Id prefixes by kind, because a script and an interface may have the same name. */
 const KINDS = { script: '', process: 'process-', interface: 'link-' } as const;
 
 const EVERY_SECOND = { intervalS: 1, timeoutS: 1, fall: 1, user: undefined };
-/** The kernel keeps no more of the name of a process. */
+/** The kernel truncates process names to this length. */
 const LONGEST_NAME = 15;
 
-/** A line that succeeds while as many processes of a program run as are wanted. */
+/** Returns a command that succeeds while the number of processes of a program is within the given range. */
 function processCommand(program: string, quorum: string | undefined, most: string | undefined): string {
   const name = program.replace(/^.*\//, '').slice(0, LONGEST_NAME);
   const count = `$(pgrep -c -x ${shellWord(name.replace(/[.+*?^$()|[\]{}\\]/g, '\\$&'))})`;
@@ -76,7 +76,7 @@ function processCommand(program: string, quorum: string | undefined, most: strin
   return most === undefined ? atLeast : `${atLeast} && test "${count}" -le ${Number(most) || 0}`;
 }
 
-/** The user that `global_defs` names for scripts. */
+/** Returns the `script_user` of `global_defs`. */
 export function scriptUser(statements: readonly KeepalivedStatement[]): string | undefined {
   return statements
     .filter(({ words }) => words[0] === 'global_defs')
@@ -91,8 +91,8 @@ function argumentsOf({ block = [] }: KeepalivedStatement, keyword: string): read
 }
 
 /**
- * A process that does nothing, with the check as its readiness: a copy that fails stops, is tried again after ten
- * seconds, and whatever is placed beside it follows.
+ * Builds a clone of an idle process whose readiness command is the check. A failing instance is stopped and retried
+ * after ten seconds, and resources colocated with it move accordingly.
  */
 function clone(
   id: string,

@@ -23,9 +23,9 @@ const TAKE_OVER =
   "person's word: docs/two-machines.md. Stop keepalived on every machine before you load this";
 
 /**
- * Says what keepalived does on some hosts, each with its own files, as one configuration: addresses with what goes
- * along, scores by priority, checks as clones.
- * @throws HoldfastError CONFIG_SYNTAX with the place, for what is no configuration of keepalived
+ * Converts the keepalived files of several hosts to one configuration. Virtual IPs and their routes and scripts become
+ * resources, priorities become scores, and checks become clones.
+ * @throws HoldfastError CONFIG_SYNTAX with the position, if a file is not a valid keepalived configuration
  */
 export function importKeepalived(files: readonly KeepalivedHost[]): ImportResult {
   const hosts = files.map((file): ReadHost => ({ name: file.name, statements: parseKeepalived(file) }));
@@ -100,10 +100,10 @@ interface Telling {
   readonly hasMail: boolean;
 }
 
-/** Blocks of which one line tells everything. */
+/** Blocks that get one note as a whole, without notes for their lines. */
 const WHOLE = new Set(['authentication', 'unicast_peer', 'notification_email', 'virtual_rules']);
 
-/** Blocks whose lines were all told where they were translated. */
+/** Blocks whose lines get their outcomes during translation to pools. */
 const POOLS = new Set(['virtual_server', 'virtual_server_group']);
 
 function tellAll(statement: KeepalivedStatement, around: readonly string[], telling: Telling): void {
@@ -112,14 +112,14 @@ function tellAll(statement: KeepalivedStatement, around: readonly string[], tell
   const inner = statement.block ?? [];
   const found = told.get(statement) ?? fateOf(statement, around, telling);
   const fate = found === MAIL && !telling.hasMail ? NO_MAIL : found;
-  // Of a block that only holds others these are told.
+  // A block that only groups other statements has no outcome of its own.
   if (fate) list.add(fate[0], statement.file, statement.line, subjectOf(statement), fate[1]);
   const isPool = POOLS.has(keyword);
   if (WHOLE.has(keyword) || (around.length === 0 && Object.hasOwn(TOP_FATES, keyword) && !isPool)) return;
   for (const each of inner) tellAll(each, [...around, keyword], telling);
 }
 
-/** Keywords of scripts and processes that a check follows. */
+/** The keywords of `vrrp_script` and `track_process` that are translated into the health check. */
 const IN_CHECK = [
   'script',
   'interval',
@@ -132,7 +132,7 @@ const IN_CHECK = [
   'quorum_max',
 ];
 
-/** Undefined for blocks that say nothing by themselves. */
+/** Returns the default import outcome of a statement, or undefined if it needs no note. */
 function fateOf(
   { words, block }: KeepalivedStatement,
   around: readonly string[],
@@ -157,7 +157,7 @@ function fateOf(
       ? ['kept', 'is in the check']
       : ['dropped', 'the check looks at the name of the program, and at once'];
   }
-  // Lines in the braces of addresses, tracks and groups were told with what they became.
+  // Lines inside address, track and group blocks already got their outcomes during translation.
   if (second !== '') return undefined;
   if (
     block &&
@@ -167,7 +167,7 @@ function fateOf(
   return fateIn(INSTANCE_FATES, keyword);
 }
 
-/** The words of a line without secrets: arguments of a command may be some. */
+/** Returns a line for the report without secrets. Command arguments are omitted because they may contain some. */
 function subjectOf({ words }: KeepalivedStatement): string {
   const [keyword = '', value = ''] = words;
   if (/^(script|misc_path|quorum_(up|down)|notify(_\w+)?)$/.test(keyword))
@@ -175,7 +175,7 @@ function subjectOf({ words }: KeepalivedStatement): string {
   return isSecretName(keyword) || keyword.startsWith('auth') ? keyword : words.join(' ');
 }
 
-/** An alert that tells by mail whom keepalived told. */
+/** Returns a mail alert for keepalived's notification recipients, if it was configured to send mail. */
 function mailAlert(hosts: readonly ReadHost[]): string[] {
   const all = hosts.flatMap(({ statements }) => statements);
   const globals = all.filter(({ words }) => words[0] === 'global_defs').flatMap(({ block = [] }) => block);
@@ -199,7 +199,7 @@ function mailAlert(hosts: readonly ReadHost[]): string[] {
   return [`alert ${MAIL_ALERT} mail ${params === '' ? '' : `attributes ${params} `}${to}`];
 }
 
-/** An id for a name of keepalived, which may have any characters. */
+/** Converts a keepalived name, which may contain any characters, to a valid and unique id. */
 function uniqueId(name: string, taken: Set<string>): string {
   const plain = name.replace(/[^\w.-]+/g, '-').replace(/^-+|-+$/g, '') || 'address';
   const begun = /^[A-Za-z_]/.test(plain) ? plain : `vrrp-${plain}`;

@@ -1,11 +1,11 @@
 import { type KeepalivedHost, readLines, refuse } from './read-lines.ts';
 
-/** One keyword with its words, and what stands in its braces. */
+/** One keepalived statement: its keyword and arguments, and its nested block. */
 export interface KeepalivedStatement {
   readonly words: readonly string[];
   readonly file: string;
   readonly line: number;
-  /** Undefined where there are no braces. */
+  /** Undefined if the statement has no braces. */
   readonly block: readonly KeepalivedStatement[] | undefined;
 }
 
@@ -13,7 +13,7 @@ interface OpenStatement extends KeepalivedStatement {
   block: OpenStatement[] | undefined;
 }
 
-/** Reads the configuration of one host as keepalived does. @throws HoldfastError CONFIG_SYNTAX with the place */
+/** Parses one host's configuration as keepalived does. @throws HoldfastError CONFIG_SYNTAX with the position */
 export function parseKeepalived(host: KeepalivedHost): readonly KeepalivedStatement[] {
   const root: OpenStatement = { words: [], file: host.main.name, line: 1, block: [] };
   const open = [root];
@@ -48,14 +48,14 @@ export function parseKeepalived(host: KeepalivedHost): readonly KeepalivedStatem
   return root.block ?? [];
 }
 
-/** A line cut at its braces, which need no blanks around them; in double quotes and behind a `$` they are none. */
+/** Splits a line at braces, which need no surrounding spaces. Ignores braces in double quotes and in `${...}`. */
 function partsOf(text: string): string[] {
   return [...text.matchAll(/[{}]|(?:"(?:\\.|[^"\\])*"|\$\{[^{}]*\}|\\.|[^{}"\\]|["\\])+/gs)]
     .map(([part]) => part.trim())
     .filter((part) => part !== '');
 }
 
-/** Blocks whose lines begin with names or addresses. */
+/** Blocks whose lines start with names or addresses instead of keywords. */
 const LISTS =
   /^(virtual_(ipaddress(_excluded)?|routes|rules)|track_\w+|unicast_peer|notification_email|group)$/;
 
@@ -70,7 +70,7 @@ const KEYWORDS = new RegExp(
   ].join('|')})$`,
 );
 
-/** Several keywords with their words, as people write a whole block on one line. */
+/** Splits tokens into statements at known keywords, for a block that is written on one line. */
 function keywordsApart(words: readonly string[]): string[][] {
   const found: string[][] = [];
   for (const word of words) {
@@ -91,7 +91,9 @@ const ESCAPES: Readonly<Record<string, string>> = {
   v: '\v',
 };
 
-/** Words at blanks; quotes of both kinds keep blanks, also within a word, and have escapes as in C. */
+/**
+ * Splits a line into tokens at whitespace. Single or double quotes, even within a token, allow spaces and C escapes.
+ */
 export function wordsOf(text: string): string[] {
   const words = text.match(/(?:"(?:\\.|[^"\\])*(?:"|$)|'(?:\\.|[^'\\])*(?:'|$)|\\.|[^\s"'])+/gs) ?? [];
   return words.map((word) =>

@@ -6,7 +6,7 @@ const IN_POOL: Fate = ['kept', 'is in the pool'];
 const TOLD: Fate = ['dropped', 'holdfast pool status says what is well, and since when'];
 const COUNTED: Fate = ['dropped', 'the kernel does not count connections for this'];
 
-/** Fates of the lines of a `virtual_server` and its servers; checks are told by `checkOf`. */
+/** Import outcomes for the lines of a `virtual_server` and its real servers. `checkOf` reports the checks. */
 const FATES: Readonly<Record<string, Fate>> = {
   delay_loop: IN_POOL,
   protocol: IN_POOL,
@@ -42,7 +42,7 @@ const FATES: Readonly<Record<string, Fate>> = {
 
 const SCHEDULERS = /^(rr|wrr|lc|wlc|lblc|lblcr|sh|mh|dh|fo|ovf|sed|nq|twos)$/;
 
-/** The fate of one line. */
+/** Returns the import outcome of one line of a `virtual_server` or `real_server`. */
 export function poolFate({ words }: KeepalivedStatement): Fate {
   const [first = '', value = ''] = words;
   const keyword = keywordOf(first);

@@ -7,7 +7,7 @@ import type { TellLine } from './service-statements.ts';
 import type { ReadHost } from './shared-instances.ts';
 import { keywordOf } from './statement-fates.ts';
 
-/** A `virtual_server` for one address; several machines may have it. */
+/** A `virtual_server` for one address and port. Several hosts may define the same one. */
 interface VirtualServer {
   readonly ip: string;
   readonly port: string;
@@ -19,30 +19,30 @@ interface RealServer {
   readonly ip: string;
   /** Address and port. */
   readonly place: string;
-  /** As `servers` of a pool has it, with its weight. */
+  /** The entry for the pool's `servers` parameter, including the weight. */
   readonly text: string;
   readonly check: PoolCheck;
   readonly statement: KeepalivedStatement;
 }
 
-/** Hosts and what is known of them when pools are written. */
+/** Context for translating virtual servers to pools. */
 export interface PoolContext {
   readonly hosts: readonly ReadHost[];
-  /** Id of the resource that has an address. */
+  /** Maps each virtual IP to the id of its resource. */
   readonly addresses: ReadonlyMap<string, string>;
   readonly newId: (name: string) => string;
   readonly tell: TellLine;
 }
 
-/** Default of keepalived for `delay_loop`, in seconds. */
+/** keepalived's default `delay_loop`, in seconds. */
 const DELAY_LOOP = '60';
 const STICKY_S = 360;
 const CONNECT_TIMEOUT = '5';
 const MOST_ADDRESSES = 256;
 
 /**
- * Says each `virtual_server` as a pool that is ready on every machine, with the address beside one of its copies.
- * What several machines have is said once, with the servers of all.
+ * Translates each `virtual_server` to a pool cloned on every node, with the virtual IP colocated with one instance. A
+ * virtual server that several hosts define becomes one pool with the real servers of all of them.
  */
 export function poolStatements(context: PoolContext): string[] {
   const found = new Map<string, VirtualServer[]>();
@@ -57,7 +57,7 @@ export function poolStatements(context: PoolContext): string[] {
   return [...found.values()].flatMap((parts) => poolOf(parts, context));
 }
 
-/** `IP PORT`, or the addresses of a group; marks of a firewall are none. */
+/** Returns the addresses of a virtual server: its `IP PORT`, or those of its group. Firewall marks are dropped. */
 function addressesOf(
   statement: KeepalivedStatement,
   all: readonly KeepalivedStatement[],
@@ -90,7 +90,7 @@ function addressesOf(
   return found.length > 0 ? found : drop('its group has no address with a port');
 }
 
-/** `10.0.0.1-5` and `fd00::1-5` are ranges of the last part. */
+/** Expands a range of the last address component, such as `10.0.0.1-5` or `fd00::1-5`. */
 function rangeOf(text: string): string[] {
   const [, head = '', from = '', to = ''] = /^(.*[.:])([\da-f]+)-([\da-f]+)$/i.exec(text) ?? [];
   if (head === '') return [text];
@@ -100,7 +100,7 @@ function rangeOf(text: string): string[] {
   return Array.from({ length: last - first + 1 }, (_, at) => head + (first + at).toString(base));
 }
 
-/** Without a word of it keepalived takes UDP, which nobody means whose checks connect. */
+/** Returns the protocol. keepalived defaults to UDP, but TCP is assumed if the health checks use it. */
 function protocolOf(statement: KeepalivedStatement): string {
   const checks = (statement.block ?? []).flatMap(({ block = [] }) =>
     block.map(({ words }) => words[0] ?? ''),
@@ -125,7 +125,7 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
     for (const real of part.statement.block ?? []) {
       if (real.words[0] !== 'real_server') continue;
       const server = realServer(real, part.statement, tell);
-      // A server is one although hosts give it different weights.
+      // A real server is listed once, even if the hosts give it different weights.
       servers.set(server.place, server);
     }
   for (const part of parts) tellLines(part.statement, tell);
@@ -135,7 +135,7 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
     return [];
   }
   const common = commonCheck(all);
-  // A service of datagrams need not listen for connections, and would be down for good.
+  // A UDP service need not accept TCP connections, so a TCP check would mark it down permanently.
   const check = common ?? { check: protocol === 'udp' ? 'none' : 'tcp' };
   if (common === undefined)
     for (const each of all)
@@ -195,7 +195,7 @@ function tellLines({ block = [] }: KeepalivedStatement, tell: TellLine): void {
   for (const line of block) if (line.words[0] !== 'real_server') tell(line, poolFate(line));
 }
 
-/** How new connections are spread; see `poolFate` for what of it is another way than before. */
+/** Returns the pool's load balancing parameters. `poolFate` reports where the behavior differs from keepalived's. */
 function balancing(statement: KeepalivedStatement): Record<string, string | undefined> {
   const lines = statement.block ?? [];
   const sticky = lines.find(({ words }) => words[0] === 'persistence_timeout');
@@ -205,7 +205,7 @@ function balancing(statement: KeepalivedStatement): Record<string, string | unde
   return {
     method: /^(sh|mh)$/.test(valueIn(statement, 'lb_algo') ?? '') ? 'source-hash' : undefined,
     sticky: sticky === undefined ? undefined : `${sticky.words[1] ?? STICKY_S}s`,
-    // Answers of servers went through the balancer before, too, except with direct routing and tunnels.
+    // With NAT, replies already pass through the balancer. Direct routing and tunneling need masquerading instead.
     masquerade: /^(DR|TUN)$/i.test(valueIn(statement, 'lb_kind') ?? 'NAT') ? undefined : 'false',
     sorry_server:
       sorry && (ip.includes(':') && port ? `[${ip}]:${port}` : [ip, port].filter(Boolean).join(':')),
@@ -213,7 +213,7 @@ function balancing(statement: KeepalivedStatement): Record<string, string | unde
   };
 }
 
-/** Times of checks: the first value that a check, its server or the virtual server names. */
+/** Returns the health check timing. Each value comes from the check, or else the real or the virtual server. */
 function timing(
   virtual: KeepalivedStatement,
   servers: readonly { readonly statement: KeepalivedStatement; readonly check: PoolCheck }[],
@@ -238,7 +238,7 @@ function timing(
   };
 }
 
-/** Seconds, which keepalived also takes with a fraction. */
+/** Converts a keepalived number of seconds, which may have a fraction, to a duration. */
 function secondsOf(text: string): string {
   return /^\d+$/.test(text) ? `${text}s` : `${Math.round(Number(text) * 1000) || 1000}ms`;
 }

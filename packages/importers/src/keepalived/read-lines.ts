@@ -2,34 +2,34 @@ import { HoldfastError } from '@holdfast/model';
 import type { ForeignFile } from '../import-result.ts';
 import { Definitions } from './definitions.ts';
 
-/** A line as keepalived sees it: without comments, with all parameters replaced. */
+/** A preprocessed keepalived line, with comments removed and parameters substituted. */
 export interface KeepalivedLine {
   readonly text: string;
   readonly file: string;
-  /** Line of the file that it comes from, also where a sequence or a definition made several of it. */
+  /** The source line number. All lines expanded from one sequence or definition share it. */
   readonly line: number;
 }
 
-/** Files that belong to one host. */
+/** The keepalived configuration files of one host. */
 export interface KeepalivedHost {
-  /** Name of the host, by which `@NAME` lines are chosen. */
+  /** The host name, which selects the conditional `@NAME` lines. */
   readonly name: string;
   readonly main: ForeignFile;
-  /** The files that an `include` in a file means, in their order; none when nothing is there. */
+  /** Returns the files that an `include` pattern in the file `from` matches, in order. */
   readonly include?: (pattern: string, from: string) => readonly ForeignFile[];
 }
 
-/** Steps of reading: more come from sequences that multiply, or files that include each other, by mistake. */
+/** Limit on preprocessing steps, to catch runaway nested sequences and circular includes. */
 const MOST_STEPS = 1_000_000;
-/** Files, sequences and definitions within each other. */
+/** Maximum nesting of includes, sequences and definitions. */
 const DEEPEST = 64;
-/** Characters of a line with its parameters replaced; keepalived itself takes 1024. */
+/** Maximum line length after parameter substitution. keepalived itself allows 1024 characters. */
 const LONGEST_LINE = 4096;
 
 const INCLUDE = /^include[rmwba]?\s+(\S+)$/;
 const CONFLICT = /^(<{7}|={7}|>{7}|\|{7})( |$)/;
 
-/** Reads the configuration of one host with all that it includes. @throws HoldfastError CONFIG_SYNTAX with its line */
+/** Preprocesses one host's configuration and its includes. @throws HoldfastError CONFIG_SYNTAX with the line */
 export function readLines(host: KeepalivedHost): KeepalivedLine[] {
   const reader = new LineReader(host);
   reader.readFile(host.main, 0);
@@ -57,7 +57,7 @@ class LineReader {
       if (raw.length > LONGEST_LINE) refuse(file, line, `the line is longer than ${LONGEST_LINE} characters`);
       if (CONFLICT.test(raw)) refuse(file, line, 'two versions were merged here, and nobody has chosen one');
       let plain = withoutComment(raw);
-      // A definition may go on over several lines; their number is that of the first one.
+      // A definition may continue over several lines, which all get the line number of the first.
       if (/^(@\S+\s+)?\$\w+\s*=/.test(plain)) {
         while (plain.endsWith('\\') && at + 1 < written.length) {
           at += 1;
@@ -117,7 +117,7 @@ class LineReader {
   }
 }
 
-/** Comments begin with `#` or `!`, anywhere but in double quotes or after a backslash. */
+/** Strips a comment, which starts at any `#` or `!` that is not in double quotes or escaped. */
 function withoutComment(line: string): string {
   let isQuoted = false;
   let end = line.length;
@@ -130,7 +130,7 @@ function withoutComment(line: string): string {
       break;
     }
   }
-  // A line of a definition goes on also behind a comment.
+  // A trailing backslash continues a definition even if it follows a comment.
   const isContinued = end < line.length && line.trimEnd().endsWith('\\');
   return `${line.slice(0, end).trim()}${isContinued ? '\\' : ''}`;
 }

@@ -2,7 +2,7 @@ import { shellWord } from '@holdfast/model';
 import type { Fate } from '../import-result.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 
-/** Parameters of `ocf:holdfast:pool` that make up a check, by their names there. */
+/** The health check parameters of `ocf:holdfast:pool`. */
 export interface PoolCheck {
   readonly check: string;
   readonly check_ask?: string;
@@ -10,18 +10,18 @@ export interface PoolCheck {
   readonly check_status?: string;
 }
 
-/** Told what became of a line of a check. */
+/** Callback that records the import outcome of a line of a check. */
 export type TellCheck = (statement: KeepalivedStatement, fate: Fate) => void;
 
-/** A real server, as far as its checks need it. */
+/** The properties of a real server that its checks need. */
 export interface CheckedServer {
   readonly ip: string;
   readonly port: string;
-  /** Name of the site, where the server or all of them name one. */
+  /** The `virtualhost` of the real server or of its virtual server, if any. */
   readonly site: string | undefined;
 }
 
-/** Keywords of checks, best first where a server has several: those that look closer come before a mere connection. */
+/** keepalived check types in order of preference. Application-level checks come before a plain connection test. */
 const KINDS = [
   'MISC_CHECK',
   'SSL_GET',
@@ -40,7 +40,7 @@ export function isCheck(keyword: string): boolean {
   return /^[A-Z]+_(CHECK|GET)$/.test(keyword);
 }
 
-/** The check of one real server; without one keepalived takes it for well. */
+/** Translates the health check of one real server. Without a check, keepalived treats the server as healthy. */
 export function checkOf(
   checks: readonly KeepalivedStatement[],
   server: CheckedServer,
@@ -133,7 +133,7 @@ function pageCheck(
   };
 }
 
-/** A command line that names its server gets it from the pool, so that it is one for all. */
+/** Replaces the server's address and port in a command with pool variables, so that all servers can share it. */
 function forAnyServer(command: string, { ip, port }: CheckedServer): string {
   const words = command.split(' ').map((word) => {
     if (word === ip) return '"$POOL_SERVER"';
@@ -144,8 +144,8 @@ function forAnyServer(command: string, { ip, port }: CheckedServer): string {
 }
 
 /**
- * One check for all servers of a pool: that of the first, or, where only their commands differ, one that looks up its
- * own. Undefined where the kinds differ.
+ * Returns one check for all servers of a pool. If only their commands differ, the result selects the command by server.
+ * Returns undefined if the checks differ otherwise.
  */
 export function commonCheck(
   servers: readonly { readonly ip: string; readonly check: PoolCheck }[],

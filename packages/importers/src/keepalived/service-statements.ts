@@ -6,17 +6,17 @@ import type { KeepalivedStatement } from './parse-keepalived.ts';
 import type { HostPart, ReadHost, Service } from './shared-instances.ts';
 import { type VrrpAddress, type VrrpTrack, wordAfter } from './vrrp-instance.ts';
 
-/** Told what became of a line. */
+/** Callback that records the import outcome of a line. */
 export type TellLine = (statement: KeepalivedStatement, fate: Fate) => void;
 
-/** Hosts of a cluster, with what they have in common. */
+/** The hosts being imported, and the state shared while their services are translated. */
 export interface ServiceContext {
   readonly hosts: readonly ReadHost[];
   readonly checks: Map<string, HealthCheck>;
   readonly tell: TellLine;
 }
 
-/** Says the instances that hold together as a group of addresses, routes and scripts, with where it may run. */
+/** Translates a service's VRRP instances to a group of virtual IPs, routes and scripts, with its constraints. */
 export function serviceStatements(service: Service, id: string, context: ServiceContext): string[] {
   const { hosts } = context;
   const parts = service.instances.flatMap((each) => each.parts);
@@ -26,13 +26,13 @@ export function serviceStatements(service: Service, id: string, context: Service
     ...scriptStatements([...service.groups, ...parts], id, context),
   ];
   if (members.length === 0) return [];
-  // `nopreempt` counts only where no host begins as master.
+  // `nopreempt` takes effect only if no host has `state MASTER`.
   const stays =
     parts.some(({ instance }) => instance.noPreempt) && !parts.some(({ instance }) => instance.isFirst);
   const waitS = stays ? 0 : Math.max(...parts.map(({ instance }) => instance.preemptDelayS));
   const meta = `meta resource-stickiness=${stays ? 'INFINITY' : 0}${waitS > 0 ? ` move-back-after=${waitS}s` : ''}`;
   const [only] = members;
-  // A single address is its own resource, under the name of the instance.
+  // A single member needs no group and takes the name of the VRRP instance.
   const resources =
     only !== undefined && members.length === 1
       ? [`${only.statement.replace(`primitive ${only.id} `, `primitive ${id} `)} ${meta}`]
@@ -93,7 +93,7 @@ function addressStatements({ instances }: Service, id: string, { tell }: Service
   return found;
 }
 
-/** Priority of a host that has the address as its own. */
+/** The VRRP priority of the address owner, which has the address configured statically. */
 const OWNER = 255;
 
 function routeStatements(parts: readonly HostPart[], id: string, { tell }: ServiceContext): Member[] {
@@ -129,7 +129,7 @@ function routeStatements(parts: readonly HostPart[], id: string, { tell }: Servi
   return [...found.values()];
 }
 
-/** Scripts for changes of state become a process beside the address: one runs when it comes, another when it goes. */
+/** Translates notify scripts to a service in the group, which runs one script on start and another on stop. */
 function scriptStatements(parts: readonly HostPart[], id: string, { hosts, tell }: ServiceContext): Member[] {
   const coming = new Set<string>();
   const going = new Set<string>();
@@ -181,7 +181,7 @@ function scriptStatements(parts: readonly HostPart[], id: string, { hosts, tell 
   ];
 }
 
-/** A check that fails takes the address away; one with a weight makes another machine more welcome. */
+/** Translates tracked checks to colocations: mandatory without a weight, and a preference with one. */
 function trackStatements(
   parts: readonly HostPart[],
   id: string,
@@ -201,7 +201,7 @@ function trackStatements(
       const size = weight === 0 ? 'inf' : String(Math.abs(weight));
       found.set(check.id, [
         `colocation ${id}-with-${check.id} ${isReverse ? '-' : ''}${size}: ${id} ${check.id}`,
-        // What starts at the same time would be placed before anything is known.
+        // Without the ordering, a service that starts with its check would be placed before the result is known.
         ...(isReverse ? [] : [`order ${id}-after-${check.id} Optional: ${check.id} ${id}`]),
       ]);
       tell(track.statement, [

@@ -1,34 +1,34 @@
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import { readInstance, type VrrpInstance } from './vrrp-instance.ts';
 
-/** One host's part in something that several have. */
+/** One host's definition of a VRRP instance or sync group. */
 export interface HostPart {
   readonly host: string;
   readonly instance: VrrpInstance;
 }
 
-/** A `vrrp_instance` of all the hosts that have it. */
+/** A `vrrp_instance`, with its definition on each host that has it. */
 export interface SharedInstance {
   readonly parts: readonly HostPart[];
 }
 
-/** Instances that hold together: those of a `vrrp_sync_group`, or a single one. */
+/** VRRP instances that fail over together: those of a `vrrp_sync_group`, or a single one. */
 export interface Service {
   readonly name: string;
   readonly instances: readonly SharedInstance[];
-  /** The sync group itself, on each host. */
+  /** The definition of the sync group on each host. */
   readonly groups: readonly HostPart[];
 }
 
-/** A host with its statements. */
+/** A host with its parsed configuration. */
 export interface ReadHost {
   readonly name: string;
   readonly statements: readonly KeepalivedStatement[];
 }
 
 /**
- * Finds what the hosts have in common: instances with an address in common are one, since two resources would have it
- * twice, and those with their name and router id in common.
+ * Matches VRRP instances across hosts and groups them into services. Instances match if they have the same name and
+ * router id, or share an address, which two separate resources would duplicate.
  */
 export function findServices(hosts: readonly ReadHost[]): Service[] {
   const shared: { parts: HostPart[] }[] = [];
@@ -70,7 +70,7 @@ function isSame({ instance: one }: HostPart, { instance: other }: HostPart): boo
   return hasCommonAddress || (one.routerId === other.routerId && one.name === other.name);
 }
 
-/** True when the sync group of this host names the instance. */
+/** Returns whether this host's sync group lists the instance. */
 function isMember(groups: readonly HostPart[], host: string, instance: string): boolean {
   const own = groups.find((each) => each.host === host)?.instance.statement.block ?? [];
   return own

@@ -11,9 +11,9 @@ const VIRTUAL_MAC: Fate = [
   'the address answers with the hardware address of its machine, and is announced',
 ];
 const DAEMON: Fate = ['dropped', 'is about the process of keepalived'];
-/** For what belongs to mail. */
+/** The import outcome of mail settings. */
 export const MAIL: Fate = ['kept', 'is in the alert for mail'];
-/** The same where nothing would be sent. */
+/** The import outcome of mail settings if keepalived would not have sent any mail. */
 export const NO_MAIL: Fate = [
   'dropped',
   'no mail was sent: that takes both notification_email and smtp_alert',
@@ -25,7 +25,7 @@ const FIXED: Fate = [
 const IPVS: Fate = ['dropped', 'is about IPVS: the kernel balances by a table of nftables here'];
 const SCRIPT_CHECK: Fate = ['dropped', 'who may change a script is up to its owner and mode'];
 
-/** Fates of blocks at the top of a file that are not read closer. */
+/** Import outcomes of top-level blocks that are not translated. */
 export const TOP_FATES: Readonly<Record<string, Fate>> = {
   virtual_server: ['dropped', 'it has no address'],
   virtual_server_group: ['dropped', 'no virtual_server uses it'],
@@ -43,7 +43,7 @@ export const TOP_FATES: Readonly<Record<string, Fate>> = {
   instance: DAEMON,
 };
 
-/** The same for what `global_defs` holds. */
+/** Import outcomes of the keywords in `global_defs`. */
 export const GLOBAL_FATES: Readonly<Record<string, Fate>> = {
   notification_email: MAIL,
   notification_email_from: MAIL,
@@ -58,7 +58,7 @@ export const GLOBAL_FATES: Readonly<Record<string, Fate>> = {
   enable_script_security: SCRIPT_CHECK,
 };
 
-/** The same for what a `vrrp_instance` or `vrrp_sync_group` holds. */
+/** Import outcomes of the keywords in a `vrrp_instance` or `vrrp_sync_group`. */
 export const INSTANCE_FATES: Readonly<Record<string, Fate>> = {
   state: ['dropped', 'only says who begins; priorities decide here too'],
   interface: ['kept', 'is "nic" of the address'],
@@ -97,7 +97,7 @@ export const INSTANCE_FATES: Readonly<Record<string, Fate>> = {
   debug: DAEMON,
 };
 
-/** Old and common misspellings of keywords, to what they mean. */
+/** Maps deprecated and commonly misspelled keywords to the current ones. */
 const ALIASES: Readonly<Record<string, string>> = {
   vrrp_track_file: 'track_file',
   vrrp_track_process: 'track_process',
@@ -109,12 +109,12 @@ const ALIASES: Readonly<Record<string, string>> = {
   no_preempt: 'nopreempt',
 };
 
-/** The keyword that a word means. */
+/** Returns the canonical spelling of a keyword. */
 export function keywordOf(word: string): string {
   return Object.hasOwn(ALIASES, word) ? (ALIASES[word] ?? word) : word;
 }
 
-/** The fate of a keyword by a table, by the family that its name tells, or as one that keepalived does not have. */
+/** Returns a keyword's import outcome from the table, or else by its prefix, or else as an unknown keyword. */
 export function fateIn(table: Readonly<Record<string, Fate>>, keyword: string): Fate {
   if (Object.hasOwn(table, keyword)) return table[keyword] as Fate;
   if (/garp|^gna_/.test(keyword)) return ANNOUNCED;

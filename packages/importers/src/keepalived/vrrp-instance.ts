@@ -1,28 +1,28 @@
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import { keywordOf } from './statement-fates.ts';
 
-/** An address or a route that goes with an instance, with the line that it is in. */
+/** A virtual IP of a VRRP instance, with the statement that defines it. */
 export interface VrrpAddress {
   readonly ip: string;
-  /** Length of the prefix; undefined where none is written, which means the address alone. */
+  /** The prefix length. Undefined if none is written, which means a single host address. */
   readonly prefix: string | undefined;
-  /** Interface, where the address names one. */
+  /** The interface, if the address specifies one. */
   readonly nic: string | undefined;
   readonly statement: KeepalivedStatement;
 }
 
-/** Something that an instance tracks. */
+/** A script, interface or process that a VRRP instance tracks. */
 export interface VrrpTrack {
   readonly kind: 'script' | 'interface' | 'process';
   readonly name: string;
-  /** Undefined: that of the script. 0: a failure takes the address away. */
+  /** Undefined to use the script's weight. With 0, a failed check removes the address. */
   readonly weight: number | undefined;
-  /** Undefined: as the script says. */
+  /** Undefined to use the script's setting. */
   readonly isReverse: boolean | undefined;
   readonly statement: KeepalivedStatement;
 }
 
-/** A `vrrp_instance` of one host, or the part of a `vrrp_sync_group` that is like one. */
+/** One host's `vrrp_instance`, or the equivalent settings of a `vrrp_sync_group`. */
 export interface VrrpInstance {
   readonly name: string;
   readonly statement: KeepalivedStatement;
@@ -31,21 +31,21 @@ export interface VrrpInstance {
   readonly priority: number;
   readonly isFirst: boolean;
   readonly noPreempt: boolean;
-  /** Seconds that it waits before it takes the address from another host; 0: none, or without effect. */
+  /** Seconds to wait before preempting another host. 0 if the delay is not set or has no effect. */
   readonly preemptDelayS: number;
   readonly addresses: readonly VrrpAddress[];
   readonly routes: readonly KeepalivedStatement[];
   readonly tracks: readonly VrrpTrack[];
-  /** Command lines by keyword (`notify_master`), with their arguments. */
+  /** Notify commands with their arguments, by keyword (such as `notify_master`). */
   readonly scripts: ReadonlyMap<string, string>;
-  /** User whom one of those lines names. */
+  /** The user specified on one of the notify lines, if any. */
   readonly scriptUser: string | undefined;
 }
 
 const DEFAULT_PRIORITY = 100;
 const TRACKS = { track_script: 'script', track_interface: 'interface', track_process: 'process' } as const;
 
-/** Reads what an instance or a sync group says of itself. */
+/** Parses the settings of a VRRP instance or sync group. */
 export function readInstance(statement: KeepalivedStatement): VrrpInstance {
   const inner = statement.block ?? [];
   const all = (keyword: string) => inner.filter(({ words }) => keywordOf(words[0] ?? '') === keyword);
@@ -75,7 +75,7 @@ export function readInstance(statement: KeepalivedStatement): VrrpInstance {
   };
 }
 
-/** The lines in the braces of a statement, or, where it has none, the rest of its own line. */
+/** Returns the lines of a statement's block or, if it has none, the rest of its own line. */
 function linesOf(statement: KeepalivedStatement): readonly KeepalivedStatement[] {
   if (statement.block) return statement.block;
   const words = statement.words.slice(1);
@@ -100,7 +100,7 @@ function readTrack(kind: VrrpTrack['kind'], statement: KeepalivedStatement): Vrr
   };
 }
 
-/** The word behind another one, as in `dev eth0`. */
+/** Returns the token that follows a keyword, such as `eth0` in `dev eth0`. */
 export function wordAfter(words: readonly string[], word: string): string | undefined {
   const at = words.indexOf(word);
   return at < 0 ? undefined : words[at + 1];

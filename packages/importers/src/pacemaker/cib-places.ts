@@ -1,23 +1,23 @@
 import type { XmlEvents } from '@holdfast/formats';
 import { childOf, readXml, type XmlElement } from '@holdfast/formats';
 
-/** An object of a CIB as it is written, with its line. */
+/** A CIB object as written, before any schema upgrade, with its source position. */
 export interface WrittenObject {
   /** Name of the section, such as `constraints`. */
   readonly section: string;
   readonly element: XmlElement;
 }
 
-/** Objects that contain others which have a line of their own in the list. */
+/** Elements whose child resources get their own lines in the import report. */
 const CONTAINERS = new Set(['group', 'clone', 'master', 'bundle']);
 const RESOURCES = new Set([...CONTAINERS, 'primitive', 'template']);
-/** Sections of which each pair of name and value is an object of its own. */
+/** Sections in which each name-value pair is reported separately. */
 const PAIRS = new Set(['crm_config', 'rsc_defaults', 'op_defaults']);
 
-/** Everything in the status but the tickets, which is large and is not wanted. */
+/** A handler that discards events. Used to skip the node states, which are large and not needed. */
 const IGNORED: XmlEvents = { open: () => undefined, close: () => undefined, text: () => undefined };
 
-/** The objects of a CIB, of any schema, in the order and the words in which they are written. */
+/** Returns the objects of a CIB of any schema, in document order and without upgrading them. */
 export function writtenObjects(text: string, source: string): WrittenObject[] {
   const root = readXml(text, {}, source, {
     takeOver: ({ name }) => (name === 'node_state' ? IGNORED : undefined),

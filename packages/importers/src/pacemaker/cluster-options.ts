@@ -8,17 +8,17 @@ import {
 } from '@holdfast/model';
 import type { Fate } from '../import-result.ts';
 
-/** Option that keeps the new cluster from touching anything until a person says so. */
+/** The option that keeps the new cluster from acting until an operator turns it off. */
 const MAINTENANCE = 'maintenance-mode';
-/** Time after which a watchdog resets its machine; Pacemaker's name is that of the time which others wait. */
+/** In Holdfast, the time after which a watchdog resets its node. In Pacemaker, the time that other nodes wait. */
 const WATCHDOG_TIMEOUT = 'fencing-watchdog-timeout';
 const OLD_WATCHDOG_TIMEOUT = 'stonith-watchdog-timeout';
-/** That of sbd (SBD_WATCHDOG_TIMEOUT). */
+/** sbd's default watchdog timeout (SBD_WATCHDOG_TIMEOUT). */
 const DEFAULT_WATCHDOG_TIMEOUT = '5s';
-/** Set that counts before all others. */
+/** The property set that takes precedence over all others. */
 const FIRST_SET = 'cib-bootstrap-options';
 
-/** Notes that Pacemaker and its tools keep for themselves. */
+/** Informational options that Pacemaker and its tools maintain for themselves. */
 const NOTED: readonly string[] = [
   'dc-version',
   'cluster-infrastructure',
@@ -26,15 +26,15 @@ const NOTED: readonly string[] = [
   'have-watchdog',
 ];
 
-/** Facts about the watchdogs of the old cluster. */
+/** The watchdog setup of the cluster being imported. */
 export interface Watchdogs {
-  /** Time after which one resets its machine, such as `5s`; undefined when no file says it. */
+  /** The time after which a watchdog resets its node, such as `5s`. Undefined if no file sets it. */
   readonly timeout: string | undefined;
-  /** They take the place of fencing by a shared disk. */
+  /** Whether the watchdogs must replace shared-disk (sbd) fencing. */
   readonly replaceDisk: boolean;
 }
 
-/** The cluster's options without those that nothing here would follow, and with maintenance. */
+/** Converts the cluster options: drops those that Holdfast ignores, and turns maintenance mode on. */
 export function ownOptions(
   options: readonly AttributeBlock[],
   watchdogs: Watchdogs,
@@ -54,7 +54,7 @@ export function ownOptions(
   );
 }
 
-/** Sets a name in the first set without a rule, or in a new one with this id. */
+/** Sets an option in the first set without rules, or in a new set with the given id. */
 export function withOption(
   blocks: readonly AttributeBlock[],
   id: string,
@@ -71,7 +71,7 @@ function isLeftOut(name: string): boolean {
   );
 }
 
-/** The fate of a cluster option. @param isOld the document is of a schema in which defaults were options */
+/** Returns a cluster option's import outcome. @param isOld whether the CIB's schema is older than 3.0 */
 export function optionFate(written: string, value: string, isOld: boolean): Fate {
   const name = currentOptionName(isOld ? written.replaceAll('_', '-') : written);
   const moved = isOld && Object.hasOwn(MOVED_OPTIONS, name) ? MOVED_OPTIONS[name] : undefined;
@@ -95,7 +95,7 @@ export function optionFate(written: string, value: string, isOld: boolean): Fate
   return ['kept', name === written ? 'as it is' : `is called ${name} now`];
 }
 
-/** `NAME=VALUE` for the list. */
+/** Formats an option for the import report, omitting a secret value. */
 export function shownPair(name: string, value: string): string {
   return isSecretName(name) ? name : `${name}=${value}`;
 }

@@ -3,7 +3,7 @@ import type { ForeignFile, ImportList } from '../import-result.ts';
 const NO_TICKETS =
   'this cluster knows of no other site: people grant its tickets (holdfast ticket grant NAME)';
 
-/** Reads a `booth.conf`: `key = value` in lines, of which nothing has a counterpart. */
+/** Reports each `key = value` line of a `booth.conf` as dropped, because Holdfast has no booth equivalent. */
 export function importBooth({ name: file, text }: ForeignFile, list: ImportList): void {
   for (const [at, line] of text.split(/\r\n?|\n/).entries()) {
     const [, key = '', value = ''] = /^\s*([\w-]+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];

@@ -14,23 +14,23 @@ import { ownResource } from './own-resources.ts';
 import { transientAttributes } from './transient-attributes.ts';
 import { isDisk, type LeftOut, withoutCounterpart } from './without-counterpart.ts';
 
-/** Facts that a CIB gives for the rest of an import. */
+/** The result of importing a CIB, as input to the rest of the import. */
 export interface CibFacts {
   readonly configuration: Configuration;
-  /** Full members: no remote nodes, no guests. */
+  /** The full cluster nodes, without remote and guest nodes. */
   readonly nodes: readonly NamedNode[];
   readonly attributes: readonly NodeAttribute[];
 }
 
 const AS_IT_IS: Fate = ['kept', 'as it is'];
-/** Without it healthy services move when maintenance ends: where they are is what past failures have left. */
+/** Without stickiness, healthy services placed by past failures would move when maintenance is turned off. */
 const STICKINESS = 'resource-stickiness';
 const NO_REMOTE = 'members without a vote take the place of remote nodes: holdfast cluster token --no-vote';
 
 /**
- * Reads a CIB of any schema for a cluster that is to take its services over: what nothing here can run is left out, and
- * `maintenance-mode` is on.
- * @param watchdogTimeout time after which a watchdog resets its machine, such as `5s`; undefined when no file says it
+ * Imports a CIB of any schema for a cluster that will take over its services. Unsupported resources are dropped, and
+ * `maintenance-mode` is turned on.
+ * @param watchdogTimeout time after which a watchdog resets its node, such as `5s`; undefined if no file sets it
  * @throws HoldfastError XML_SYNTAX, XML_LIMIT, CIB_INVALID
  */
 export function importCib(
@@ -100,7 +100,7 @@ export function importCib(
   return { configuration, nodes, attributes };
 }
 
-/** Constraints on a resource that is gone, which old schemas let stay. Pacemaker ignores them whole. */
+/** Finds constraints on missing resources, which old schemas allowed. Pacemaker ignores them entirely. */
 function constraintsOnNothing({ constraints }: Configuration, draft: ConfigurationDraft): LeftOut[] {
   return constraints.flatMap((constraint) => {
     const missing = resourcesOf(constraint).find((id) => !draft.find(id));
@@ -109,7 +109,7 @@ function constraintsOnNothing({ constraints }: Configuration, draft: Configurati
   });
 }
 
-/** The schema that a text names: parsing brings every document to the newest one. */
+/** Reads the schema name from the raw XML, because `parseCib` upgrades every document to the newest schema. */
 function schemaOf(text: string): string {
   return /\svalidate-with\s*=\s*["']([^"']*)["']/.exec(text)?.[1] ?? '';
 }
@@ -118,12 +118,12 @@ function isMember({ type }: Pick<ConfiguredNode, 'type'>): boolean {
   return type === undefined || type === 'member' || type === 'normal';
 }
 
-/** A member needs no entry to be one. */
+/** Returns whether a node entry has any settings. A node needs no entry to belong to the cluster. */
 function saysSomething({ attributes, utilization, description }: ConfiguredNode): boolean {
   return attributes.length > 0 || utilization.length > 0 || description !== undefined;
 }
 
-/** Names of remote nodes and guests, which are no nodes here. */
+/** Returns the names of remote and guest nodes, which the import drops. */
 function nodesGone({ nodes, resources }: Configuration): ReadonlySet<string> {
   const guests = resources
     .flatMap((each: Resource) => primitivesOf(each))
@@ -134,7 +134,7 @@ function nodesGone({ nodes, resources }: Configuration): ReadonlySet<string> {
 interface FateContext {
   readonly isOld: boolean;
   readonly gone: ReadonlySet<string>;
-  /** Fate of an object whose parts were left out; undefined when it is untouched. */
+  /** Returns the outcome of an object affected by dropping other objects, or undefined if it is unchanged. */
   readonly lost: (id: string) => Fate | undefined;
 }
 

@@ -5,20 +5,20 @@ import { importBooth } from './import-booth.ts';
 import { importCib } from './import-cib.ts';
 import { importSbd } from './import-sbd.ts';
 
-/** Files of a cluster of Pacemaker and Corosync. */
+/** The configuration files of a Pacemaker/Corosync cluster. */
 export interface PacemakerFiles {
   readonly cib: ForeignFile;
   readonly corosync?: ForeignFile;
   /** `/etc/default/sbd` or `/etc/sysconfig/sbd`. */
   readonly sbd?: ForeignFile;
   readonly booth?: readonly ForeignFile[];
-  /** The address of a host name; undefined when nobody knows it. */
+  /** Resolves a host name to an address. Returns undefined if the name is unknown. */
   readonly resolve: (name: string) => string | undefined;
 }
 
 /**
- * Says a cluster of Pacemaker and Corosync in our terms. Nothing begins to happen by it: the configuration has
- * `maintenance-mode` on.
+ * Converts a Pacemaker/Corosync configuration to Holdfast. The result has `maintenance-mode` on, so loading it starts
+ * and stops nothing.
  * @throws HoldfastError XML_SYNTAX, XML_LIMIT, CIB_INVALID, CONFIG_SYNTAX with file and line
  */
 export function importPacemaker({ cib, corosync, sbd, booth = [], resolve }: PacemakerFiles): ImportResult {

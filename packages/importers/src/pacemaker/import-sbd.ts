@@ -1,14 +1,14 @@
 import type { Fate, ForeignFile, ImportList } from '../import-result.ts';
 
-/** Facts that sbd's settings hold. */
+/** The watchdog settings read from sbd's configuration. */
 export interface SbdFacts {
-  /** Watchdog device; undefined where none is used. */
+  /** The watchdog device, or undefined if none is used. */
   readonly watchdog: string | undefined;
-  /** Time after which the watchdog resets its machine. */
+  /** The time after which the watchdog resets its node. */
   readonly watchdogTimeout: string;
 }
 
-/** Defaults of sbd itself. */
+/** sbd's own defaults. */
 const DEFAULTS = { device: '/dev/watchdog', seconds: '5' };
 
 const FATES: Readonly<Record<string, Fate>> = {
@@ -27,14 +27,14 @@ const FATES: Readonly<Record<string, Fate>> = {
   SBD_TIMEOUT_ACTION: ['dropped', 'a watchdog resets its machine'],
 };
 
-/** Reads `/etc/default/sbd` or `/etc/sysconfig/sbd`: assignments of a shell, of which the last one counts. */
+/** Imports `/etc/default/sbd` or `/etc/sysconfig/sbd`. These are shell assignments, so the last one wins. */
 export function importSbd({ name: file, text }: ForeignFile, list: ImportList): SbdFacts {
   const values = new Map<string, string>();
   for (const [at, line] of text.split(/\r\n?|\n/).entries()) {
     const [, key = '', written = ''] = /^\s*(?:export\s+)?(\w+)=(.*)$/.exec(line) ?? [];
     if (key === '') continue;
     const value = unquoted(written);
-    // An empty one takes back what was written before it.
+    // An empty assignment clears the earlier value.
     values.delete(key);
     if (value === '') continue;
     values.set(key, value);
@@ -56,7 +56,7 @@ function fateOf(key: string, value: string): Fate {
   return (Object.hasOwn(FATES, key) && FATES[key]) || ['dropped', 'is about the process of sbd'];
 }
 
-/** The value of a shell's assignment, without quotes and what follows the word. */
+/** Returns the value of a shell assignment, without its quotes or any text after it. */
 function unquoted(written: string): string {
   const [, double, single, plain] = /^(?:"([^"]*)"|'([^']*)'|([^\s#;]*))/.exec(written) ?? [];
   return (double ?? single ?? plain ?? '').trim();

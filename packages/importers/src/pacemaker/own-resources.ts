@@ -7,10 +7,10 @@ import {
   type Resource,
 } from '@holdfast/model';
 
-/** Told what was changed about a resource. */
+/** Callback that records how a resource was changed. */
 type Tell = (id: string, reason: string) => void;
 
-/** Meta attributes that make a virtual machine a node of its own. */
+/** Meta attributes that make a virtual machine a guest node. */
 const GUEST_META = [
   'remote-node',
   'remote-addr',
@@ -19,7 +19,7 @@ const GUEST_META = [
   'remote-allow-migrate',
 ];
 
-/** A resource as it can be configured here, with all that is in it. */
+/** Adapts a resource and its members to what Holdfast supports. */
 export function ownResource(resource: Resource, tell: Tell): Resource {
   switch (resource.kind) {
     case 'primitive':
@@ -45,7 +45,7 @@ function ownPrimitive(primitive: Primitive, tell: Tell): Primitive {
   return { ...primitive, operations, meta };
 }
 
-/** Results are known by name and interval, so two operations may not share both: the later one gets a second more. */
+/** Makes recurring operations unique by adding a second to a duplicate, as results are keyed by name and interval. */
 function distinctOperations({ id, operations }: Primitive, tell: Tell): readonly OperationDefinition[] {
   const seen = new Set<string>();
   return operations.map((operation) => {

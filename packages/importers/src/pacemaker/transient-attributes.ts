@@ -1,12 +1,12 @@
 import type { ClusterStatus } from '@holdfast/model';
 import type { NodeAttribute } from '../import-result.ts';
 
-/** Attributes by which Pacemaker itself keeps track of nodes and failures. */
+/** Attributes that Pacemaker uses internally to track nodes and failures. */
 const OWN = /^(#|fail-count-|last-failure-|(shutdown|terminate|probe_complete)$)/;
 
 /**
- * Attributes of nodes until their next boot: above all promotion scores. Many agents set theirs when they start or
- * promote, so that a primary which is taken over as it is would have none, and be demoted.
+ * Returns the transient node attributes, chiefly promotion scores. Many agents set these only on start or promote, so a
+ * running primary that is taken over would otherwise have no score and be demoted.
  */
 export function transientAttributes({ nodes }: ClusterStatus): NodeAttribute[] {
   return nodes.flatMap(({ name: node, transientAttributes: blocks }) =>

@@ -6,7 +6,7 @@ import {
   type Template,
 } from '@holdfast/model';
 
-/** Classes of agents that nothing runs any more. */
+/** Obsolete agent classes, with the reason to report for each. */
 const OLD_CLASSES: Readonly<Record<string, string>> = {
   heartbeat: 'scripts of Heartbeat 1 are not run: write it as ocf, systemd or lsb',
   upstart: 'no host has Upstart any more: use the systemd unit of the same name',
@@ -20,7 +20,7 @@ const SBD =
   'no sbd daemon reads the shared disk: the watchdog takes its place (fencing-watchdog-timeout), for a majority of three or ' +
   'more; two machines need power control, or a witness as the third';
 
-/** Agents, by class, provider and type, whose program speaks to Pacemaker or Corosync itself. */
+/** Agents that depend on the Pacemaker or Corosync daemons, with the reason to report for each. */
 const TIED_AGENTS: Readonly<Record<string, string>> = {
   'ocf:pacemaker:remote':
     'members without a vote take the place of remote nodes: install Holdfast there, and use holdfast cluster token --no-vote',
@@ -36,18 +36,18 @@ const TIED_AGENTS: Readonly<Record<string, string>> = {
 const INSIDE =
   'what runs inside of a bundle is managed by a Pacemaker in its containers: let the image start its service, and clone an ocf:heartbeat:podman';
 
-/** A resource that is not carried over. */
+/** An object that the import drops. */
 export interface LeftOut {
   readonly id: string;
   readonly reason: string;
 }
 
-/** True for fencing by a shared disk, which a watchdog can replace. */
+/** Returns whether a dropped resource is a shared-disk (sbd) fence device, which a watchdog can replace. */
 export function isDisk({ reason }: LeftOut): boolean {
   return reason === SBD;
 }
 
-/** The resources that nothing here can run, with the reasons; of a bundle also what is inside. */
+/** Returns the resources that Holdfast cannot run, with the reasons. A bundle is dropped with its primitive. */
 export function withoutCounterpart({ resources, templates }: Configuration): LeftOut[] {
   const agentOf = (each: Primitive): Primitive | Template =>
     templates.find(({ id }) => id === each.template) ?? each;

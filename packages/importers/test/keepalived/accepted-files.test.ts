@@ -9,12 +9,12 @@ const KEEPALIVED = '/usr/sbin/keepalived';
 const canRun = existsSync(KEEPALIVED) && process.getuid?.() === 0;
 if (!canRun) console.log('skipped: what keepalived says of the examples needs keepalived and root');
 
-/** Interfaces that the files name, in a network of its own; a line `CODE FILE` for each file. */
+/** Creates the interfaces that the files use, in a private network namespace, and prints `CODE FILE` per file. */
 const SCRIPT = `ip link add eth0 type veth peer name eth1; ip link set eth0 up; ip link set eth1 up
 for file in "$@"; do timeout 20 ${KEEPALIVED} -t -f "$file" >&2; echo "$? $file"; done`;
 
 test.skipIf(!canRun)(
-  'keepalived accepts the files of the balancers as they are',
+  'keepalived itself accepts the load balancer samples',
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'keepalived-'));
     try {

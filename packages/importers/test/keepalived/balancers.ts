@@ -1,6 +1,6 @@
 import type { Sample } from './configurations.ts';
 
-/** Balancers as people write them; keepalived itself accepts each of these files. */
+/** Realistic load balancer configurations. keepalived itself accepts each of these files. */
 
 const vrrp = (state: string, priority: number, addresses: string, more = ''): string => `
 vrrp_instance VI_1 {
@@ -18,7 +18,7 @@ vrrp_instance VI_1 {
     }${more}
 }
 `;
-/** keepalived wants to be told who may run scripts. */
+/** keepalived requires a setting for the user that runs scripts. */
 const SECURE = 'global_defs {\n    enable_script_security\n    script_user root\n}\n';
 const secure = (hosts: Readonly<Record<string, string>>, more = ''): Record<string, string> =>
   Object.fromEntries(Object.entries(hosts).map(([name, text]) => [name, SECURE + more + text]));
@@ -231,7 +231,7 @@ ${real('10.0.0.81', 0, 'PING_CHECK {\n }')}}
         ),
       ).map(([name, text]) => [
         name,
-        // VRRP has no passwords for IPv6.
+        // VRRP has no password authentication for IPv6.
         text.replace(/ +authentication \{[^}]*\}\n/, '').replaceAll('\n', '\r\n'),
       ]),
     ),

@@ -1,10 +1,10 @@
-/** Configurations as they are found in the wild: each with the files of its hosts, and what of its import matters. */
+/** A realistic keepalived configuration: the file of each host, and the expected results of importing them. */
 export interface Sample {
   readonly title: string;
   readonly hosts: Readonly<Record<string, string>>;
-  /** Statements that have to be in the result, as parts of its text. */
+  /** Fragments that the printed configuration must contain. */
   readonly says: readonly (string | RegExp)[];
-  /** Lines of the list, `OUTCOME SUBJECT`, that have to be there. */
+  /** Lines that the import report must contain, as `OUTCOME SUBJECT`. */
   readonly tells?: readonly string[];
 }
 

@@ -23,7 +23,7 @@ function imported(
   );
 }
 
-test('there are thirteen, and twelve balancers', () => {
+test('there are 13 VRRP samples and 12 load balancer samples', () => {
   expect([SAMPLES.length, BALANCERS.length]).toEqual([13, 12]);
 });
 
@@ -45,12 +45,12 @@ test.each([...SAMPLES, ...BALANCERS])('$title', ({ hosts, says, tells = [] }) =>
   }
   expect(printConfiguration(readConfiguration(text))).toBe(text);
   expect(formatImportNotes(notes).join('\n')).not.toContain('1111');
-  // Whatever is written has its line in the list, or is in one that has.
+  // Every statement must have its own line in the import report, or be inside a block that has one.
   expect(list.filter((each) => each.startsWith('dropped keepalived has no'))).toEqual([]);
 });
 
-describe('files', () => {
-  test('includes are read where they stand, and places name their own file', () => {
+describe('configuration files', () => {
+  test('includes are expanded in place, and positions refer to the included file', () => {
     const address = 'vrrp_instance V {\n interface eth0\n virtual_ipaddress {\n 10.0.0.1\n }\n}\n';
     const { configuration, notes } = imported(
       { n1: 'include conf.d/*\n' },
@@ -68,14 +68,14 @@ describe('files', () => {
     ['include me\n', 1, 'include each other'],
     ['$A=${A}x\n\npriority ${A}\n', 3, 'contains itself'],
     ['~SEQ(A, 1, 0, 5) priority $A\n', 1, 'no sequence'],
-  ])('%j is refused with its line', (text, line, problem) => {
+  ])('rejects %j and reports the line', (text, line, problem) => {
     const read = (): unknown => imported({ n1: text }, { me: 'include me\n' });
     expect(read).toThrow(problem);
     expect(read).toThrow(expect.objectContaining({ position: expect.objectContaining({ line }) }));
   });
 });
 
-test('a service of datagrams whose servers have different checks gets none that could find it down for good', () => {
+test('a UDP service whose servers have different checks gets no check, since one could mark them down permanently', () => {
   const server = (at: number, check: string) => `real_server 10.0.0.${at} 514 {\n ${check}\n }\n`;
   const text = `virtual_server 10.0.0.1 514 {\n protocol UDP\n ${server(2, 'DNS_CHECK {\n }')}${server(3, 'PING_CHECK {\n }')}}\n`;
   const { configuration, notes } = imported({ lb1: text });
@@ -83,7 +83,7 @@ test('a service of datagrams whose servers have different checks gets none that 
   expect(formatImportNotes(notes).join('\n')).toContain('theirs differ, so it is none');
 });
 
-test('a block is the same on one line', () => {
+test('a block written on one line imports the same as on several', () => {
   const text = `vrrp_script c {
   script "/bin/c weight 9"
   interval 2
@@ -123,12 +123,12 @@ virtual_server 10.0.0.1 80 {
     const { configuration, notes } = imported({ n1: each });
     return [printConfiguration(configuration), notes.map(({ outcome, subject }) => `${outcome} ${subject}`)];
   };
-  // Every block of the first level on a line of its own.
+  // Put each top-level block on a single line.
   const close = text.replace(/\n\s*/g, ' ').replace(/(vrrp_instance|virtual_server) /g, '\n$1 ');
   expect(lines(close)).toEqual(lines(text));
 });
 
-test('times with a fraction and endless retries stay what a pool takes', () => {
+test('converts fractional times and very high retry counts to values that a pool accepts', () => {
   const text = `virtual_server 10.0.0.1 80 {\n delay_loop 0.5\n protocol TCP\n real_server 10.0.0.2 80 {\n
     TCP_CHECK {\n connect_timeout 1.25\n retry 200\n }\n }\n}\n`;
   expect(printConfiguration(imported({ n1: text }).configuration)).toContain(
@@ -136,11 +136,11 @@ test('times with a fraction and endless retries stay what a pool takes', () => {
   );
 });
 
-describe('hosts that differ', () => {
+describe('hosts with differing configurations', () => {
   const instance = (name: string, id: number, ip: string) =>
     `vrrp_instance ${name} {\n interface eth0\n virtual_router_id ${id}\n virtual_ipaddress {\n ${ip}\n }\n}\n`;
 
-  test('an address is one resource although they give it different router ids', () => {
+  test('a virtual IP becomes one resource even if the hosts use different router ids', () => {
     const { configuration } = imported({
       n1: instance('V', 51, '10.0.0.1'),
       n2: instance('W', 52, '10.0.0.1/24'),
@@ -150,13 +150,13 @@ describe('hosts that differ', () => {
     expect(text).toContain('location V-on-n2 V 100: n2');
   });
 
-  test('an address that one of them has not is told to stay with the others', () => {
+  test('a virtual IP that only some hosts have is reported as restricted to them', () => {
     const { notes } = imported({ n1: instance('V', 51, '10.0.0.1'), n2: instance('W', 52, '10.0.0.2') });
     const lines = formatImportNotes(notes).join('\n');
     expect(lines).toContain('vrrp_instance V: is V, only on n1: no other file has it');
   });
 
-  test('a server with different weights is one server', () => {
+  test('a real server with different weights becomes one server', () => {
     const service = (weight: number) =>
       `virtual_server 10.0.0.1 80 {\n protocol TCP\n real_server 10.0.0.2 80 {\n weight ${weight}\n }\n}\n`;
     const text = printConfiguration(imported({ n1: service(1), n2: service(2) }).configuration);

@@ -15,7 +15,7 @@ interface Tree {
 
 const bare = ({ words, block }: Tree | KeepalivedStatement): Tree => ({ words, block: block?.map(bare) });
 
-/** Anything but what ends a line: blanks, quotes, brackets and comment marks are for quotes to keep. */
+/** Tokens without line breaks. They may contain spaces, quotes, braces and comment marks, which quoting preserves. */
 const wordValue = fc.stringMatching(/^[ -~äß]{1,12}$/).filter((word) => !word.includes('$'));
 const keyword = fc.stringMatching(/^[a-z_]{1,10}$/).filter((word) => !word.startsWith('include'));
 const { tree } = fc.letrec<{ tree: Tree }>((tie) => ({
@@ -27,7 +27,7 @@ const { tree } = fc.letrec<{ tree: Tree }>((tie) => ({
 
 const quoted = (word: string): string => `"${word.replace(/["\\]/g, '\\$&')}"`;
 
-/** Writes a tree, with blanks, line ends and comments where `next` wants them. */
+/** Serializes a tree, with whitespace, line endings and comments chosen by `next`. */
 function write({ words, block }: Tree, next: () => number): string {
   const pick = <T>(...choices: readonly T[]): T => choices[next() % choices.length] as T;
   const [first = '', ...rest] = words;
@@ -39,7 +39,7 @@ function write({ words, block }: Tree, next: () => number): string {
 }
 
 describe('the grammar', () => {
-  test('whatever is written is read, however it is laid out', () => {
+  test('any serialized tree is parsed back, regardless of layout', () => {
     fc.assert(
       fc.property(fc.array(tree, { maxLength: 4 }), fc.infiniteStream(fc.nat(1000)), (trees, numbers) => {
         const next = (): number => numbers.next().value;
@@ -50,7 +50,7 @@ describe('the grammar', () => {
     );
   });
 
-  test('any text is read or refused with its line, in no time', () => {
+  test('any input is quickly parsed or rejected with a line number', () => {
     const piece = fc.constantFrom(
       '{',
       '}',
@@ -87,7 +87,7 @@ describe('the grammar', () => {
     );
   });
 
-  test('a sequence counts like a loop, up and down, also in hexadecimal', () => {
+  test('~SEQ counts up and down like a loop, also in hexadecimal', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: -40, max: 40 }),
@@ -111,7 +111,7 @@ describe('the grammar', () => {
 });
 
 test.each([
-  // As the manual has them.
+  // These examples come from the keepalived manual.
   [
     '$BASE=10.2.${SUB}\n$SUB=0\nx ${BASE}.100/32\n$SUB=10\nx ${BASE}.100/32',
     ['10.2.0.100/32', '10.2.10.100/32'],

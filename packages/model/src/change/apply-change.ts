@@ -17,9 +17,9 @@ import type { RevisionedConfiguration } from './revisioned-configuration.ts';
 import { finish, SliceCounter } from './slices.ts';
 
 /**
- * Applies a change whole or not at all. Pure: the same state and change give the same result on every member.
- * Returns the new state, or the error that kept the change from being applied: CONFIG_CONFLICT (an expected revision
- * differs), NO_SUCH_OBJECT (a delete or position names nothing), CONFIG_TOO_LARGE, or CONFIG_INVALID.
+ * Applies a change atomically. Deterministic: the same state and change give the same result on every node. Returns the
+ * new state or an error: CONFIG_CONFLICT (an expected revision differs), NO_SUCH_OBJECT (a delete or position names a
+ * missing entity), CONFIG_TOO_LARGE, or CONFIG_INVALID.
  */
 export function applyChange(
   state: RevisionedConfiguration,
@@ -28,7 +28,7 @@ export function applyChange(
   return finish(applyChangeInSlices(state, change));
 }
 
-/** `applyChange` in slices, for large changes: some milliseconds of work each, the last of which returns the result. */
+/** Runs `applyChange` incrementally for large changes, yielding every few milliseconds. */
 export function* applyChangeInSlices(
   state: RevisionedConfiguration,
   change: ConfigurationChange,
@@ -41,7 +41,7 @@ export function* applyChangeInSlices(
   }
 }
 
-/** The error that stands for the given findings. */
+/** Builds a CONFIG_INVALID error that summarizes the given validation errors. */
 export function findingsError(errors: readonly Finding[]): HoldfastError {
   const shown = errors.slice(0, 5).map((each) => each.problem);
   const more = errors.length > shown.length ? [`and ${errors.length - shown.length} more`] : [];
@@ -131,13 +131,11 @@ class ChangeApplication {
   }
 }
 
-/** A copy of one list of the configuration that is being changed. */
+/** A mutable copy of one configuration list, used while a change is applied. */
 class EntityList {
   readonly values: Entity['value'][];
   readonly #kind: EntityKind;
-  /**
-   * Index at which the last search ended. Bulk changes follow the list's order, so the next search succeeds at once.
-   */
+  /** Index of the last match. Bulk changes follow the list order, so the next search starts there. */
   #hint = 0;
 
   constructor(kind: EntityKind, values: readonly Entity['value'][]) {

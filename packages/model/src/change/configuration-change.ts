@@ -1,8 +1,8 @@
 import type { Entity, EntityKind } from './entity.ts';
 
 /**
- * Place of a put entity among those of its kind. Order is meaning: of equal resources the earlier is placed first.
- * Absent: an existing entity keeps its place, a new one goes to the end.
+ * Where to put an entity among those of its kind. Order matters: among equal resources, the earlier one is placed
+ * first. Without a position, an existing entity stays where it is and a new one is appended.
  */
 export type EntityPosition =
   | { readonly at: 'first' }
@@ -13,7 +13,7 @@ export type EntityPosition =
 export interface EntityPut {
   readonly kind: 'put';
   readonly entity: Entity;
-  /** Revision the entity must have now; 0: it must not exist. Absent: not checked. */
+  /** Revision that the entity must currently have; 0 if it must not exist. Not checked if absent. */
   readonly expectedRevision?: number;
   readonly position?: EntityPosition;
 }
@@ -23,14 +23,14 @@ export interface EntityDelete {
   readonly kind: 'delete';
   readonly entityKind: EntityKind;
   readonly id: string;
-  /** Revision the entity must have now. Absent: not checked. */
+  /** Revision that the entity must currently have. Not checked if absent. */
   readonly expectedRevision?: number;
 }
 
 /** One step of a change. */
 export type ChangeOperation = EntityPut | EntityDelete;
 
-/** One transaction: applied whole or not at all. Operations take effect in their order. */
+/** An atomic configuration transaction. Its operations are applied in order. */
 export interface ConfigurationChange {
   readonly operations: readonly ChangeOperation[];
 }

@@ -5,8 +5,8 @@ import {
 } from './revisioned-configuration.ts';
 
 /**
- * A configuration on its way to a reader. As JSON it is that of `revisionedConfigurationToJson`; a large one is written
- * piece by piece instead, so that nothing waits for the whole of it.
+ * A configuration to be sent in a response. Serializes like `revisionedConfigurationToJson`, but a large one can be
+ * written in chunks so that it does not block the event loop.
  */
 export class ConfigurationReading {
   readonly state: RevisionedConfiguration;
@@ -19,7 +19,7 @@ export class ConfigurationReading {
     return revisionedConfigurationToJson(this.state);
   }
 
-  /** The text of the JSON, some milliseconds of work for each piece. */
+  /** Yields the JSON in chunks that each take a few milliseconds to produce. */
   pieces(): Generator<string, void> {
     return revisionedConfigurationPieces(this.state);
   }

@@ -11,12 +11,12 @@ import {
   entityKey,
 } from './entity.ts';
 
-/** Gives the revision an entity had when the caller read it; 0 when it did not exist. */
+/** Returns the revision that an entity had when the caller read it, or 0 if it did not exist. */
 export type RevisionLookup = (key: EntityKey) => number;
 
 /**
- * The change that turns one configuration into another. With `revisions` every operation expects the revision the
- * entity had in `before`, so that the change is refused if somebody else wrote the same object meanwhile.
+ * Computes the change that turns one configuration into another. With `revisions`, each operation expects the revision
+ * that its entity had in `before`, so a concurrent write to the same entity causes a conflict.
  */
 export function diffConfigurations(
   before: Configuration,
@@ -37,7 +37,7 @@ function diffKind(
   deletes: ChangeOperation[],
   puts: ChangeOperation[],
 ): void {
-  // Configurations share the lists that did not change.
+  // Unchanged lists are shared between configurations, so an identity check is enough.
   if (before[ENTITY_LISTS[kind]] === after[ENTITY_LISTS[kind]]) return;
   const old = new Map(entitiesOfKind(before, kind).map((each) => [entityId(each), each]));
   const wanted = entitiesOfKind(after, kind);
@@ -76,14 +76,14 @@ function place(wanted: readonly Entity[], index: number): EntityPosition {
   return previous ? { at: 'after', id: entityId(previous) } : { at: 'first' };
 }
 
-/** Index in `wanted` after which everything is new and can simply be appended. */
+/** Returns the index in `wanted` of the last entity that keeps its position. New ones after it are appended. */
 function lastSteadyIndex(wanted: readonly Entity[], steady: ReadonlySet<string>): number {
   return wanted.findLastIndex((each) => steady.has(entityId(each)));
 }
 
 /**
- * A largest set of ids that already stand in the wanted order, so that only the others have to move: the longest
- * increasing subsequence of old positions, by patience sorting in n log n.
+ * Returns a largest set of ids that are already in the wanted order, so that only the others have to move. This is the
+ * longest increasing subsequence of the old positions, found by patience sorting in O(n log n).
  */
 function longestSteadyRun(old: readonly string[], wanted: readonly string[]): Set<string> {
   const oldIndex = new Map(old.map((id, index) => [id, index]));

@@ -9,7 +9,7 @@ import type {
 import type { Constraint } from '../configuration/constraint.ts';
 import type { Resource, Template } from '../configuration/resource.ts';
 
-/** The value each kind of entity holds. */
+/** The value type of each entity kind. */
 export interface EntityValues {
   readonly options: AttributeBlock;
   readonly node: ConfiguredNode;
@@ -28,8 +28,8 @@ export interface EntityValues {
 export type EntityKind = keyof EntityValues;
 
 /**
- * The unit of change: one top-level object of the configuration with everything inside it. A resource's members
- * belong to it, so that changing a group is one change with one revision.
+ * The unit of change: one top-level configuration object with everything inside it. The members of a group are part of
+ * the group's entity, so changing a group is one change with one revision.
  */
 export type Entity = {
   [K in EntityKind]: { readonly kind: K; readonly value: EntityValues[K] };
@@ -53,10 +53,10 @@ export const ENTITY_LISTS = {
   acl: 'acls',
 } as const satisfies Record<EntityKind, keyof Configuration>;
 
-/** All kinds, in the order in which a change lists them. */
+/** All entity kinds, in the order in which a change lists them. */
 export const ENTITY_KINDS = Object.keys(ENTITY_LISTS) as readonly EntityKind[];
 
-/** The id an entity is known by. Blocks and levels that were given no id get one from what they say. */
+/** Returns the id of an entity. For blocks and fencing levels without one, it is derived from the content. */
 export function entityId(entity: Entity): string {
   switch (entity.kind) {
     case 'options':
@@ -73,12 +73,12 @@ export function entityId(entity: Entity): string {
   }
 }
 
-/** The key of an entity. */
+/** Returns the `kind/id` key of an entity. */
 export function entityKey(entity: Entity): EntityKey {
   return `${entity.kind}/${entityId(entity)}`;
 }
 
-/** All entities of a configuration, by kind and in their order. */
+/** Returns all entities of a configuration, grouped by kind and in list order. */
 export function entitiesOf(configuration: Configuration): Entity[] {
   const entities: Entity[] = [];
   for (const kind of ENTITY_KINDS)

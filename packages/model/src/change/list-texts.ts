@@ -9,12 +9,12 @@ import { OPERATIONS_PER_SLICE } from './slices.ts';
 /** Name of one list of a configuration. */
 export type ConfigurationList = keyof Configuration;
 
-/** The names of all lists, in the order of the JSON. */
+/** The names of all configuration lists, in JSON key order. */
 export const configurationLists: readonly ConfigurationList[] = CONFIGURATION_LISTS;
 
 /**
- * One list of a configuration as JSON, some entities in each text. From the texts that entities keep of themselves: a
- * fifth of the work of a structured copy.
+ * Serializes one configuration list as several JSON arrays. Reuses the cached JSON of each entity, which takes a fifth
+ * of the time of a structured clone.
  */
 export function listTexts(configuration: Configuration, name: ConfigurationList): readonly string[] {
   const kind = KIND_OF_LIST.get(name) as EntityKind;
@@ -27,7 +27,7 @@ export function listTexts(configuration: Configuration, name: ConfigurationList)
   return texts;
 }
 
-/** The entities that `listTexts` wrote. */
+/** Parses the JSON arrays produced by `listTexts`. */
 export function listFromTexts(name: ConfigurationList, texts: readonly string[]): readonly Entity['value'][] {
   const kind = KIND_OF_LIST.get(name);
   return texts.flatMap((text) =>

@@ -1,16 +1,16 @@
 import { finish } from './slices.ts';
 
-/** Entries copied in one slice: some milliseconds of work. */
+/** Number of entries copied between two yields, which takes a few milliseconds. */
 const ENTRIES_PER_SLICE = 10_000;
 
 /**
- * An immutable map made for many entries and few changes at a time. A changed map shares the big base table with the
- * map it came from and holds its own differences in a small table beside it; when that grows beyond the square root
- * of the base, both are merged. A change of one entry among n thus costs about the square root of n.
+ * An immutable map optimized for many entries and small updates. An updated map shares the large base table with its
+ * predecessor and keeps its differences in a small overlay. The two are merged when the overlay outgrows the square
+ * root of the base size, so updating one of n entries costs about O(sqrt(n)).
  */
 export class OverlayMap<K, V> {
   readonly #base: ReadonlyMap<K, V>;
-  /** Differences to the base; undefined stands for a removed entry. */
+  /** Differences from the base; undefined marks a removed entry. */
   readonly #overlay: ReadonlyMap<K, V | undefined>;
   readonly size: number;
 
@@ -20,7 +20,7 @@ export class OverlayMap<K, V> {
     this.size = size;
   }
 
-  /** A map with the given entries; a later entry of the same key wins. */
+  /** Creates a map from the given entries. For duplicate keys, the last entry wins. */
   static from<K, V>(entries: Iterable<readonly [K, V]>): OverlayMap<K, V> {
     const base = new Map(entries);
     return new OverlayMap(base, new Map(), base.size);
@@ -34,12 +34,12 @@ export class OverlayMap<K, V> {
     return this.get(key) !== undefined;
   }
 
-  /** A map in which the given keys have new values; `undefined` removes a key. */
+  /** Returns a map in which the given keys have new values; `undefined` removes a key. */
   with(changes: ReadonlyMap<K, V | undefined>): OverlayMap<K, V> {
     return finish(this.withInSlices(changes));
   }
 
-  /** The same in slices, the last of which returns. */
+  /** Runs `with` incrementally, yielding every few milliseconds. */
   *withInSlices(changes: ReadonlyMap<K, V | undefined>): Generator<void, OverlayMap<K, V>> {
     if (changes.size === 0) return this;
     const overlay = new Map(this.#overlay);
@@ -65,7 +65,7 @@ export class OverlayMap<K, V> {
     return new OverlayMap(base, new Map(), size);
   }
 
-  /** Entries in no meaningful, but for the same history always the same, order. */
+  /** Iterates in an arbitrary order that is deterministic for a given sequence of updates. */
   *entries(): IterableIterator<[K, V]> {
     for (const [key, value] of this.#base) if (!this.#overlay.has(key)) yield [key, value];
     for (const [key, value] of this.#overlay) if (value !== undefined) yield [key, value];

@@ -5,17 +5,16 @@ import type { ChangeOperation, ConfigurationChange } from './configuration-chang
 import { OPERATIONS_PER_SLICE } from './slices.ts';
 
 /**
- * `changeFromJson` in slices, for changes so large that reading them would hold everything else up: each step reads and
- * checks some operations, and the last one returns the change. What it finds out about each entity is remembered, so
- * that `applyChange` costs a fraction afterwards. Pure: the result is that of `changeFromJson`.
+ * Runs `changeFromJson` incrementally, for changes large enough to block the event loop. Also validates each entity and
+ * caches the result, which makes a later `applyChange` much cheaper. Returns the same result as `changeFromJson`.
  *
- * @throws HoldfastError JSON_INVALID naming the place
+ * @throws HoldfastError JSON_INVALID with the path of the invalid value
  */
 export function* prepareChange(json: unknown): Generator<void, ConfigurationChange> {
   const list = (json as { readonly operations?: unknown } | null)?.operations;
   const isPlain =
     Array.isArray(list) && list.length <= LIMITS.operationsPerChange && Object.keys(json!).length === 1;
-  // Changes that are wrong as a whole are not worth slices.
+  // The top-level shape is unexpected, so let the non-incremental decoder report it.
   if (!isPlain) return changeFromJson(json);
   const operations: ChangeOperation[] = [];
   for (const [at, each] of list.entries()) {
@@ -24,7 +23,7 @@ export function* prepareChange(json: unknown): Generator<void, ConfigurationChan
     try {
       operation = operationCodec.decode(each, 0);
     } catch {
-      // Says where it is wrong, in the words of the whole.
+      // Decode the whole change so that the error contains the full path.
       return changeFromJson(json);
     }
     if (operation.kind === 'put') ownErrors(operation.entity);

@@ -11,14 +11,14 @@ import {
 } from './revisioned-configuration.ts';
 import { SliceCounter } from './slices.ts';
 
-/** A text of this length is parsed in less than a millisecond. */
+/** JSON up to this length is parsed in one call, which takes less than a millisecond. */
 const AT_ONCE_CHARS = 64 * 1024;
 
 /**
- * `JSON.parse` in slices, for texts that hold what `revisionedConfigurationText` wrote: lines that begin with an object
- * are entries of a list. What is written otherwise is parsed at once.
+ * Runs `JSON.parse` incrementally on JSON that contains the output of `revisionedConfigurationText`, where a line that
+ * starts with an object holds list entries. Other JSON is parsed in one call.
  *
- * @throws SyntaxError when it is no JSON
+ * @throws SyntaxError if the input is not valid JSON
  */
 export function* parseInSlices(text: string): Generator<void, unknown> {
   if (text.length <= AT_ONCE_CHARS) return JSON.parse(text);
@@ -29,7 +29,7 @@ export function* parseInSlices(text: string): Generator<void, unknown> {
       outline.push(line);
       continue;
     }
-    // Its number stands for it in the outline, in a list whose entries are objects.
+    // The group's index is its placeholder in the outline. This is unambiguous because real entries are objects.
     outline.push(String(groups.length));
     groups.push(JSON.parse(`[${line}]`) as readonly unknown[]);
     yield;
@@ -37,7 +37,7 @@ export function* parseInSlices(text: string): Generator<void, unknown> {
   return groups.length === 0 ? JSON.parse(text) : fillIn(JSON.parse(outline.join('')), groups);
 }
 
-/** Puts the groups where their numbers are. They can be in the lists of a configuration only. */
+/** Replaces the placeholder indexes with their groups. Placeholders occur only in configuration lists. */
 function fillIn(json: unknown, groups: readonly (readonly unknown[])[]): unknown {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return json;
   const filled: Record<string, unknown> = {};
@@ -49,14 +49,13 @@ function fillIn(json: unknown, groups: readonly (readonly unknown[])[]): unknown
 }
 
 /**
- * `revisionedConfigurationFromJson` in slices: some milliseconds of work each, the last of which returns. Pure: the result
- * is the same.
+ * Runs `revisionedConfigurationFromJson` incrementally, yielding every few milliseconds.
  *
- * @throws HoldfastError JSON_INVALID when it is something else
+ * @throws HoldfastError JSON_INVALID if the JSON is not a revisioned configuration
  */
 export function* readConfigurationInSlices(json: unknown): Generator<void, RevisionedConfiguration> {
   const plain = plainOf(json);
-  // Configurations that are wrong as a whole are not worth slices.
+  // The top-level shape is unexpected, so let the non-incremental decoder report it.
   if (!plain) return revisionedConfigurationFromJson(json);
   const lists: Record<string, unknown[]> = {};
   const slice = new SliceCounter();
@@ -68,7 +67,7 @@ export function* readConfigurationInSlices(json: unknown): Generator<void, Revis
       try {
         values.push(entityCodec.decode({ kind: KIND_OF_LIST.get(name), value }, 0).value);
       } catch {
-        // Says where it is wrong, in the words of the whole.
+        // Decode the whole configuration so that the error contains the full path.
         return revisionedConfigurationFromJson(json);
       }
     }
@@ -90,7 +89,7 @@ interface PlainSnapshot {
   readonly revisions: readonly number[];
 }
 
-/** Outline of a configuration with revisions, and nothing else. */
+/** Checks only the top-level shape of a revisioned configuration. Returns undefined if it does not match. */
 function plainOf(json: unknown): PlainSnapshot | undefined {
   const { configuration, counter, revisions, ...others } = (json ?? {}) as Record<string, unknown>;
   if (Object.keys(others).length > 0 || !isCount(counter)) return undefined;

@@ -23,19 +23,19 @@ export const KIND_OF_LIST: ReadonlyMap<string, EntityKind> = new Map(
 );
 
 /**
- * The replicated configuration: what operators configured, and for each entity the number of the change that last
- * wrote it. Immutable; `applyChange` returns the next one and shares with it what did not change.
+ * The replicated configuration, with the revision of each entity: the number of the change that last wrote it.
+ * Immutable; `applyChange` returns a new state that shares the unchanged parts.
  */
 export interface RevisionedConfiguration {
   readonly configuration: Configuration;
   readonly revisions: OverlayMap<EntityKey, number>;
   /** Number of changes applied so far; the next change gets the next number. */
   readonly counter: number;
-  /** Derived from `configuration`; kept so that checking a change costs what the change touches. */
+  /** Derived from `configuration`, so that validating a change only has to examine the entities it touches. */
   readonly index: ConfigurationIndex;
 }
 
-/** The state of a cluster in which nothing was configured yet. */
+/** The state of a cluster that has not been configured yet. */
 export const EMPTY_REVISIONED_CONFIGURATION: RevisionedConfiguration = {
   configuration: EMPTY_CONFIGURATION,
   revisions: OverlayMap.from<EntityKey, number>([]),
@@ -44,8 +44,8 @@ export const EMPTY_REVISIONED_CONFIGURATION: RevisionedConfiguration = {
 };
 
 /**
- * Puts revisions on a configuration that came from elsewhere. Entities without a given revision get `counter`.
- * The configuration is indexed but not checked: use `validateConfiguration` for that.
+ * Adds revisions to a plain configuration. Entities without a given revision get `counter`. The configuration is
+ * indexed but not validated; use `validateConfiguration` for that.
  */
 export function revisionedConfiguration(
   configuration: Configuration,
@@ -81,21 +81,21 @@ const snapshotCodec = object<Snapshot>({
   revisions: revisionList,
 });
 
-/** The state as plain JSON with a fixed key order: the same state always gives the same text. */
+/** Converts the state to plain JSON with a fixed key order, so that serialization is deterministic. */
 export function revisionedConfigurationToJson(state: RevisionedConfiguration): unknown {
   const revisions = entitiesOf(state.configuration).map((each) => state.revisions.get(entityKey(each)) ?? 0);
   return snapshotCodec.encode({ configuration: state.configuration, counter: state.counter, revisions });
 }
 
 /**
- * The JSON of `revisionedConfigurationToJson` as text, from the texts of the entities. Some entities at a time are on a line
- * of their own, so that `parseInSlices` finds them.
+ * Serializes `revisionedConfigurationToJson` to a string, using the cached JSON of each entity. Each batch of entities
+ * is on its own line so that `parseInSlices` can split the string.
  */
 export function revisionedConfigurationText(state: RevisionedConfiguration): string {
   return [...revisionedConfigurationPieces(state)].join('');
 }
 
-/** The same text in pieces, each some milliseconds of work, for configurations too large to be written at once. */
+/** Yields `revisionedConfigurationText` in chunks, for configurations too large to serialize in one call. */
 export function* revisionedConfigurationPieces(state: RevisionedConfiguration): Generator<string, void> {
   const { configuration, counter } = state;
   for (const [at, name] of CONFIGURATION_LISTS.entries()) {
@@ -114,7 +114,7 @@ export function* revisionedConfigurationPieces(state: RevisionedConfiguration): 
   yield `},"counter":${counter},"revisions":[${revisions.join()}]}`;
 }
 
-/** Reads what `revisionedConfigurationToJson` wrote. @throws HoldfastError JSON_INVALID when it is something else. */
+/** Decodes the output of `revisionedConfigurationToJson`. @throws HoldfastError JSON_INVALID for any other value */
 export function revisionedConfigurationFromJson(json: unknown): RevisionedConfiguration {
   const { configuration, counter, revisions } = decodeOrExplain(snapshotCodec, json, 'configuration');
   const keys = entitiesOf(configuration).map(entityKey);
@@ -130,7 +130,7 @@ export function revisionedConfigurationFromJson(json: unknown): RevisionedConfig
   );
 }
 
-/** The revision of one entity; 0 when it does not exist. */
+/** Returns the revision of an entity, or 0 if it does not exist. */
 export function revisionOf(state: RevisionedConfiguration, kind: EntityKind, id: string): number {
   return state.revisions.get(`${kind}/${id}`) ?? 0;
 }

@@ -1,17 +1,17 @@
-/** Operations of one slice: some milliseconds of work. */
+/** Number of operations that incremental work processes between two yields: a few milliseconds' worth. */
 export const OPERATIONS_PER_SLICE = 200;
 
-/** Says after how many steps of a loop others get their turn. */
+/** Counts loop iterations so that a long loop can yield to other work at regular intervals. */
 export class SliceCounter {
   #steps = 0;
 
-  /** One step more; true when a slice of them was taken before it. */
+  /** Counts one iteration. Returns true if the previous one completed a slice and the loop should yield. */
   isFull(): boolean {
     return this.#steps++ % OPERATIONS_PER_SLICE === 0 && this.#steps > 1;
   }
 }
 
-/** Work in slices, all of it at once. */
+/** Runs an incremental computation to completion without yielding, and returns its result. */
 export function finish<T>(work: Generator<void, T>): T {
   for (;;) {
     const { done, value } = work.next();

@@ -1,11 +1,11 @@
 import type { Rule } from './rule.ts';
 
-/** One name and value. Values stay the text the operator wrote; the policy engine interprets them. */
+/** A name-value pair (`nvpair`). The value is kept as the operator wrote it; the policy engine interprets it. */
 export interface NameValue {
   readonly id?: string;
-  /** Absent only together with `idRef`. */
+  /** May be absent only if `idRef` is set. */
   readonly name?: string;
-  /** Absent: the name is set without a value (removes an inherited one). */
+  /** If absent, the name is set without a value, which removes an inherited value. */
   readonly value?: string;
   /** Reference to another name-value pair by id. */
   readonly idRef?: string;
@@ -14,25 +14,25 @@ export interface NameValue {
 /** A block of attributes (`instance_attributes`, `meta_attributes`, `utilization`, `cluster_property_set`). */
 export interface AttributeBlock extends Pick<Annotated, 'comments'> {
   readonly id?: string;
-  /** Reference to another block by id; then everything else is absent. */
+  /** Id of another block to use. If set, all other fields are absent or empty. */
   readonly idRef?: string;
-  /** Order of evaluation as text, highest first. Default 0. */
+  /** Evaluation priority as a string; the highest is evaluated first. Default 0. */
   readonly score?: string;
   /** At most one top-level rule in current configurations; older ones may hold several. */
   readonly rules: readonly Rule[];
   readonly pairs: readonly NameValue[];
 }
 
-/** The parts of an element whose order in the text carries no meaning but is shown as the operator wrote it. */
+/** A section of an element. Section order has no effect, but is preserved for display. */
 export type Section = 'params' | 'meta' | 'utilization' | 'operations';
 
-/** Form in which an operator wrote an object. Kept so that it is shown the same way again; nothing decides by it. */
+/** How the operator laid out an object. Used only to display it the same way; it affects no decision. */
 export interface Annotated {
   /**
-   * One entry for each block, in the order written (`params` is `instance_attributes`). Absent: params, meta,
-   * utilization, operations. Blocks beyond the list follow in that order.
+   * The section of each block, in written order (`params` is `instance_attributes`). The default order is params, meta,
+   * utilization, operations; blocks that are not listed follow in that order.
    */
   readonly sectionOrder?: readonly Section[];
-  /** Comments in front of or inside the object, without their marks. */
+  /** Comments before or inside the object, without their comment markers. */
   readonly comments?: readonly string[];
 }

@@ -2,9 +2,9 @@ import type { Annotated, AttributeBlock } from './attributes.ts';
 import type { Constraint } from './constraint.ts';
 import type { Resource, Template } from './resource.ts';
 
-/** Configuration of a node (`node`). A member needs no entry to be a member. */
+/** Configuration of a node (`node`). A node can belong to the cluster without such an entry. */
 export interface ConfiguredNode extends Annotated {
-  /** The CIB id, e.g. `1`. In Holdfast clusters equal to the name. */
+  /** The CIB id, e.g. `1`. In Holdfast clusters it equals the name. */
   readonly id: string;
   readonly name: string;
   /** `member` (default), `remote` or `ping`. */
@@ -15,7 +15,7 @@ export interface ConfiguredNode extends Annotated {
   readonly utilization: readonly AttributeBlock[];
 }
 
-/** Devices to be used together for a target (`fencing-level`); levels are tried in the order of their index. */
+/** Fence devices used together for a target (`fencing-level`). Levels are tried in index order. */
 export interface FencingLevel {
   readonly id?: string;
   readonly index: string;
@@ -33,7 +33,7 @@ export interface Tag extends Pick<Annotated, 'comments'> {
   readonly members: readonly string[];
 }
 
-/** An element kept verbatim because nothing in the cluster interprets it yet (alerts, ACL entries). */
+/** An XML element that is stored verbatim instead of being modeled (alerts, ACL entries). */
 export interface RawElement {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
@@ -41,7 +41,7 @@ export interface RawElement {
   readonly text?: string;
 }
 
-/** Everything an operator configures: the `configuration` section of a CIB. Order is meaning and is kept. */
+/** The `configuration` section of a CIB. The order of each list is significant and is preserved. */
 export interface Configuration {
   readonly options: readonly AttributeBlock[];
   readonly nodes: readonly ConfiguredNode[];
@@ -56,7 +56,7 @@ export interface Configuration {
   readonly acls: readonly RawElement[];
 }
 
-/** A configuration that holds nothing. */
+/** The empty configuration. */
 export const EMPTY_CONFIGURATION: Configuration = {
   options: [],
   nodes: [],

@@ -1,7 +1,7 @@
 import type { Annotated } from './attributes.ts';
 import type { Rule } from './rule.ts';
 
-/** A `resource_set`. Attributes stay as written: sequential, require-all, role, action, score, kind, ordering. */
+/** A `resource_set`. Attributes are kept as written: sequential, require-all, role, action, score, kind, ordering. */
 export interface ResourceSet {
   readonly id?: string;
   readonly idRef?: string;
@@ -23,11 +23,11 @@ export interface LocationConstraint extends Pick<Annotated, 'comments'> {
   /** `always` (default), `never` or `exclusive`. */
   readonly resourceDiscovery?: string;
   readonly rules: readonly Rule[];
-  /** Rules of the old `lifetime` element. */
+  /** Rules of the deprecated `lifetime` element. */
   readonly lifetime?: readonly Rule[];
 }
 
-/** Resources that run together or apart (`rsc_colocation`). */
+/** A colocation or anti-colocation of resources (`rsc_colocation`). */
 export interface ColocationConstraint extends Pick<Annotated, 'comments'> {
   readonly kind: 'colocation';
   readonly id: string;
@@ -52,7 +52,7 @@ export interface OrderConstraint extends Pick<Annotated, 'comments'> {
   readonly thenAction?: string;
   /** `Mandatory`, `Optional` or `Serialize`. */
   readonly orderKind?: string;
-  /** Old way to give the kind: 0 is Optional, anything else Mandatory. */
+  /** Deprecated alternative to the kind: 0 is Optional, anything else is Mandatory. */
   readonly score?: string;
   readonly symmetrical?: string;
   readonly requireAll?: string;

@@ -3,21 +3,21 @@ import type { AttributeBlock } from './attributes.ts';
 import type { Configuration } from './configuration.ts';
 import type { Resource } from './resource.ts';
 
-/** Finds a block by its id, for those that say `id-ref`. */
+/** Looks up a block by id, to resolve `id-ref` references. */
 export type BlockById = (id: string) => AttributeBlock | undefined;
 
-/** Facts known beside the blocks themselves. */
+/** Options for `plainBlocks`. */
 export interface PlainBlocksOptions {
-  /** Id of a block that comes first whatever its score (`cib-bootstrap-options`). */
+  /** Id of a block that takes precedence regardless of its score (`cib-bootstrap-options`). */
   readonly firstId?: string;
-  /** Finds the blocks that others refer to. Without it references are left out. */
+  /** Resolves `id-ref` blocks. If absent, such blocks are skipped. */
   readonly blockById?: BlockById;
 }
 
 /**
- * The blocks that hold whatever the time and the node, for what is read without the policy engine: those without
- * rules, in the order in which values count, the first for each name. Highest score first, the later one first
- * among equals, as in the policy engine.
+ * Returns the blocks that have no rules, for reading attributes without the policy engine. They are sorted by
+ * precedence as in the policy engine: highest score first, and the later block first on a tie. For each name, the first
+ * value wins.
  */
 export function plainBlocks(
   blocks: readonly AttributeBlock[],
@@ -33,7 +33,7 @@ export function plainBlocks(
   return found.length < 2 ? found : found.sort((a, b) => rank(b) - rank(a));
 }
 
-/** Finds meta attributes and parameters of resources and templates by id; collects them at the first question. */
+/** Returns a lookup by id of the meta and parameter blocks of resources and templates, built on first use. */
 export function resourceBlocks({ resources, templates }: Configuration): BlockById {
   let byId: Map<string, AttributeBlock> | undefined;
   return (id) => {

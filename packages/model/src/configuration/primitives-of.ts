@@ -1,6 +1,6 @@
 import type { Primitive, Resource, Template } from './resource.ts';
 
-/** The primitives that a resource consists of. */
+/** Returns the primitives that a resource consists of. */
 export function primitivesOf(resource: Resource): readonly Primitive[] {
   switch (resource.kind) {
     case 'primitive':
@@ -14,7 +14,7 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
   }
 }
 
-/** The resource and all resources inside it. */
+/** Returns the resource and all resources nested in it. */
 export function resourceParts(resource: Resource | Template): (Resource | Template)[] {
   switch (resource.kind) {
     case 'group':

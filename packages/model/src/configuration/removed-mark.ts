@@ -1,12 +1,12 @@
 import { primitivesOf } from './primitives-of.ts';
 import type { Resource } from './resource.ts';
 
-/** Id of the meta attributes by which a leader has the policy engine stop what was deleted and still runs. */
+/** Returns the id of the meta block that the leader adds to a deleted resource so that the policy engine stops it. */
 export function removedMark(resource: string): string {
   return `${resource}-holdfast-removed`;
 }
 
-/** The primitives among these that are there only until they have stopped. */
+/** Returns the ids of the primitives that were deleted and are kept only until they have stopped. */
 export function removedPrimitives(resources: readonly Resource[]): ReadonlySet<string> {
   const removed = resources
     .flatMap(primitivesOf)

@@ -3,7 +3,7 @@ import type { Configuration } from './configuration.ts';
 import { plainBlocks, resourceBlocks } from './plain-blocks.ts';
 import type { Resource } from './resource.ts';
 
-/** Says what a value of a resource is; undefined: nobody says anything. */
+/** Returns the value of a resource's attribute, or undefined if it is not set. */
 export type ResourceValue = (resource: string, name: string) => string | undefined;
 
 type Section = 'meta' | 'params' | 'utilization';
@@ -11,14 +11,14 @@ type Section = 'meta' | 'params' | 'utilization';
 const READERS = new WeakMap<Configuration, Map<Section, ResourceValue>>();
 
 /**
- * Meta attributes as the core itself reads them: of the resource, its template, what it is in, and the defaults, in
- * this order. What has a rule does not count. Made once per configuration.
+ * Returns a lookup of meta attributes for use outside the policy engine. Precedence: the resource, its template, its
+ * parents, then the defaults. Blocks with rules are ignored. Cached per configuration.
  */
 export function metaValues(configuration: Configuration): ResourceValue {
   return resourceValues(configuration, 'meta');
 }
 
-/** The same for any values; only meta attributes have defaults, and utilization is nobody's but the primitive's. */
+/** Like `metaValues`, for any section. Only meta attributes have defaults, and only primitives have utilization. */
 export function resourceValues(configuration: Configuration, section: Section): ResourceValue {
   const readers = READERS.get(configuration) ?? new Map<Section, ResourceValue>();
   READERS.set(configuration, readers);

@@ -18,7 +18,7 @@ export interface OperationDefinition extends Pick<Annotated, 'sectionOrder'> {
   readonly meta: readonly AttributeBlock[];
 }
 
-/** Ids of an `operations` container, where it has them. */
+/** The id or reference of an `operations` element, if it has one. */
 export interface OperationsContainer {
   readonly id?: string;
   readonly idRef?: string;
@@ -27,7 +27,7 @@ export interface OperationsContainer {
 /** One resource run by one agent (`primitive`). */
 export interface Primitive extends ResourceBase {
   readonly kind: 'primitive';
-  /** `ocf`, `systemd`, `service`, `lsb` or `stonith`; absent when `template` gives it. */
+  /** `ocf`, `systemd`, `service`, `lsb` or `stonith`; absent if inherited from `template`. */
   readonly class?: string;
   readonly provider?: string;
   readonly type?: string;
@@ -38,26 +38,26 @@ export interface Primitive extends ResourceBase {
   readonly operationsContainer?: OperationsContainer;
 }
 
-/** Definition that primitives made from it share (`template`). */
+/** A resource template (`template`): a definition shared by the primitives that refer to it. */
 export interface Template extends Omit<Primitive, 'kind' | 'template'> {
   readonly kind: 'template';
 }
 
-/** Primitives that run together and start in their order (`group`). */
+/** Primitives that run on the same node and start in order (`group`). */
 export interface Group extends ResourceBase {
   readonly kind: 'group';
   readonly members: readonly Primitive[];
 }
 
-/** A resource that runs several times (`clone`). */
+/** A resource that runs as several instances (`clone`). */
 export interface Clone extends ResourceBase {
   readonly kind: 'clone';
-  /** True when written with the old `master` element; means `promotable=true`. */
+  /** Whether the clone was written with the deprecated `master` element, which implies `promotable=true`. */
   readonly legacyMaster?: boolean;
   readonly child: Primitive | Group;
 }
 
-/** A resource in containers (`bundle`). */
+/** A resource that runs in containers (`bundle`). */
 export interface Bundle extends ResourceBase {
   readonly kind: 'bundle';
   readonly container: {

@@ -5,19 +5,19 @@ import type { AttributeBlock } from './attributes.ts';
 import type { Configuration } from './configuration.ts';
 
 /*
- * Runtime records are facts that agents and the cluster store among the cluster options and node attributes, because
- * those are replicated. They describe what has happened, so a copy in a backup, a shadow or an old version is stale.
- * Only a command that names a record, or renames its database, changes it.
+ * Runtime records are state that agents and the cluster store in cluster options and node attributes, because those are
+ * replicated. They describe past events, so the values in a backup, a shadow CIB or an old version are stale. Only a
+ * command that names a record, or renames its database, changes it.
  */
 
 type Pair = AttributeBlock['pairs'][number];
 
-/** Records of Holdfast's own: the primary of a replicated database, and the drill that is running. */
+/** Matches Holdfast's own records: the primary of a replicated database, and the running drill. */
 function isOwnRecord(name: string): boolean {
   return isReplicationRecord(name) || name === RUNNING_DRILL;
 }
 
-/** Records of the resource-agents project: the primary of mysql, mariadb and redis, and the data status of pgsql. */
+/** Matches records of the resource-agents project: the primary of mysql, mariadb and redis, and pgsql's data status. */
 function isForeignRecord(name: string): boolean {
   return name.endsWith('_REPL_INFO') || name.endsWith('-data-status');
 }
@@ -29,7 +29,7 @@ export function isRuntimeRecord(name: string | undefined): boolean {
 
 const isRecord = ({ name }: Pair): boolean => isRuntimeRecord(name);
 
-/** The configuration without its runtime records, for comparisons. */
+/** Returns the configuration without its runtime records, for comparisons. */
 export function withoutRecords(configuration: Configuration): Configuration {
   const options = mapPairs(removePairs(configuration.options, isRecord), (pair) =>
     withHandledMs(pair, undefined),
@@ -42,8 +42,8 @@ export function withoutRecords(configuration: Configuration): Configuration {
 }
 
 /**
- * The wanted configuration with the runtime records of the present one. A record of a third-party agent is taken from
- * `wanted` if the cluster has none of that name, because an import from Pacemaker must carry it over.
+ * Returns `wanted` with the runtime records of `present`. A record of a third-party agent is taken from `wanted` if the
+ * cluster has none of that name, because an import from Pacemaker must carry it over.
  */
 export function withRecordsOf(present: Configuration, wanted: Configuration): Configuration {
   const calendar = new Map(present.options.flatMap(({ pairs }) => pairs).map((pair) => [pair.name, pair]));
@@ -62,7 +62,7 @@ export function withRecordsOf(present: Configuration, wanted: Configuration): Co
   return withRecordsRenamed(present, { ...wanted, options, nodes: [...nodes, ...omitted] });
 }
 
-/** The runtime records of a configuration: values by name, or by `NAME of NODE` for node attributes. */
+/** Returns the values of all runtime records, keyed by name, or by `NAME of NODE` for node attributes. */
 export function runtimeRecords({ options, nodes }: Configuration): Map<string, string | undefined> {
   const entries = (blocks: readonly AttributeBlock[], suffix: string) =>
     blocks
@@ -78,7 +78,7 @@ function hasRecords(blocks: readonly AttributeBlock[]): boolean {
   return blocks.some(({ pairs }) => pairs.some(isRecord));
 }
 
-/** Records keep their positions, so that a change that leaves them alone does not write them. */
+/** Inserts the present records at their existing positions, so that an unrelated change does not rewrite them. */
 function mergeRecords(
   present: readonly AttributeBlock[],
   wanted: readonly AttributeBlock[],
@@ -107,7 +107,7 @@ function mergeRecords(
   return blocks;
 }
 
-/** Removes the pairs, and the blocks that contained nothing else. */
+/** Removes the matching pairs, and any block that becomes empty as a result. */
 function removePairs(
   blocks: readonly AttributeBlock[],
   isRemoved: (pair: Pair) => boolean,
@@ -127,7 +127,9 @@ function mapPairs(blocks: readonly AttributeBlock[], map: (pair: Pair) => Pair):
   });
 }
 
-/** A scheduled drill is configuration, but the time of its last run is a record: an older one would repeat it. */
+/**
+ * Sets the last run time of a scheduled drill. That time is runtime state: restoring an older one repeats the drill.
+ */
 function withHandledMs(pair: Pair, handledMs: unknown): Pair {
   const entry = calendarEntry(pair);
   return entry && entry.handledMs !== handledMs

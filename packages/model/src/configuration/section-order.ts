@@ -2,14 +2,14 @@ import type { Annotated, Section } from './attributes.ts';
 
 const CANONICAL: readonly Section[] = ['params', 'meta', 'utilization', 'operations'];
 
-/** The field `sectionOrder` for blocks met in this order; left out where the order is the usual one. */
+/** Returns the `sectionOrder` field for blocks written in this order, or no field for the default order. */
 export function writtenOrder(order: readonly Section[]): Pick<Annotated, 'sectionOrder'> {
   const ranks = order.map((each) => CANONICAL.indexOf(each));
   const usual = ranks.every((rank, index) => index === 0 || rank >= (ranks[index - 1] ?? 0));
   return usual ? {} : { sectionOrder: [...order] };
 }
 
-/** Puts what was made of each section's blocks into the order in which they were written. */
+/** Merges per-section items into one list, in the order in which their blocks were written. */
 export function inWrittenOrder<T>(
   order: readonly Section[] | undefined,
   sections: Readonly<Partial<Record<Section, readonly T[]>>>,

@@ -1,8 +1,8 @@
-/** Id of the set of cluster options that stores drills, so that they are replicated. Its names are not options. */
+/** Id of the cluster property set that stores drills so that they are replicated. Its entries are not options. */
 export const DRILLS_SET = 'holdfast-drills';
 
-/** Name of the record of the running drill in that set. */
+/** Name of the entry in `DRILLS_SET` that records the running drill. */
 export const RUNNING_DRILL = 'drill-running';
 
-/** Prefix of the names of scheduled drills in that set. */
+/** Name prefix of the scheduled drills in `DRILLS_SET`. */
 export const DRILL_CALENDAR_PREFIX = 'drill-calendar-';

@@ -1,4 +1,4 @@
-/** Exit codes of commands; the numbers are those of Pacemaker's tools where one exists. */
+/** Exit codes of commands. They match those of Pacemaker's tools where an equivalent exists. */
 export const EXIT = {
   ok: 0,
   error: 1,
@@ -18,15 +18,15 @@ export const EXIT = {
 
 /** One error of the catalogue. */
 export interface CatalogueEntry {
-  /** Failure in words; `{name}` is replaced by the error's detail of that name. */
+  /** Error message template; `{name}` is replaced by the error detail of that name. */
   readonly what: string;
   readonly why: string;
-  /** Advice on what to do. */
+  /** Suggested remedy. */
   readonly action: string;
   readonly exitCode: number;
 }
 
-/** Every error a user or peer can be given. Codes are stable; a test compares them with docs/errors.md. */
+/** All errors that can be returned to a user or peer. Codes are stable; a test compares them with docs/errors.md. */
 export const CATALOGUE = {
   EDITOR_FAILED: {
     what: 'the editor {editor} failed: {problem}',

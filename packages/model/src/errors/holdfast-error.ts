@@ -1,9 +1,9 @@
 import { CATALOGUE, type CatalogueEntry, type ErrorCode } from './catalogue.ts';
 
-/** Values for the braces of a catalogue entry, and further facts. */
+/** Values for the `{name}` placeholders of a catalogue entry, and any additional context. */
 export type ErrorDetails = Readonly<Record<string, string | number>>;
 
-/** Position of an error in a text; lines and columns start at 1. */
+/** Position of an error in source text. Lines and columns start at 1. */
 export interface TextPosition {
   readonly source?: string;
   readonly statement?: string;
@@ -11,7 +11,7 @@ export interface TextPosition {
   readonly column: number;
 }
 
-/** An error from the catalogue. It carries its code, its details and, for texts, the position. */
+/** An error from the catalogue, with its code, its details and, for parse errors, its position. */
 export class HoldfastError extends Error {
   override readonly name = 'HoldfastError';
   readonly code: ErrorCode;
@@ -33,12 +33,12 @@ export class HoldfastError extends Error {
     return this.entry.exitCode;
   }
 
-  /** Why it failed, with the details filled in. */
+  /** The cause of the error, with the details filled in. */
   get why(): string {
     return fill(this.entry.why, this.details);
   }
 
-  /** Advice on what to do, with the details filled in. */
+  /** The suggested remedy, with the details filled in. */
   get action(): string {
     return fill(this.entry.action, this.details);
   }
@@ -66,7 +66,7 @@ function fill(text: string, details: ErrorDetails): string {
   return text.replace(/\{(\w+)\}/g, (whole, name: string) => String(details[name] ?? whole));
 }
 
-/** A place in a text, as errors name it. */
+/** Formats a source position for an error message. */
 export function formatPosition(position: TextPosition): string {
   const place = `line ${position.line}, column ${position.column}`;
   return [position.source, position.statement && `statement "${position.statement}"`, place]

@@ -1,9 +1,9 @@
 import type { CopyOptions } from '../status/cluster-status.ts';
 
-/** Kind of element that an action is in the graph: `rsc_op`, `crm_event` or `pseudo_event`. */
+/** The XML element that represents an action in the graph: `rsc_op`, `crm_event` or `pseudo_event`. */
 export type GraphActionKind = 'resource' | 'cluster' | 'pseudo';
 
-/** One action of the graph. */
+/** One action of a transition graph. */
 export interface GraphAction {
   /** Unique within the graph. */
   readonly id: number;
@@ -15,7 +15,7 @@ export interface GraphAction {
   readonly onNode?: string;
   readonly onNodeUuid?: string;
   readonly routerNode?: string;
-  /** `cib` for a history deletion that needs no executor. */
+  /** `cib` if the action deletes resource history without involving the executor. */
   readonly mode?: string;
   readonly resource?: {
     readonly id: string;
@@ -26,29 +26,29 @@ export interface GraphAction {
   };
   /** Parameters for the agent plus `CRM_meta_*`. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** Parameters that are of this operation and not of its resource. Only in a running cluster. */
+  /** Names of the parameters set on the operation rather than on the resource. Set only in a live cluster. */
   readonly ownParameters?: readonly string[];
-  /** Options that later operations keep of the copy that is started or looked for. Only in a running cluster. */
+  /** Operation options to record for the instance being started or probed. Set only in a live cluster. */
   readonly copyOptions?: CopyOptions;
-  /** Epoch second since which the resource is locked to its node (`shutdown-lock`). */
+  /** Time since which the resource has been locked to its node (`shutdown-lock`), in epoch seconds. */
   readonly shutdownLock?: string;
   /** For `maintenance_nodes`: ids of the nodes, and whether they enter (`1`) or leave (`0`) maintenance. */
   readonly maintenance?: readonly { readonly id: string; readonly inMaintenance: string }[];
-  /** Ids of nodes that will be gone after the action. */
+  /** Ids of the nodes that are expected to be down after the action. */
   readonly downed: readonly string[];
 }
 
 /** One action together with the actions that must be complete before it. */
 export interface Synapse {
   readonly id: number;
-  /** Absent means 0. */
+  /** Defaults to 0. */
   readonly priority?: number;
   readonly action: GraphAction;
   /** Ids of actions that must be complete first. */
   readonly inputs: readonly number[];
 }
 
-/** The transition graph: what to do, in which order. A directed acyclic graph. */
+/** The transition graph: a directed acyclic graph of actions and their ordering. */
 export interface ActionGraph {
   /** cluster-delay, fencing-timeout, failed-stop-offset, failed-start-offset, batch-limit, migration-limit, ... */
   readonly header: Readonly<Record<string, string>>;

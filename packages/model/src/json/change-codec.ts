@@ -14,7 +14,7 @@ import {
   templateCodec,
 } from './configuration-codec.ts';
 
-/** One entity with its kind. */
+/** Codec for an entity, tagged with its kind. */
 export const entityCodec: Codec<Entity> = byKind<Entity>({
   options: object({ kind: oneOf('options'), value: attributeBlockCodec }),
   node: object({ kind: oneOf('node'), value: nodeCodec }),
@@ -39,7 +39,7 @@ const position: Codec<EntityPosition> = {
       : (end.decode(json, depth) as EntityPosition),
 };
 
-/** One put or delete. */
+/** Codec for a put or delete operation. */
 export const operationCodec: Codec<ChangeOperation> = byKind<ChangeOperation>({
   put: object({
     kind: oneOf('put'),
@@ -59,20 +59,20 @@ const changeCodec: Codec<ConfigurationChange> = object<ConfigurationChange>({
   operations: list(operationCodec, LIMITS.operationsPerChange),
 });
 
-/** A change as plain JSON with a fixed key order. */
+/** Converts a change to plain JSON with a fixed key order. */
 export function changeToJson(change: ConfigurationChange): unknown {
   return changeCodec.encode(change);
 }
 
 const READ = new WeakMap<object, ConfigurationChange>();
-/** Changes with more operations are not kept beside their JSON once read: only short ones are worth the memory. */
+/** Decoded changes with more operations than this are not cached, to save memory. */
 const KEPT_OPERATIONS = 20;
 
 /**
- * Checks plain JSON and returns the change. A short one is read once: the leader needs it to answer and to apply it,
- * and what is known of its entities is kept with them.
+ * Validates and decodes a change. Small changes are cached, because the leader decodes each one both to respond and to
+ * apply it, and validation results are cached per decoded entity.
  *
- * @throws HoldfastError JSON_INVALID naming the place
+ * @throws HoldfastError JSON_INVALID with the path of the invalid value
  */
 export function changeFromJson(json: unknown): ConfigurationChange {
   const isObject = typeof json === 'object' && json !== null;
@@ -83,7 +83,7 @@ export function changeFromJson(json: unknown): ConfigurationChange {
   return change;
 }
 
-/** Decodes; a wrong shape becomes a HoldfastError that names `what` and the place in it. */
+/** Decodes `json`. On a shape mismatch, throws a HoldfastError that names `what` and the path within it. */
 export function decodeOrExplain<T>(codec: Codec<T>, json: unknown, what: string): T {
   try {
     return codec.decode(json, 0);

@@ -1,6 +1,6 @@
 import { LIMITS } from '../limits.ts';
 
-/** Why a JSON value is not of the shape expected; `path` is filled in on the way out. */
+/** Thrown when a JSON value has the wrong shape. `path` is built up as the error propagates. */
 export class DecodeProblem extends Error {
   override readonly name = 'DecodeProblem';
   readonly problem: string;
@@ -11,7 +11,7 @@ export class DecodeProblem extends Error {
     this.problem = problem;
   }
 
-  /** Names the field or index the problem was met in. */
+  /** Prepends a field name or array index to the path. */
   within(step: string | number): this {
     const own = typeof step === 'number' ? `[${step}]` : `.${step}`;
     this.path = own + this.path;
@@ -19,14 +19,14 @@ export class DecodeProblem extends Error {
   }
 }
 
-/** Turns a value into plain JSON with a fixed key order, and checks plain JSON back into the value. */
+/** Encodes a value as plain JSON with a fixed key order, and validates and decodes such JSON. */
 export interface Codec<T> {
   encode(value: T): unknown;
-  /** @throws DecodeProblem when the JSON has another shape. `depth` counts nested objects. */
+  /** @throws DecodeProblem if the JSON has the wrong shape. `depth` is the current object nesting depth. */
   decode(json: unknown, depth: number): T;
 }
 
-/** A codec of a field that may be absent. */
+/** A codec for an optional field. */
 export interface OptionalCodec<T> extends Codec<T> {
   readonly optional: true;
 }
@@ -34,7 +34,7 @@ export interface OptionalCodec<T> extends Codec<T> {
 type FieldCodec<T, K extends keyof T> =
   Record<string, never> extends Pick<T, K> ? OptionalCodec<Exclude<T[K], undefined>> : Codec<T[K]>;
 
-/** One codec for each field of `T`; their order is the order of keys in the JSON. */
+/** One codec for each field of `T`. Their order determines the key order in the JSON. */
 export type Fields<T> = { readonly [K in keyof T]-?: FieldCodec<T, K> };
 
 const identity = (value: unknown): unknown => value;
@@ -74,7 +74,7 @@ export function string(min: number, max: number): Codec<string> {
   };
 }
 
-/** Text of at most `LIMITS.valueLength` characters. */
+/** A string of at most `LIMITS.valueLength` characters. */
 export const text = string(0, LIMITS.valueLength);
 
 /** `true` or `false`. */
@@ -86,7 +86,7 @@ export const anything: Codec<unknown> = { encode: identity, decode: identity };
 /** A finite number. */
 export const number = scalar<number>('must be a number', Number.isFinite);
 
-/** A whole number from 0 to 2^53-1. */
+/** An integer from 0 to 2^53-1. */
 export const count = scalar<number>(
   'must be a whole number, 0 or more',
   (json) => Number.isSafeInteger(json) && (json as number) >= 0,
@@ -105,12 +105,12 @@ export function nullable<T>(codec: Codec<T>): Codec<T | null> {
   };
 }
 
-/** Marks a field as one that may be absent. */
+/** Marks a field as optional. */
 export function optional<T>(codec: Codec<T>): OptionalCodec<T> {
   return { encode: codec.encode, decode: codec.decode, optional: true };
 }
 
-/** A list with at most `limit` entries. */
+/** Returns a codec for an array of at most `limit` entries. */
 export function list<T>(codec: Codec<T>, limit: number = LIMITS.listLength): Codec<readonly T[]> {
   return {
     encode: (value) => value.map((each) => codec.encode(each)),
@@ -139,7 +139,7 @@ export function record<T>(
   };
 }
 
-/** Names and texts in the order given (that order is how they are shown). */
+/** A map of strings to strings. Key order is preserved because it is the display order. */
 export const textRecord: Codec<Readonly<Record<string, string>>> = {
   encode: identity,
   decode: (json, depth) => ({ ...record(text).decode(json, depth) }),
@@ -173,7 +173,9 @@ export function lenient<F extends Record<string, Codec<unknown>>>(
   };
 }
 
-/** An object with exactly the given fields. Unknown fields are refused: a newer writer must not be half understood. */
+/**
+ * Returns a codec for an object. Rejects unknown fields, so that data from a newer version is never half understood.
+ */
 export function object<T extends object>(fields: Fields<T>): Codec<T> {
   const names = Object.keys(fields) as (keyof T & string)[];
   const known = new Set<string>(names);
@@ -203,7 +205,7 @@ export function object<T extends object>(fields: Fields<T>): Codec<T> {
   };
 }
 
-/** Values told apart by their field `kind`. */
+/** Returns a codec for a union that is discriminated by its `kind` field. */
 export function byKind<T extends { readonly kind: string }>(
   variants: { readonly [K in T['kind']]: Codec<Extract<T, { readonly kind: K }>> },
 ): Codec<T> {
@@ -235,7 +237,7 @@ export function accepts<T>(codec: Codec<T>, json: unknown): json is T {
   }
 }
 
-/** A codec that refers to one declared later; needed where values nest in themselves. */
+/** Returns a codec that is resolved on use, for recursive types. */
 export function lazy<T>(codec: () => Codec<T>): Codec<T> {
   return { encode: (value) => codec().encode(value), decode: (json, depth) => codec().decode(json, depth) };
 }

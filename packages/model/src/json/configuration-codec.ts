@@ -81,7 +81,7 @@ const expression: Codec<RuleExpression> = byKind<RuleExpression>({
   operation: object({ kind: oneOf('operation'), id: maybeText, name: text, interval: maybeText }),
 });
 
-/** One block of attributes with its rules. */
+/** Codec for an attribute block and its rules. */
 export const attributeBlockCodec: Codec<AttributeBlock> = object<AttributeBlock>({
   id: maybeText,
   idRef: maybeText,
@@ -92,7 +92,7 @@ export const attributeBlockCodec: Codec<AttributeBlock> = object<AttributeBlock>
 });
 const blocks = list(attributeBlockCodec);
 
-/** One node of the configuration. */
+/** Codec for a configured node. */
 export const nodeCodec: Codec<ConfiguredNode> = object<ConfiguredNode>({
   id: text,
   name: text,
@@ -158,10 +158,10 @@ const bundle: Codec<Bundle> = object<Bundle>({
   ...annotated,
 });
 
-/** One resource with everything inside it. */
+/** Codec for a resource and its children. */
 export const resourceCodec: Codec<Resource> = byKind<Resource>({ primitive, group, clone, bundle });
 
-/** One resource template. */
+/** Codec for a resource template. */
 export const templateCodec: Codec<Template> = object<Template>({
   kind: oneOf('template'),
   ...resourceBase,
@@ -174,7 +174,7 @@ const sets = list(
 );
 const lifetime = optional(list(rule));
 
-/** One constraint. */
+/** Codec for a constraint. */
 export const constraintCodec: Codec<Constraint> = byKind<Constraint>({
   location: object({
     kind: oneOf('location'),
@@ -231,7 +231,7 @@ export const constraintCodec: Codec<Constraint> = byKind<Constraint>({
   }),
 });
 
-/** One fencing level. */
+/** Codec for a fencing level. */
 export const fencingLevelCodec: Codec<FencingLevel> = object<FencingLevel>({
   id: maybeText,
   index: text,
@@ -242,10 +242,10 @@ export const fencingLevelCodec: Codec<FencingLevel> = object<FencingLevel>({
   targetValue: maybeText,
 });
 
-/** One tag. */
+/** Codec for a tag. */
 export const tagCodec: Codec<Tag> = object<Tag>({ id: text, members: list(text), comments });
 
-/** An element kept verbatim. */
+/** Codec for an XML element that is stored verbatim. */
 export const rawElementCodec: Codec<RawElement> = object<RawElement>({
   name: text,
   attributes: textRecord,
@@ -269,8 +269,8 @@ const configurationFields: Fields<Configuration> = {
   acls: list(rawElementCodec, objects),
 };
 
-/** The lists of a configuration in the order of its JSON. */
+/** The names of the configuration lists, in JSON key order. */
 export const CONFIGURATION_LISTS = Object.keys(configurationFields) as readonly (keyof Configuration)[];
 
-/** A whole configuration. */
+/** Codec for a whole configuration. */
 export const configurationCodec: Codec<Configuration> = object<Configuration>(configurationFields);

@@ -4,8 +4,8 @@ import { entityCodec } from './change-codec.ts';
 const CACHE = new WeakMap<object, string>();
 
 /**
- * An entity's value as JSON with a fixed key order. Written once per value, since values never change: a snapshot of a
- * large configuration puts texts together instead of writing all of it again.
+ * Serializes an entity's value as JSON with a fixed key order. Values are immutable, so the result is cached, and a
+ * snapshot of a large configuration only has to concatenate the cached strings.
  */
 export function entityText(entity: Entity): string {
   const known = CACHE.get(entity.value);

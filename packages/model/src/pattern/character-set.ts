@@ -1,6 +1,6 @@
 import { PatternError } from './pattern-error.ts';
 
-/** Characters by code point. */
+/** A set of characters, as ranges of code points. */
 export interface CharacterSet {
   readonly negated: boolean;
   readonly ranges: readonly (readonly [low: number, high: number])[];
@@ -61,8 +61,8 @@ const CLASSES: Readonly<Record<string, CharacterSet['ranges']>> = {
 };
 
 /**
- * Reads what follows a `[` up to its `]`: single characters, ranges, `[:classes:]`, and the forms `[=x=]` and `[.x.]`
- * of single characters. A backslash is a character like any other.
+ * Parses a bracket expression, from after the `[` to its `]`: single characters, ranges, `[:classes:]`, and the
+ * single-character forms `[=x=]` and `[.x.]`. A backslash is a literal character.
  * @throws PatternError
  */
 export function parseBracket(
@@ -109,7 +109,7 @@ function element(text: readonly string[], at: number): { code: number; end: numb
   return { code: codeOf(name), end, isClass: mark === '=' };
 }
 
-/** `[:name:]` and its like. */
+/** Parses `[:name:]`, `[=name=]` or `[.name.]`. */
 function named(text: readonly string[], at: number, mark: string): { name: string; end: number } {
   let end = at + 2;
   while (end < text.length && !(text[end] === mark && text[end + 1] === ']')) end++;

@@ -1,4 +1,4 @@
-/** The text is no pattern. */
+/** Thrown for an invalid regular expression. */
 export class PatternError extends Error {
   override readonly name = 'PatternError';
 }

@@ -4,14 +4,14 @@ import { PossibleMatch } from './possible-match.ts';
 import { compileProgram, GROUPS, type Step } from './program.ts';
 import { type Assertion, parsePattern } from './syntax.ts';
 
-/** Places of groups: where each begins, and where it ends; -1 if it took no part. */
+/** Start and end offset of each capture group; -1 if the group did not participate in the match. */
 type Slots = readonly number[];
 
 const NO_SLOTS: Slots = new Array<number>(GROUPS * 2).fill(-1);
-/** Most times that a better way to the same step may be followed up at one place. Bounds the time. */
+/** How often a better thread may replace another at the same step and input position. Bounds the run time. */
 const MAX_BETTER = 4;
 
-/** Ways through a pattern at one place of a text, at most one for each step. */
+/** The NFA threads that are active at one input position, at most one per step. */
 interface Ways {
   readonly steps: number[];
   readonly slots: (Slots | undefined)[];
@@ -19,10 +19,10 @@ interface Ways {
 }
 
 /**
- * A POSIX extended regular expression, as `rsc-pattern` has them. All ways through the pattern are followed at once,
- * so matching takes time in proportion to text and pattern, whatever they are: no pattern can stop a cluster.
- * The leftmost match counts, and of those the longest; groups are as long as they can be, the first ones first.
- * RE2 and its ports find other groups, and refuse or misread patterns that the C library takes (`a{,2}`, `\<`, `a**`).
+ * A POSIX extended regular expression, as used by `rsc-pattern`. All NFA threads advance in lockstep, so the run time
+ * is proportional to input length times pattern size and no pattern can stall the cluster. Matching is
+ * leftmost-longest, and earlier groups are as long as possible. RE2 and its ports capture different groups, and reject
+ * or misread patterns that the C library accepts (`a{,2}`, `\<`, `a**`).
  */
 export class Pattern {
   readonly #steps: readonly Step[];
@@ -33,7 +33,7 @@ export class Pattern {
     this.#possible = new PossibleMatch(steps);
   }
 
-  /** Reads a pattern; a text that is none gives what is wrong with it. */
+  /** Compiles a pattern, or returns the reason why it is invalid. */
   static parse(text: string): Pattern | { readonly problem: string } {
     try {
       return new Pattern(compileProgram(parsePattern(text)));
@@ -43,12 +43,12 @@ export class Pattern {
     }
   }
 
-  /** True if it matches anywhere in a text. */
+  /** Returns whether the pattern matches anywhere in `text`. */
   test(text: string): boolean {
     return this.#possible.in(text);
   }
 
-  /** The first match in a text and its first nine groups; empty where a group took no part. */
+  /** Returns the first match and its first nine groups. A group that did not participate is empty. */
   match(text: string): readonly string[] | undefined {
     if (!this.test(text)) return undefined;
     const chars = [...text];
@@ -86,7 +86,7 @@ export class Pattern {
     return { steps: [], slots: new Array<undefined>(count).fill(undefined), tries: new Uint8Array(count) };
   }
 
-  /** Adds a way to a step, and from there to all steps that need no character. */
+  /** Adds a thread at step `first`, and at every step reachable from it without consuming a character. */
   #follow(ways: Ways, first: number, start: Slots, chars: readonly string[], at: number): void {
     const pending: { number: number; slots: Slots }[] = [{ number: first, slots: start }];
     for (let way = pending.pop(); way !== undefined; way = pending.pop()) {
@@ -112,7 +112,7 @@ export class Pattern {
   }
 }
 
-/** Begins earlier, or is longer, in the first group that differs. */
+/** Returns whether `a` starts earlier or is longer than `b` in the first group that differs. */
 function isBetter(a: Slots, b: Slots): boolean {
   for (let i = 0; i < a.length; i++) {
     const x = a[i] as number;

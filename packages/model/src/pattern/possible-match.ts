@@ -2,12 +2,12 @@ import { contains } from './character-set.ts';
 import type { Step } from './program.ts';
 import type { Assertion } from './syntax.ts';
 
-/** Kind of character beside a place of a text, as far as assertions care. */
+/** The class of the character next to an input position, as needed to evaluate assertions. */
 type Neighbour = 'none' | 'word' | 'other';
 
-/** All places in a pattern at which a match may be after some characters, with what follows for those seen so far. */
+/** A DFA state: the set of active NFA steps, with the transitions computed from it so far. */
 interface Standing {
-  /** Steps reached, before what needs no character. */
+  /** The active steps, before following transitions that consume no character. */
   readonly steps: readonly number[];
   readonly before: Neighbour;
   readonly next: Map<number, Standing | typeof FOUND>;
@@ -15,12 +15,13 @@ interface Standing {
 
 const FOUND = 'found';
 const END = -1;
-/** Standings remembered; more than that are forgotten and found anew. Bounds the memory. */
+/** Maximum number of cached DFA states. The cache is cleared when it is full, which bounds memory use. */
 const MAX_STANDINGS = 500;
 
 /**
- * True if a pattern matches anywhere in a text, without where. What follows after each character is remembered, so that
- * a second text costs a look-up per character: most resources match none of the patterns of a configuration.
+ * A lazily built DFA that tests whether a pattern matches, without finding where. Transitions are cached, so later
+ * inputs cost one lookup per character. This matters because most resources match none of the patterns in a
+ * configuration.
  */
 export class PossibleMatch {
   readonly #steps: readonly Step[];
@@ -77,7 +78,7 @@ export class PossibleMatch {
     return next;
   }
 
-  /** All steps that can be reached without a character; a match may also begin here. */
+  /** Computes the epsilon closure of a state. Step 0 is included because a match may start at any position. */
   #reach({ steps, before }: Standing, after: Neighbour): ReadonlySet<number> | typeof FOUND {
     const reached = new Set<number>([0, ...steps]);
     for (const number of reached) {
@@ -96,7 +97,7 @@ function neighbour(code: number): Neighbour {
   return code < 128 && /^\w$/.test(String.fromCharCode(code)) ? 'word' : 'other';
 }
 
-/** True if an assertion holds at a place between two characters, or at an end of the text. */
+/** Returns whether an assertion holds between two characters, or at the start or end of the input. */
 function holdsBetween(what: Assertion, before: Neighbour, after: Neighbour): boolean {
   switch (what) {
     case 'start':

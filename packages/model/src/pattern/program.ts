@@ -2,7 +2,7 @@ import type { CharacterSet } from './character-set.ts';
 import { PatternError } from './pattern-error.ts';
 import type { Assertion, PatternNode } from './syntax.ts';
 
-/** One step of a matcher. Steps are named by their places in the program. */
+/** One instruction of a compiled pattern. Steps are identified by their index in the program. */
 export type Step =
   | { readonly kind: 'set'; readonly set: CharacterSet }
   | { readonly kind: 'assert'; readonly what: Assertion }
@@ -10,12 +10,12 @@ export type Step =
   | { readonly kind: 'fork'; readonly to: readonly number[] }
   | { readonly kind: 'accept' };
 
-/** Steps of a pattern written out. Bounds the time to match, which is in proportion to it. */
+/** Maximum size of a program after repetitions are expanded. Matching time is proportional to it. */
 const MAX_STEPS = 2000;
-/** `%0` to `%9`. */
+/** Number of capture groups: `%0` to `%9`. */
 export const GROUPS = 10;
 
-/** Turns a tree into steps; a step goes on to the next one unless it is a fork. @throws PatternError if too large */
+/** Compiles a syntax tree. Each step except a fork continues with the next one. @throws PatternError if too large */
 export function compileProgram(root: PatternNode): readonly Step[] {
   const writer = new ProgramWriter();
   writer.write({ kind: 'group', number: 0, inner: root });
@@ -55,7 +55,7 @@ class ProgramWriter {
     }
   }
 
-  /** A fork whose targets are not known yet. */
+  /** Emits a fork whose targets are filled in later. */
   #fork(): number {
     return this.emit({ kind: 'fork', to: [] });
   }

@@ -1,10 +1,10 @@
 import { type CharacterSet, parseBracket, singleCharacter } from './character-set.ts';
 import { PatternError } from './pattern-error.ts';
 
-/** Conditions on a place between two characters. */
+/** A zero-width assertion about the position between two characters. */
 export type Assertion = 'start' | 'end' | 'word' | 'notWord' | 'wordStart' | 'wordEnd';
 
-/** A pattern as a tree. */
+/** The syntax tree of a pattern. */
 export type PatternNode =
   | { readonly kind: 'empty' }
   | { readonly kind: 'set'; readonly set: CharacterSet }
@@ -19,8 +19,8 @@ const MAX_REPEAT = 32_767;
 const EMPTY: PatternNode = { kind: 'empty' };
 
 /**
- * Reads a POSIX extended regular expression with what the C library of Linux systems adds: `\w \W \s \S \b \B \< \>`
- * and the buffer anchors. Back-references are refused: no matcher can promise to be done with them in time.
+ * Parses a POSIX extended regular expression with the GNU extensions `\w \W \s \S \b \B \< \>` and the buffer anchors.
+ * Back-references are rejected because they cannot be matched in bounded time.
  * @throws PatternError
  */
 export function parsePattern(text: string): PatternNode {
@@ -91,7 +91,7 @@ class PatternParser {
     }
   }
 
-  /** `{2}`, `{2,}`, `{2,5}`, `{,5}`. */
+  /** Parses an interval: `{2}`, `{2,}`, `{2,5}` or `{,5}`. */
   #interval(): { min: number; max: number } {
     const end = this.#text.indexOf('}', this.#at);
     const inside = end < 0 ? '' : this.#text.slice(this.#at + 1, end).join('');

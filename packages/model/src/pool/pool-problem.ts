@@ -3,10 +3,10 @@ import { ipVersion, shortestIpv6 } from '../values/ip-address.ts';
 import { type PoolServer, placeText, readServer } from './pool-server.ts';
 import { poolStateToText } from './pool-state.ts';
 
-/** Gives the text of a parameter of `ocf:holdfast:pool`; undefined where it is not set. */
+/** Returns the value of a parameter of `ocf:holdfast:pool`, or undefined if it is not set. */
 export type PoolParameter = (name: string) => string | undefined;
 
-/** Least and highest values of parameters that are whole numbers. */
+/** Minimum and maximum values of the integer parameters of a pool. */
 export const POOL_COUNTS = {
   rise: { min: 1, max: 100 },
   fall: { min: 1, max: 100 },
@@ -14,24 +14,24 @@ export const POOL_COUNTS = {
   sync_id: { min: 0, max: 255 },
 } as const;
 
-/** The state of all servers is one argument of a command, for which Linux has 128 KiB; reasons take some of that. */
+/** The pool state is passed as one command argument. Linux allows 128 KiB, and failure reasons need part of that. */
 const LONGEST_STATE = 110_000;
-/** Any time: it is as long as all others of these years. */
+/** An arbitrary timestamp whose encoding is as long as that of the current time. */
 const SOME_TIME_MS = 1_700_000_000_000;
 
-/** Ports of a pool, separated by commas or blanks; undefined where one is none. */
+/** Parses ports separated by commas or spaces. Returns undefined if there are none or one is invalid. */
 export function readPoolPorts(text: string): number[] | undefined {
   const ports = wordsOf(text);
   const isPort = (each: string) => /^\d{1,5}$/.test(each) && Number(each) > 0 && Number(each) < 65_536;
   return ports.length > 0 && ports.every(isPort) ? [...new Set(ports.map(Number))] : undefined;
 }
 
-/** The texts of the servers in a list. */
+/** Splits a list that is separated by commas or whitespace. */
 export function wordsOf(list: string): string[] {
   return list.split(/[\s,]+/).filter((each) => each !== '');
 }
 
-/** True if a status is in a list like `200-299 401`. */
+/** Returns whether an HTTP status is in a list such as `200-299 401`. */
 export function isGoodStatus(statuses: string, status: number): boolean {
   return wordsOf(statuses).some((range) => {
     const [from = '', to = from] = range.split('-');
@@ -39,7 +39,7 @@ export function isGoodStatus(statuses: string, status: number): boolean {
   });
 }
 
-/** Reason why the agent cannot start a pool with these parameters on any machine; undefined: there is none. */
+/** Returns why the agent cannot start a pool with these parameters on any node, or undefined if it can. */
 export function poolRefusal(parameter: PoolParameter): string | undefined {
   const ip = parameter('ip') ?? '';
   const port = parameter('port') ?? '';
@@ -57,8 +57,8 @@ export function poolRefusal(parameter: PoolParameter): string | undefined {
 }
 
 /**
- * First thing that is wrong with the parameters of a pool. Beside what the agent refuses these are things that it
- * takes, but nobody means, such as a check that no server can pass. Undefined: there is none.
+ * Returns the first problem with the parameters of a pool, or undefined. In addition to what the agent rejects, this
+ * catches settings that are clearly mistakes, such as a health check that no server can pass.
  */
 export function poolProblem(parameter: PoolParameter): string | undefined {
   return (
@@ -73,7 +73,7 @@ export function poolProblem(parameter: PoolParameter): string | undefined {
   );
 }
 
-/** Reason why a service address is none. Undefined: it is one, or not set. */
+/** Returns an error message if the virtual IP is set but is not a valid IP address. */
 export function addressProblem(ip: string | undefined): string | undefined {
   const isRight = ip === undefined || ipVersion(ip) !== 0;
   return isRight ? undefined : `parameter ip: "${ip}" is not an IP address`;
@@ -99,7 +99,7 @@ function serverProblem(name: string, text: string, ip: string): string | undefin
   return `parameter ${name}: "${text}" and ${ip} are of different versions of IP`;
 }
 
-/** Refuses servers of which the cluster could not be told. */
+/** Rejects a server list whose state would be too large to report to the cluster. */
 function numberProblem(texts: readonly string[]): string | undefined {
   const servers = texts.map((each) => readServer(each) as PoolServer);
   const told = servers.map((server) => ({
@@ -117,7 +117,7 @@ function numberProblem(texts: readonly string[]): string | undefined {
   return `parameter servers: ${servers.length} servers are too many for one pool, which can have about ${most} like these`;
 }
 
-/** Refuses what a back end cannot do, before it does something else. */
+/** Rejects options that the backend does not support and would otherwise silently handle differently. */
 function backendProblem(parameter: PoolParameter): string | undefined {
   const [backend = 'nftables', method, cookie] = ['backend', 'method', 'cookie'].map(parameter);
   const not = (what: string, instead: string) => `${what} does not go with backend=${backend}: ${instead}`;
@@ -133,7 +133,7 @@ function backendProblem(parameter: PoolParameter): string | undefined {
   return undefined;
 }
 
-/** A name that becomes part of a configuration or a command. */
+/** Validates a name that is inserted into a configuration file or a command line. */
 function wordProblem(name: string, text: string | undefined): string | undefined {
   if (text === undefined || (/^[\w.:@-]+$/.test(text) && !text.startsWith('-'))) return undefined;
   return `parameter ${name}: "${text}" is not one word of letters and digits`;
@@ -163,7 +163,7 @@ function checkProblem(parameter: PoolParameter): string | undefined {
     return `parameter check_status: "${statuses}" is not like 200-299 401`;
   return firstOf(['check_interval', 'check_timeout', 'sticky'], (name) => {
     const text = parameter(name) ?? '1s';
-    // Clients keep no server for `0`, and whoever writes `0.5h` does not ask for that.
+    // `sticky=0` deliberately disables stickiness, whereas `0.5h` is truncated to 0 by accident.
     const isAskedFor = name === 'sticky' && !/[1-9]/.test(text);
     return parseDurationMs(text) === 0 && !isAskedFor
       ? `parameter ${name}: "${text}" counts as no time at all; half a second is 500ms, half an hour 30min`

@@ -1,26 +1,26 @@
 import { ipVersion } from '../values/ip-address.ts';
 
-/** One real server of a pool. */
+/** One real (backend) server of a load-balanced pool. */
 export interface PoolServer {
-  /** Name for people; without one its address. */
+  /** Display name; defaults to the address. */
   readonly name: string;
   readonly address: string;
-  /** Absent: the port that the client asked for. */
+  /** If absent, the port that the client connected to is used. */
   readonly port?: number;
-  /** Share of new connections, beside that of the others. 0: none, but those it has go on. */
+  /** Relative share of new connections. With 0 the server gets no new ones, but keeps those it has. */
   readonly weight: number;
 }
 
 const MOST_WEIGHT = 1000;
 
 /**
- * Reads `10.0.0.1`, `10.0.0.1:8000`, `web1=10.0.0.1:8000*3`, `[fd00::1]:8000`. A string says what is wrong with it.
- * Weights are whole numbers up to 1000. @default 1
+ * Parses `10.0.0.1`, `10.0.0.1:8000`, `web1=10.0.0.1:8000*3` or `[fd00::1]:8000`. Returns an error message if the input
+ * is invalid. The weight is an integer up to 1000. @default 1
  */
 export function readServer(text: string): PoolServer | string {
   const [, name, place = '', weight = '1'] = /^(?:([^=\s]+)=)?(.+?)(?:\*(\d+))?$/.exec(text.trim()) ?? [];
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^[\]]*?))(?::(\d+))?$/.exec(place) ?? [];
-  // A bare IPv6 address has colons of its own.
+  // The colons in a bare IPv6 address must not be taken for a port separator.
   const address = ipVersion(place) === 6 ? place : (bracketed ?? plain ?? '');
   if (!ipVersion(address)) return `"${text}" does not name an IP address, as in web1=10.0.0.1:8000*3`;
   const number = ipVersion(place) === 6 ? undefined : port;
@@ -35,12 +35,12 @@ export function readServer(text: string): PoolServer | string {
   };
 }
 
-/** The text that `readServer` reads. */
+/** Formats a server in the syntax that `readServer` parses. */
 export function serverText(server: PoolServer): string {
   return `${server.name}=${placeText(server)}*${server.weight}`;
 }
 
-/** `ADDRESS:PORT`, or the address alone. */
+/** Formats an endpoint as `ADDRESS:PORT`, or as the address alone if there is no port. */
 export function placeText({
   address,
   port,
@@ -51,12 +51,12 @@ export function placeText({
   return `${ipVersion(address) === 6 ? `[${address}]` : address}${port === undefined ? '' : `:${port}`}`;
 }
 
-/** Different for servers that differ in address or port. */
+/** Returns a key that identifies a server by address and port. */
 export function serverKey({ address, port }: PoolServer): string {
   return `${address} ${port ?? ''}`.trim();
 }
 
-/** Port of a server that stands for all: its own, or the first one of the service. */
+/** Returns the port to use for health checks: the server's own, or else the first port of the service. */
 export function checkedPort({ port }: PoolServer, ports: readonly number[]): number {
   return port ?? ports[0]!;
 }

@@ -1,28 +1,28 @@
-/** State of one server, as the balancer of its pool tells it. */
+/** State of one server, as reported by the load balancer of its pool. */
 export interface PoolServerState {
-  /** Name for people: that of a member, or what the configuration calls it. */
+  /** Display name: the node name, or the name given in the configuration. */
   readonly name: string;
-  /** `ADDRESS:PORT`; without a port the one that the client asked for. */
+  /** `ADDRESS:PORT`. Without a port, the port that the client connected to is used. */
   readonly place: string;
   readonly weight: number;
   /**
-   * `up` gets new clients; `off` would answer, but has no weight or is not needed; `sorry` serves because the others
-   * cannot.
+   * `up` gets new clients; `off` is healthy but has no weight or is not needed; `sorry` is the fallback server, in use
+   * because no other is available.
    */
   readonly state: 'up' | 'down' | 'off' | 'sorry';
   /** Epoch milliseconds. */
   readonly sinceMs: number;
-  /** Open connections, or requests where the balancer reads them, a few seconds ago. Absent: it cannot tell. */
+  /** Recent number of open connections, or of requests if the balancer parses them. Absent if unknown. */
   readonly connections?: number;
   /** Reason of the last failed check, while it is down or on its way there. */
   readonly problem?: string;
 }
 
-/** A pool of servers, as one balancer tells it. */
+/** State of a pool of servers, as reported by one load balancer. */
 export interface PoolState {
-  /** Service address with its ports. */
+  /** The virtual IP with its ports. */
   readonly service: string;
-  /** Program that balances: `nftables`, `haproxy` or `ipvs`. Absent: told by a version that had the first alone. */
+  /** The load balancer: `nftables`, `haproxy` or `ipvs`. Absent in reports of versions that had only nftables. */
   readonly backend?: string;
   readonly servers: readonly PoolServerState[];
 }

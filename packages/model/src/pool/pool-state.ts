@@ -2,29 +2,29 @@ import { privateAttribute } from '../values/node-attribute.ts';
 import type { PoolState } from './pool-state-types.ts';
 import { fromShortText, SHORT, toShortText } from './short-pool-text.ts';
 
-/** Attribute in which the balancer of a pool on a machine tells how its servers are. */
+/** Returns the name of the node attribute in which a load balancer publishes the state of its pool. */
 export function poolStateName(pool: string): string {
   return `pool-state-${pool}`;
 }
 
-/** True for the private attribute in which a balancer tells of its pool: people see it, though no rule does. */
+/** Returns whether a private attribute holds a pool state. Such attributes are visible to users but not to rules. */
 export function isPoolState(attribute: string): boolean {
   return attribute.startsWith(privateAttribute(poolStateName('')));
 }
 
-/** A longer text of the first form takes the second one, which members of version 0.3 cannot read. */
+/** A state longer than this is written in the compact encoding, which version 0.3 cannot parse. */
 const LONGEST_PLAIN = 60_000;
 
 /**
- * The state as an attribute holds it: without quotes, which the commands of agents do not print readably. Large pools
- * have a shorter form: a command takes no more than 128 KiB.
+ * Encodes a pool state as an attribute value. It contains no quotes, which the attribute commands do not print
+ * readably. Large pools use a compact encoding because a command argument is limited to 128 KiB.
  */
 export function poolStateToText(state: PoolState): string {
   const plain = encodeURIComponent(JSON.stringify(state));
   return plain.length <= LONGEST_PLAIN ? plain : toShortText(state);
 }
 
-/** Undefined: the text is no state of a pool. */
+/** Decodes a pool state. Returns undefined if the string is not one. */
 export function poolStateFromText(text: string): PoolState | undefined {
   try {
     const isShort = text.startsWith(SHORT);

@@ -1,17 +1,17 @@
 import type { PoolServerState, PoolState } from './pool-state-types.ts';
 
-/** Beginning of the short form. */
+/** Prefix that identifies the compact encoding. */
 export const SHORT = '2;';
 
 const STATES = ['up', 'down', 'off', 'sorry'] as const;
-/** Different reasons that are told, and characters of each: servers mostly fail for the same few. */
+/** Limits on the number and length of distinct failure reasons. Servers usually fail for the same few. */
 const MOST_PROBLEMS = 100;
 const LONGEST_PROBLEM = 60;
 
 /**
- * A large pool in about 40 bytes for each server: `2;SERVICE;BACKEND;REASONS;SERVERS`, lists with `|` between their
- * entries. A server is `NAME,PLACE,WEIGHT,STATE,SINCE,CONNECTIONS,REASON`: the name empty where it is the place, the time
- * in base 36, state and reason by their numbers.
+ * Encodes a pool state in about 40 bytes per server: `2;SERVICE;BACKEND;REASONS;SERVERS`, with `|` between list
+ * entries. A server is `NAME,PLACE,WEIGHT,STATE,SINCE,CONNECTIONS,REASON`. The name is empty if it equals the endpoint
+ * (PLACE), the time is in base 36, and state and reason are indexes.
  */
 export function toShortText({ service, backend = '', servers }: PoolState): string {
   const told = servers.flatMap(({ problem }) => (problem === undefined ? [] : shortened(problem)));
@@ -26,7 +26,7 @@ export function toShortText({ service, backend = '', servers }: PoolState): stri
   return `${SHORT}${parts.join(';')}`;
 }
 
-/** Reads that. @throws Error where a text is cut off or has broken escapes */
+/** Parses the compact pool state. @throws Error if the string is truncated or has invalid escapes */
 export function fromShortText(text: string): PoolState {
   const [, service, backend = '', problems = '', rows] = text.split(';');
   if (service === undefined || rows === undefined) throw new Error('the text ends too soon');
@@ -59,7 +59,7 @@ function shortened(problem: string): string {
   return problem.slice(0, LONGEST_PROBLEM);
 }
 
-/** Letters, digits and what addresses have stay as they are. */
+/** Percent-encodes everything except letters, digits and the punctuation used in addresses. */
 function escaped(text: string): string {
   return text.toWellFormed().replace(/[^\w.:[\]/@+-]/gu, encodeURIComponent);
 }

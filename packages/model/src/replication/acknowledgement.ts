@@ -1,33 +1,33 @@
 /**
- * Replicas that have to have a commit before clients are told that it is made: any `count` of `among`. With 0 only the
- * primary has it for certain.
+ * A synchronous replication requirement: a commit is acknowledged to the client once any `count` of the replicas in
+ * `among` have it. With 0, only the primary is certain to have it.
  */
 export interface Acknowledgement {
   readonly count: number;
-  /** Machines of replicas, in any order. */
+  /** Nodes of the eligible replicas, in any order. */
   readonly among: readonly string[];
 }
 
-/** Protection of commits: none; as long as a replica follows; always, so that writes wait where none follows. */
+/** Synchronous replication mode: `off`; `on` while a replica is streaming; `strict` blocks writes if none is. */
 export type SynchronousMode = 'off' | 'on' | 'strict';
 
-/** Next thing to do on the way to another acknowledgement. */
+/** The next step in changing the synchronous replication requirement. */
 export type AcknowledgementStep =
   | { readonly kind: 'record' | 'database'; readonly to: Acknowledgement }
-  /** Commits of before have to reach as many replicas as the database asks for now. */
+  /** Earlier commits must first reach as many replicas as the database currently requires. */
   | { readonly kind: 'wait' }
   | { readonly kind: 'done' };
 
-/** Nobody but the primary has every commit for certain. */
+/** Asynchronous replication: only the primary is certain to have every commit. */
 export const PRIMARY_ALONE: Acknowledgement = { count: 0, among: [] };
 
-/** The demand that a database should have while these replicas follow. */
+/** Returns the synchronous replication requirement that the database should have, given the streaming replicas. */
 export function wantedAcknowledgement(options: {
   readonly mode: SynchronousMode;
-  /** Replicas that should have each commit. */
+  /** Number of replicas that should have each commit. */
   readonly count: number;
   readonly following: readonly string[];
-  /** Demand of the database at the moment. */
+  /** The requirement that the database currently enforces. */
   readonly present: Acknowledgement;
 }): Acknowledgement {
   const { mode, count, present } = options;
@@ -35,13 +35,13 @@ export function wantedAcknowledgement(options: {
   if (mode === 'off') return PRIMARY_ALONE;
   if (mode === 'on')
     return among.length === 0 ? PRIMARY_ALONE : { count: Math.min(count, among.length), among };
-  // Writes wait either way, and those who had the last commits stay known.
+  // With too few replicas, writes block either way. Keeping the list preserves which replicas have the last commits.
   return among.length < count && present.count >= count ? present : { count, among };
 }
 
 /**
- * True if every set of answers that satisfies the record has every commit that the database acknowledges under its
- * demand. Answers satisfy a record when fewer than `count` of its machines are missing.
+ * Returns whether every set of replicas that satisfies `record` holds all commits acknowledged under the `database`
+ * requirement. A set satisfies the record if it lacks fewer than `count` of the record's nodes.
  */
 export function covers(record: Acknowledgement, database: Acknowledgement): boolean {
   if (record.count === 0) return true;
@@ -51,12 +51,11 @@ export function covers(record: Acknowledgement, database: Acknowledgement): bool
 }
 
 /**
- * One step from the present demand of the database to the wanted one, such that the record covers the database at every
- * moment, whoever is lost in between: before it asks for less, or for others, the record says so; that it asks for more
- * the record says afterwards.
+ * Returns the next step from the database's current requirement to the wanted one, such that the record always covers
+ * the database (see `covers`), whichever node fails in between. The record is updated before the database requires
+ * fewer or different replicas, and after it requires more.
  *
- * `isSettled`: everything that was committed before the database got its present demand is on as many replicas as that
- * asks for.
+ * `isSettled`: all commits from before the current requirement took effect are on as many replicas as it requires.
  */
 export function nextAcknowledgementStep(options: {
   readonly record: Acknowledgement;
@@ -65,11 +64,11 @@ export function nextAcknowledgementStep(options: {
   readonly isSettled: boolean;
 }): AcknowledgementStep {
   const { record, database, wanted, isSettled } = options;
-  // Somebody has changed one of them by hand.
+  // This happens only if the record or the database setting was changed manually.
   if (!covers(record, database)) return { kind: 'record', to: PRIMARY_ALONE };
   if (!isSameAcknowledgement(database, wanted)) {
     if (covers(record, wanted)) return { kind: 'database', to: wanted };
-    // It covers whatever the present one does, commits that are not settled included.
+    // The widened record covers everything that the current record covers, including unsettled commits.
     const among = [...new Set([...record.among, ...wanted.among])].sort();
     return { kind: 'record', to: { count: Math.min(record.count, wanted.count), among } };
   }
@@ -77,7 +76,7 @@ export function nextAcknowledgementStep(options: {
   return isSettled ? { kind: 'record', to: wanted } : { kind: 'wait' };
 }
 
-/** True if both ask the same of the same machines. */
+/** Returns whether two requirements have the same count and the same nodes. */
 export function isSameAcknowledgement(one: Acknowledgement, other: Acknowledgement): boolean {
   if (one.count !== other.count) return false;
   const isWithin = one.among.every((each) => other.among.includes(each));

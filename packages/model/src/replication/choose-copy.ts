@@ -2,45 +2,48 @@ import type { CopyReport } from './copy-report.ts';
 import { compareData } from './data-position.ts';
 import type { ReplicationRecord } from './replication-record.ts';
 
-/** Facts by which a copy is chosen for promotion. */
+/** The input for choosing which replica to promote. */
 export interface CopyChoice {
-  /** Undefined: no copy was ever promoted. */
+  /** Undefined if no replica has ever been promoted. */
   readonly record: ReplicationRecord | undefined;
-  /** Those made after the stream had been cut count. */
+  /** Only reports made after replication was stopped are considered. */
   readonly reports: readonly CopyReport[];
-  /** Machines whose copies have to answer while there is no record. */
+  /** Nodes whose replicas must all report if there is no record yet. */
   readonly expected: readonly string[];
-  /** Commits that nobody who answers has may be given up; `within-lag-limit`: only if one of the record's list answers. */
+  /**
+   * Whether commits that no reporting replica has may be lost. With `within-lag-limit`, only if a replica in the
+   * record's `withinLagLimit` list reports.
+   */
   readonly acceptsLoss: boolean | 'within-lag-limit';
-  /** Machines in the order in which equal copies are taken. @default that of their names */
+  /** Nodes in order of preference among equally advanced replicas. @default sorted by name */
   readonly preferred?: readonly string[];
 }
 
 /**
- * Why no copy may be promoted: one takes writes; those who answer may all lack a commit; two have different histories;
- * none has data; none applies its changes; none is known to be within the lag limit.
+ * Why no replica may be promoted. In order: a primary still accepts writes; all reporting replicas may lack a commit;
+ * histories have diverged; none has data; none applies its changes; none is known to be within the lag limit.
  */
 export type ChoiceRefusal = 'primary-lives' | 'too-few' | 'diverged' | 'no-data' | 'stalled' | 'lagging';
 
-/** Result of a choice. */
+/** The replica chosen for promotion, or the reason why none can be promoted. */
 export type ChosenCopy =
   | {
       readonly kind: 'chosen';
-      /** Has the most data. If it is stalled, one of the followers must fetch its data and be promoted instead. */
+      /** The node with the most data. If it is stalled, a follower must fetch its data and be promoted instead. */
       readonly node: string;
-      /** Others that can be promoted: they have the same, or lack only what they can get from the chosen one. */
+      /** Other promotable replicas. They have the same data, or can fetch the rest from the chosen replica. */
       readonly followers: readonly string[];
-      /** The lost primary may have acknowledged commits that the chosen one lacks. */
+      /** Whether the lost primary may have acknowledged commits that the chosen replica lacks. */
       readonly mayLose: boolean;
     }
   | {
       readonly kind: 'refused';
       readonly why: ChoiceRefusal;
-      /** Whose copies stand in the way, or have to answer first. */
+      /** The nodes whose replicas block the promotion or must report first. */
       readonly nodes: readonly string[];
     };
 
-/** The loss that a failover accepts, from a resource's parameters `synchronous` and `maximum_lag_on_failover`. */
+/** Derives the data loss that a failover accepts from the parameters `synchronous` and `maximum_lag_on_failover`. */
 export function acceptedLoss(
   synchronous: string | undefined,
   lagLimit: string | number | undefined,
@@ -49,7 +52,7 @@ export function acceptedLoss(
   return lagLimit === undefined || lagLimit === '' || 'within-lag-limit';
 }
 
-/** Chooses the copy that has every acknowledged commit, from reports made after the stream had been cut. */
+/** Chooses the replica that has every acknowledged commit, using reports made after replication was stopped. */
 export function chooseCopy(choice: CopyChoice): ChosenCopy {
   const { record, acceptsLoss, preferred = [] } = choice;
   const reports = choice.reports.filter(({ cutAt = 0 }) => cutAt >= (record?.revision ?? 0));
@@ -66,7 +69,7 @@ export function chooseCopy(choice: CopyChoice): ChosenCopy {
   if (!first || odd.length > 0) return refuse('diverged', best);
   const isCovered = haveLastCommit(choice, own, best);
   if (!isCovered && !acceptsLoss) return missing(choice, own, 'too-few');
-  // The chosen one has at least what that one has.
+  // Any reporting replica within the lag limit is enough, because the chosen one has at least its data.
   const isNear = ({ node, incomplete }: CopyReport) => !incomplete && record?.withinLagLimit?.includes(node);
   if (!isCovered && record && acceptsLoss === 'within-lag-limit' && !own.some(isNear))
     return missing(choice, own, 'lagging');
@@ -79,14 +82,15 @@ export function chooseCopy(choice: CopyChoice): ChosenCopy {
   return { kind: 'chosen', node, followers, mayLose: !isCovered };
 }
 
-/** True for a copy whose history left that of the last promotion before it began. */
+/** Returns whether a replica's history diverged from the current primary's before the last promotion. */
 function isStray({ position = {} }: CopyReport, record: ReplicationRecord | undefined): boolean {
   return record?.since !== undefined && compareData(position, record.since) === 'diverged';
 }
 
 /**
- * True for a copy that the last primary has left behind: whatever it has besides was never acknowledged. The record
- * says where the history of a primary begins only after its promotion, which may have been cut short.
+ * Returns whether a replica has diverged from the last primary, in which case its extra commits were never
+ * acknowledged. `isStray` can miss this, because `since` is recorded only after a promotion, which may have been
+ * interrupted.
  */
 function hasLeft(copy: CopyReport, last: CopyReport | undefined): boolean {
   return last !== undefined && relation(copy, last) === 'diverged';
@@ -96,18 +100,19 @@ function relation(one: CopyReport, other: CopyReport): ReturnType<typeof compare
   return compareData(one.position ?? {}, other.position ?? {});
 }
 
-/** True if each set of copies that may have acknowledged the last commit has one that answered. */
+/** Returns whether every set of replicas that may have acknowledged the last commit includes one that reported. */
 function haveLastCommit(
   { record, expected, reports }: CopyChoice,
   own: readonly CopyReport[],
   best: readonly CopyReport[],
 ): boolean {
-  // Data of which nobody knows yet how far they are may be newer.
+  // A replica that has data but has not reported its position yet may be the most advanced.
   const hasTold = ({ role, position }: CopyReport) => role === 'empty' || position !== undefined;
   if (!record) return expected.every((node) => reports.some((each) => each.node === node && hasTold(each)));
   const { count, among } = record.acknowledgement;
-  // The last primary has all of them, unless its data was replaced by older ones. Where it was alone, nobody else can
-  // tell: a copy that has more is one that was ahead before its promotion, which was cut short.
+  // The last primary has every commit, unless its data was replaced with older data. Without synchronous replicas,
+  // another replica that is ahead does not prove such a replacement: it was already ahead before an interrupted
+  // promotion.
   const witnesses = count === 0 ? own : best;
   if (witnesses.some(({ node }) => node === record.primary)) return true;
   return among.filter((node) => !own.some((each) => each.node === node && !each.incomplete)).length < count;

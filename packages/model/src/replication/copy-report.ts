@@ -3,61 +3,62 @@ import { type MemberView, memberViewFromText, memberViewToText } from './member-
 import { fromWords, toWords } from './words.ts';
 
 /**
- * State of a copy: `primary` takes writes; `replica` follows or could; `building` gets its data from another copy;
- * `stopped` has data and no server, so that it acknowledges nothing; `empty` has no data.
+ * Role of a database instance: `primary` accepts writes; `replica` replicates or is ready to; `building` is being
+ * cloned from another instance; `stopped` has data but no running server, so it acknowledges nothing; `empty` has no
+ * data.
  */
 export type CopyRole = 'primary' | 'replica' | 'building' | 'stopped' | 'empty';
 const ROLES: readonly CopyRole[] = ['primary', 'replica', 'building', 'stopped', 'empty'];
 
-/** One copy of a replicated database in its own words. */
+/** The state that one instance of a replicated database reports about itself. */
 export interface CopyReport {
-  /** Machine of the copy, as the cluster calls it. */
+  /** Name of the cluster node that hosts the instance. */
   readonly node: string;
   readonly role: CopyRole;
-  /** Absent: it has no data, or cannot tell. */
+  /** Absent if the instance has no data or its position is unknown. */
   readonly position?: DataPosition;
-  /** The same as the database's own tools print it. */
+  /** The position as the database's own tools print it. */
   readonly shown?: string;
   /** Unit of positions and of `lag`. @default `bytes` */
   readonly unit?: 'bytes' | 'transactions';
-  /** Address at which other copies and tools reach its server. */
+  /** Address at which other instances and tools reach the database server. */
   readonly address?: string;
-  /** Machine of the copy that it follows at the moment. */
+  /** The node that this replica currently replicates from. */
   readonly upstream?: string;
-  /** Amount of its upstream's changes that it had not applied when it was last told how far that is. */
+  /** Amount of upstream changes not yet applied, as of the last known upstream position. */
   readonly lag?: bigint;
-  /** Age of the newest change that it has applied, where there are newer ones; else 0. Milliseconds. */
+  /** Age in milliseconds of the newest applied change if newer changes exist, otherwise 0. */
   readonly lagMs?: number;
-  /** `waits`: the primary waits for it before it acknowledges a commit; `follows`: it does not. */
+  /** `waits` for a synchronous replica (the primary waits for it on commit), `follows` for an asynchronous one. */
   readonly sync?: 'waits' | 'follows';
-  /** Time of the report by the clock of its machine. Epoch milliseconds. */
+  /** Time of the report by the reporting node's clock, in epoch milliseconds. */
   readonly atMs: number;
   /**
-   * The stream had been cut before `position` was read, and stays so while the record has this revision: only such
-   * reports count for a promotion.
+   * Set if replication was stopped before `position` was read. It stays stopped while the record has this revision.
+   * Only such reports count for a promotion.
    */
   readonly cutAt?: number;
-  /** It may have lost commits that it acknowledged, so its position proves nothing about what the primary had. */
+  /** The replica may have lost commits that it acknowledged, so its position proves nothing about the primary. */
   readonly incomplete?: true;
-  /** It does not apply the changes that it has, so it cannot be promoted. */
+  /** The replica does not apply the changes that it has received, so it cannot be promoted. */
   readonly stalled?: true;
-  /** Identifies the run of its replication for which the report holds; the agent chooses the text. */
+  /** Identifies the replication session for which the report is valid. The agent chooses the value. */
   readonly session?: string;
-  /** Settings that take effect at the next start of its server, as `NAME=VALUE`, or `NAME` if the value is secret. */
+  /** Settings that take effect at the next server start, as `NAME=VALUE`, or `NAME` if the value is secret. */
   readonly pendingRestart?: readonly string[];
-  /** A pending setting is lower than the running one, and the primary has to take it before its replicas can. */
+  /** A pending setting is lower than the running one, so the primary must apply it before its replicas can. */
   readonly primaryFirst?: true;
-  /** Names of the replication slots that its server keeps for other members. */
+  /** Names of the replication slots that this server keeps for other nodes. */
   readonly slots?: readonly string[];
   /** Names of the primary's logical replication slots that the replicas are to synchronize. */
   readonly failoverSlots?: readonly string[];
   /** Present if the database elects its own primary: the cluster neither promotes nor demotes it. */
   readonly replicaSet?: MemberView;
-  /** Reason why the copy does not follow, for people. */
+  /** Human-readable reason why the replica is not replicating. */
   readonly trouble?: string;
 }
 
-/** A report as an attribute of its node holds it. */
+/** Encodes a report as a node attribute value. */
 export function copyReportToText(report: CopyReport): string {
   const { role, position, shown, unit, address, upstream, lag, lagMs, sync, atMs, cutAt, trouble } = report;
   return toWords({
@@ -84,7 +85,7 @@ export function copyReportToText(report: CopyReport): string {
   });
 }
 
-/** Undefined: the text is no report. */
+/** Decodes a report. Returns undefined if the string is not one. */
 export function copyReportFromText(node: string, text: string): CopyReport | undefined {
   const { position, shown, unit, address, upstream, lag, lagMs, sync, atMs, cutAt, trouble, ...words } =
     fromWords(text);

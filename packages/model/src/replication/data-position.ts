@@ -1,33 +1,33 @@
-/** Part of a history that one primary wrote: a timeline, or what one server added to a domain. */
+/** The part of a history that one primary wrote: a timeline, or one server's transactions in a GTID domain. */
 export interface HistoryBranch {
-  /** Differs from that of every other branch of the database. */
+  /** Unique among the branches of the database. */
   readonly name: string;
-  /** Position at which it left the branch before it. */
+  /** Position at which this branch forked from the previous one. */
   readonly from: bigint;
 }
 
-/** One ordered stream of changes as a copy has it. */
+/** A replica's position in one ordered stream of changes. */
 export interface StreamPosition {
-  /** End of what the copy has, in a unit that only grows: bytes, or transactions. */
+  /** End of the replica's data, in a monotonically increasing unit: bytes or transactions. */
   readonly at: bigint;
-  /** Branches that led there, oldest first; the oldest may be missing. */
+  /** The branches that lead to this position, oldest first. The oldest may be omitted. */
   readonly branches: readonly HistoryBranch[];
 }
 
-/** How far a copy of a replicated database is: its streams by name. Most databases have one. */
+/** The replication position of a database instance, by stream name. Most databases have one stream. */
 export type DataPosition = Readonly<Record<string, StreamPosition>>;
 
 /**
- * One copy beside another one: `diverged` means that each has something that the other one lacks, so that neither can
- * follow the other.
+ * How one position compares with another. `diverged` means that each has changes that the other lacks, so neither can
+ * replicate from the other.
  */
 export type Relation = 'same' | 'ahead' | 'behind' | 'diverged';
 
-/** Branches that are kept in a text; a copy that is further behind counts as diverged. */
+/** Number of branches kept when a position is encoded. A replica that is further behind counts as diverged. */
 const BRANCHES_IN_TEXT = 8;
 const NOTHING: StreamPosition = { at: 0n, branches: [] };
 
-/** Says how `one` stands to `other`: by history first, and by position only on the same branch. */
+/** Compares `one` with `other`: by history first, and by offset only if both are on the same branch. */
 export function compareData(one: DataPosition, other: DataPosition): Relation {
   const relations = streamsOf(one, other).map((name) => compareStreams(one[name], other[name]));
   const found = new Set(relations.filter((each) => each !== 'same'));
@@ -35,7 +35,7 @@ export function compareData(one: DataPosition, other: DataPosition): Relation {
   return found.size > 1 ? 'diverged' : only;
 }
 
-/** Amount that `one` has and `other` lacks, over all streams, in their unit. */
+/** Returns how much data `one` has that `other` lacks, summed over all streams, in the streams' unit. */
 export function dataBeyond(one: DataPosition, other: DataPosition): bigint {
   const amounts = streamsOf(one, other).map((name) => {
     const own = one[name] ?? NOTHING;
@@ -45,7 +45,7 @@ export function dataBeyond(one: DataPosition, other: DataPosition): bigint {
   return amounts.reduce((sum, each) => sum + each, 0n);
 }
 
-/** `NAME/AT/BRANCH@FROM,BRANCH@FROM`, one word for each stream, joined by `:`. */
+/** Encodes a position as `NAME/AT/BRANCH@FROM,BRANCH@FROM` for each stream, joined by `:`. */
 export function dataPositionToText(position: DataPosition): string {
   const streams = Object.entries(position).map(([name, { at, branches }]) => {
     const kept = branches.slice(-BRANCHES_IN_TEXT).map((each) => `${each.name}@${each.from}`);
@@ -54,7 +54,7 @@ export function dataPositionToText(position: DataPosition): string {
   return streams.join(':');
 }
 
-/** Undefined: the text is no position. */
+/** Decodes a position. Returns undefined if the string is not one. */
 export function dataPositionFromText(text: string): DataPosition | undefined {
   const streams = text.split(':').map((stream) => {
     const [, name = '', at = '', list = ''] = /^([^/]*)\/(\d+)\/(.*)$/.exec(stream) ?? [];
@@ -83,13 +83,13 @@ function compareStreams(one = NOTHING, other = NOTHING): Relation {
   return one.at === other.at ? 'same' : one.at > other.at ? 'ahead' : 'behind';
 }
 
-/** Without a common branch only a copy that has nothing yet can follow: equal numbers are chance. */
+/** Compares streams with no common branch. Equal offsets are a coincidence, so only an empty stream is behind. */
 function compareStrangers(one: bigint, other: bigint): Relation {
   if (one === 0n) return other === 0n ? 'same' : 'behind';
   return other === 0n ? 'ahead' : 'diverged';
 }
 
-/** Position up to which both have the same. */
+/** Returns the position up to which both streams are identical. */
 function sharedEnd(one: StreamPosition, other: StreamPosition): bigint {
   const fork = forkOf(one, other);
   if (!fork) return 0n;
@@ -98,7 +98,7 @@ function sharedEnd(one: StreamPosition, other: StreamPosition): bigint {
   return own < others ? own : others;
 }
 
-/** The branches after the newest one that both have. Undefined: they have none in common. */
+/** Returns each stream's next branch after the newest common one, or undefined if they have none in common. */
 function forkOf(
   one: StreamPosition,
   other: StreamPosition,

@@ -4,34 +4,34 @@ import { fromWords, toWords } from './words.ts';
 export interface SetMember {
   /** `HOST:PORT`, as in the configuration of the set. */
   readonly host: string;
-  /** The cluster node that runs or last ran it. Absent: the member is not known to be managed by the cluster. */
+  /** The cluster node that runs or last ran the member. Absent if the cluster is not known to manage it. */
   readonly node?: string;
   readonly votes: boolean;
-  /** It votes, but stores no data. */
+  /** Whether the member votes but stores no data. */
   readonly arbiter: boolean;
-  /** It applies and acknowledges writes only after a configured delay. */
+  /** Whether the member applies and acknowledges writes only after a configured delay. */
   readonly delayed: boolean;
   readonly electable: boolean;
-  /** It answers heartbeats as a primary, a secondary or an arbiter. */
+  /** Whether the member responds to heartbeats as a primary, a secondary or an arbiter. */
   readonly healthy: boolean;
 }
 
 /** One server's view of a replica set that elects its own primary, as MongoDB's does. */
 export interface MemberView {
-  /** Name of the set. */
+  /** Name of the replica set. */
   readonly name: string;
   /** State of the server in the database's own terms, such as `secondary` or `initial sync`. */
   readonly state: string;
-  /** Distinguishes sets of the same name. Absent: the server has no configuration, or cannot be queried. */
+  /** Distinguishes sets of the same name. Absent if the server has no configuration or cannot be queried. */
   readonly id?: string;
-  /** The server's own `host` among the members. Absent: it is not a member. */
+  /** The server's own `host` among the members. Absent if it is not a member. */
   readonly self?: string;
   /** Election term. */
   readonly term: number;
   readonly members: readonly SetMember[];
 }
 
-/** Encodes a view as one word of a report. */
+/** Encodes a view as a single field of a replica report. */
 export function memberViewToText({ name, state, id, self, term, members }: MemberView): string {
   const encoded = members.map(({ host, node = '', votes, arbiter, delayed, electable, healthy }) => {
     const flags = [votes && 'v', arbiter && 'a', delayed && 'd', electable && 'e', healthy && 'h'];
@@ -40,7 +40,7 @@ export function memberViewToText({ name, state, id, self, term, members }: Membe
   return toWords({ name, state, id, self, term: String(term), members: encoded.join('/') });
 }
 
-/** Decodes a view; undefined if the text is not one. */
+/** Decodes a view. Returns undefined if the string is not one. */
 export function memberViewFromText(text: string): MemberView | undefined {
   const { name, state, id, self, term = '', members = '' } = fromWords(text);
   if (name === undefined || state === undefined || !/^-?\d+$/.test(term)) return undefined;

@@ -3,17 +3,17 @@ import { privateAttribute } from '../values/node-attribute.ts';
 const PREFIX = 'reinit-of-';
 
 /**
- * Name of the private node attribute with which `holdfast db reinit` asks for a new replica. The command sets it to the
- * term of the primary, and the agent's next start replaces that with its answer.
+ * Returns the name of the private node attribute through which `holdfast db reinit` requests a replica rebuild. The
+ * command sets it to the primary's term, and the agent replaces that with its response on its next start.
  */
 export function reinitRequestName(resource: string): string {
   return `${PREFIX}${resource}`;
 }
 
-/** The answers of an agent to a request for a new replica. */
+/** The agent's possible responses to a reinit request. */
 export const REINIT_ANSWER = { accepted: 'accepted', declined: 'declined' } as const;
 
-/** True for the attribute of such a request, which the command must be able to read. */
+/** Returns whether an attribute holds a reinit request. Although private, it must be readable by the command. */
 export function isReinitRequest(name: string): boolean {
   return name.startsWith(privateAttribute(PREFIX));
 }

@@ -4,13 +4,13 @@ import type { Primitive } from '../configuration/resource.ts';
 import { resourceValues } from '../configuration/resource-values.ts';
 import { replicationRecordName } from './replication-record.ts';
 
-/** The parameters with which the agents of replicated databases name their data. */
+/** The parameters that name the data directory in the agents of replicated databases. */
 const DATA_DIRECTORIES = ['pgdata', 'datadir', 'dbpath'];
 
 /**
- * The changed configuration with the replication record of each renamed database under its new name. Without the
- * record, or with one left over from an earlier use of that name, a replica that lacks commits could be promoted.
- * A database counts as renamed if one change removes it and adds a primitive with the same agent and data directory.
+ * Returns `after` with the replication record of each renamed database moved to its new name. Without the record, or
+ * with a stale one from an earlier use of that name, a replica that lacks commits could be promoted. A database counts
+ * as renamed if one change removes it and adds a primitive with the same agent and data directory.
  */
 export function withRecordsRenamed(before: Configuration, after: Configuration): Configuration {
   const records = new Set(after.options.map(({ id }) => id));

@@ -2,31 +2,31 @@ import type { CopyReport } from './copy-report.ts';
 import type { MemberView, SetMember } from './member-view.ts';
 import { isSilent, replicaProblem } from './safe-to-lose.ts';
 
-/** The state of a replica set that elects its own primary, from the reports of its members. */
+/** The state of a replica set that elects its own primary, derived from the reports of its members. */
 export interface ReplicaSetState {
   readonly name: string;
   /** Number of voting members; 0 before the set is initiated. */
   readonly voters: number;
-  /** Votes that an election needs. */
+  /** Number of votes needed to win an election. */
   readonly majority: number;
   /** Votes of the healthy members. */
   readonly available: number;
-  /** The healthy members can elect a primary and acknowledge writes with `w: "majority"`. */
+  /** Whether the healthy members can elect a primary and acknowledge writes with `w: "majority"`. */
   readonly hasMajority: boolean;
-  /** A member reports that it is the primary, or one outside the cluster may be. */
+  /** Whether a member reports that it is the primary, or a member outside the cluster could be. */
   readonly hasPrimary: boolean;
-  /** Nodes of which any one can be lost while `hasMajority` stays true. */
+  /** Nodes of which any one can fail while `hasMajority` stays true. */
   readonly safeToLose: readonly string[];
-  /** Nodes of which none can be lost: the others that run a member. */
+  /** The other nodes that run a member. The set has no majority if one of them fails. */
   readonly needed: readonly string[];
-  /** Faults that no single report shows. */
+  /** Problems of the set as a whole, which no single report shows. */
   readonly problems: readonly string[];
 }
 
 /**
- * Computes the voting majority of a replica set. `db status`, the status forecast and the warning before a standby
- * all use this function. Undefined: the reports are not those of such a set.
- * @param reports of the nodes that are online
+ * Computes the voting majority of a replica set. `db status`, the status forecast and the warning before a standby all
+ * use this function. Returns undefined if the reports are not from such a set.
+ * @param reports the reports of the online nodes
  * @param leaving nodes to count as lost
  */
 export function replicaSetState(
@@ -40,7 +40,7 @@ export function replicaSetState(
   const members = reference.members.map((member) => {
     const own = inSet.find(({ replicaSet }) => replicaSet?.self === member.host);
     const node = own?.node ?? member.node;
-    // Heartbeats show a lost node only after their timeout, so a managed member must also confirm its health itself.
+    // Heartbeats reveal a lost node only after a timeout, so a managed member must also report itself healthy.
     const confirms = node === undefined || (own !== undefined && replicaProblem(own, nowMs) === undefined);
     const healthy = member.healthy && confirms && own?.role !== 'building';
     return { ...member, ...(node === undefined ? {} : { node }), healthy };
@@ -75,12 +75,12 @@ export function replicaSetState(
     hasPrimary,
     safeToLose,
     needed: nodes.filter((node) => !safeToLose.includes(node)),
-    // Without a configuration, each report gives its own reason.
+    // If the set has no configuration yet, each member's own report already gives the reason.
     problems: reference.id === undefined ? [] : problems,
   };
 }
 
-/** The view that counts: a recent one before an old one, then that of the highest term, then the primary's. */
+/** Picks the most authoritative view, preferring a member's, then a recent one, the highest term, the primary's. */
 function referenceView(reports: readonly CopyReport[], nowMs: number): MemberView | undefined {
   const ranked = reports.flatMap((report) => {
     const view = report.replicaSet;

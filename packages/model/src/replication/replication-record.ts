@@ -3,63 +3,63 @@ import { type Acknowledgement, PRIMARY_ALONE } from './acknowledgement.ts';
 import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
 import { fromWords, toWords } from './words.ts';
 
-/** A promotion, and what it cost. */
+/** One past promotion and the data loss that it caused. */
 export interface PromotionNote {
   readonly term: number;
-  /** Machine whose copy was promoted. */
+  /** The node whose replica was promoted. */
   readonly node: string;
-  /** By the clock of that machine. Epoch milliseconds. */
+  /** Time of the promotion by that node's clock, in epoch milliseconds. */
   readonly atMs: number;
   /**
-   * Amount that the primary before had committed and the promoted copy lacks, in the unit of positions. Absent: not
-   * known until that primary is back.
+   * Amount of data that the previous primary had committed and the promoted replica lacks, in the unit of positions.
+   * Unknown, and absent, until the previous primary returns.
    */
   readonly lost?: bigint;
-  /** Place where it was kept, as `MACHINE:PATH`. */
+  /** Where the lost data was saved, as `NODE:PATH`. */
   readonly keptIn?: string;
 }
 
 /**
- * The facts about a replicated database that a cluster holds for certain: in the replicated log, and written before the
- * database relies on them.
+ * The authoritative state of a replicated database. It is stored in the replicated log, and is written before the
+ * database relies on it.
  */
 export interface ReplicationRecord {
-  /** Raised by each write: a record that went back is noticed. */
+  /** Incremented on each write, so that a rollback of the record can be detected. */
   readonly revision: number;
-  /** Raised by each promotion. */
+  /** Incremented on each promotion. */
   readonly term: number;
-  /** Machine whose copy was promoted last. It has everything that was ever acknowledged. */
+  /** The node whose replica was promoted last. It has every acknowledged commit. */
   readonly primary: string;
-  /** Where its history begins: a copy that has diverged from it can never be promoted. */
+  /** The position at which the primary's history starts. A replica that diverged from it can never be promoted. */
   readonly since?: DataPosition;
   readonly acknowledgement: Acknowledgement;
-  /** Names the clean shutdown with which the primary ended, in the agent's terms. The next promotion removes it. */
+  /** Agent-defined identifier of the primary's clean shutdown. Cleared by the next promotion. */
   readonly shutdown?: string;
-  /** Nodes whose replicas the primary last saw within the lag limit for a failover. A promotion removes it. */
+  /** Nodes whose replicas the primary last saw within the failover lag limit. Cleared by a promotion. */
   readonly withinLagLimit?: readonly string[];
-  /** Newest last. */
+  /** The most recent promotions, newest last. */
   readonly promotions: readonly PromotionNote[];
 }
 
 const PROMOTIONS_KEPT = 5;
 const NAME = 'replication-of-';
 
-/** Name of the record of a resource among the options of a cluster, and of the reports among attributes. */
+/** Returns the name of the cluster option that holds a resource's record. Its report attributes use it too. */
 export function replicationRecordName(resource: string): string {
   return `${NAME}${resource}`;
 }
 
-/** True for an option that is a record: agents write it, and it sets nothing. */
+/** Returns whether a cluster option is a replication record, which agents write and which configures nothing. */
 export function isReplicationRecord(name: string): boolean {
   return name.startsWith(NAME);
 }
 
-/** True for the private attribute in which a copy reports: people are shown it. */
+/** Returns whether a private attribute holds a replica's report. Such attributes are visible to users. */
 export function isReplicationReport(name: string): boolean {
   return name.startsWith(privateAttribute(NAME));
 }
 
-/** The record of a copy that is promoted: nobody else has its commits yet. */
+/** Returns the record after a promotion. No other replica has the new primary's commits yet. */
 export function promotedRecord(
   before: ReplicationRecord | undefined,
   promotion: {
@@ -81,7 +81,7 @@ export function promotedRecord(
   };
 }
 
-/** The record as a text without quotes and signs of other languages. */
+/** Encodes a record as a string without quotes or other shell, XML or XPath metacharacters. */
 export function replicationRecordToText(record: ReplicationRecord): string {
   const { revision, term, primary, since, acknowledgement, promotions } = record;
   const notes = promotions.map(({ term: number, node, atMs, lost, keptIn }) => [
@@ -101,7 +101,7 @@ export function replicationRecordToText(record: ReplicationRecord): string {
   });
 }
 
-/** Undefined: the text is no record. */
+/** Decodes a record. Returns undefined if the string is not one. */
 export function replicationRecordFromText(text: string): ReplicationRecord | undefined {
   const words = fromWords(text);
   const { revision, term, wait, primary, among = '' } = words;

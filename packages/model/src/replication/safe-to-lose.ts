@@ -3,17 +3,17 @@ import type { CopyReport } from './copy-report.ts';
 import { compareData } from './data-position.ts';
 import type { ReplicationRecord } from './replication-record.ts';
 
-/** A replica whose last report is older than this may be in any state. Milliseconds. */
+/** A report older than this many milliseconds is stale: the replica may be in any state. */
 const SILENT_MS = 120_000;
 
-/** True if a report is too old to count. Agents that keep no record give no time. */
+/** Returns whether a report is too old to count. Reports without a timestamp (agents with no record) never are. */
 export function isSilent({ atMs }: CopyReport, nowMs: number): boolean {
   return atMs > 0 && nowMs - atMs > SILENT_MS;
 }
 
 /**
- * Rule 23: the choice that the agents would make if the primary were lost now. It is `chooseCopy` itself, so the status
- * never promises a failover that a promotion would refuse. Undefined: there is no primary.
+ * Rule 23: returns the choice that the agents would make if the primary failed now, or undefined if there is no
+ * primary. Calls `chooseCopy` itself, so the status never promises a failover that a promotion would refuse.
  */
 export function choiceWithoutPrimary(
   record: ReplicationRecord | undefined,
@@ -23,7 +23,7 @@ export function choiceWithoutPrimary(
 ): ChosenCopy | undefined {
   const primary = reports.find(({ role, node }) => role === 'primary' && node === record?.primary);
   if (!record || !primary) return undefined;
-  // As if each replica repeated its report after replication had stopped.
+  // Simulate each replica repeating its report after replication has stopped.
   const cut = reports
     .filter((each) => each !== primary && !isSilent(each, nowMs))
     .map((each) => ({ ...each, cutAt: record.revision }))
@@ -31,14 +31,14 @@ export function choiceWithoutPrimary(
   return chooseCopy({ record, reports: cut, expected: [], acceptsLoss });
 }
 
-/** A promotion restarts replication on every replica, which ends the session of each report made before it. */
+/** Returns whether a report predates the last promotion, which restarts every replica's replication session. */
 function hasEndedSession({ session, position = {} }: CopyReport, { since }: ReplicationRecord): boolean {
   return session !== undefined && since !== undefined && compareData(position, since) === 'behind';
 }
 
 /**
- * The nodes of which any one can be lost without losing an acknowledged commit or the ability to write.
- * @param unmonitored nodes whose reports may be out of date, and whose agents would not react to a loss
+ * Returns the nodes of which any one can fail without losing an acknowledged commit or the ability to write.
+ * @param unmonitored nodes whose reports may be stale, and whose agents would not react to a failure
  */
 export function safeToLose(
   record: ReplicationRecord | undefined,
@@ -55,9 +55,9 @@ export function safeToLose(
 }
 
 /**
- * True if commits would wait for replicas that are not there, once the `lost` nodes are gone. Only
- * `synchronous=strict` has them wait. Without a primary nothing is said, as its absence is reported elsewhere.
- * @param parameter the value of a parameter of the database resource
+ * Returns whether commits would block for lack of replicas once the `lost` nodes are gone. Only `synchronous=strict`
+ * blocks. Returns false if there is no primary, because that is reported elsewhere.
+ * @param parameter returns the value of a parameter of the database resource
  */
 export function blocksCommits(
   parameter: (name: string) => string | undefined,
@@ -70,12 +70,12 @@ export function blocksCommits(
   const healthy = reports.filter(
     (each) => each.role === 'replica' && !lost.includes(each.node) && !replicaProblem(each, nowMs),
   );
-  // One of the replicas replaces a lost primary.
+  // If the primary is lost, one replica is promoted and no longer counts as a replica.
   const replicas = healthy.length - (lost.includes(primary.node) ? 1 : 0);
   return replicas < (Number(parameter('confirmations')) || 1);
 }
 
-/** Why a database instance needs attention; undefined if it does not. */
+/** Returns why a database instance needs attention, or undefined if it is healthy. */
 export function replicaProblem(report: CopyReport, nowMs: number): string | undefined {
   if (report.trouble !== undefined) return report.trouble;
   if (report.stalled) return 'it does not apply the changes that it receives';

@@ -1,6 +1,6 @@
 /**
- * Named texts as one text of words, `role=replica node=n2`: what is stored with the cluster's commands passes through
- * shells, XML and XPath, so nothing in it has a meaning there. Undefined ones are left out.
+ * Encodes fields as space-separated pairs, such as `role=replica node=n2`, omitting undefined ones. Values stored with
+ * cluster commands pass through shells, XML and XPath, so the result avoids their metacharacters.
  */
 export function toWords(fields: Readonly<Record<string, string | undefined>>): string {
   return Object.entries(fields)
@@ -8,13 +8,13 @@ export function toWords(fields: Readonly<Record<string, string | undefined>>): s
     .join(' ');
 }
 
-/** Reads what `toWords` has written; a name that came twice has its last value. */
+/** Decodes the output of `toWords`. For duplicate names, the last value wins. */
 export function fromWords(text: string): Readonly<Record<string, string>> {
   const pairs = text.split(' ').map((word) => /^([\w-]+)=(\S*)$/.exec(word));
   return Object.fromEntries(pairs.flatMap((pair) => (pair ? [[pair[1], fromWord(pair[2] ?? '')]] : [])));
 }
 
-/** A text without spaces, quotes and signs of any of those languages; `/`, `:`, `@` and `,` stay as they are. */
+/** Percent-encodes spaces, quotes and shell, XML and XPath metacharacters. Keeps `/`, `:`, `@` and `,`. */
 function toWord(value: string): string {
   const kept: Readonly<Record<string, string>> = { '%2F': '/', '%3A': ':', '%40': '@', '%2C': ',' };
   return encodeURIComponent(value)

@@ -1,10 +1,10 @@
 import { isTrue } from '../values/boolean.ts';
 import type { TicketState } from './cluster-status.ts';
 
-/** Attributes of a ticket that are set, or with null removed, by the names that they have in the CIB. */
+/** Ticket attributes to set, keyed by their CIB names. A null value removes the attribute. */
 export type TicketChange = Readonly<Record<string, string | null>>;
 
-/** Attributes of a ticket by the names that they have in the CIB, in its order. */
+/** Returns the attributes of a ticket under their CIB names, in CIB order. */
 export function ticketAttributes({
   granted,
   lastGranted,
@@ -17,7 +17,7 @@ export function ticketAttributes({
   );
 }
 
-/** A ticket after a change. One that was not granted before and is now says since when. @param nowSeconds epoch */
+/** Applies a change to a ticket, setting `last-granted` if it becomes granted. @param nowSeconds epoch seconds */
 export function changeTicket(before: TicketState, change: TicketChange, nowSeconds: number): TicketState {
   const attributes = new Map(Object.entries(ticketAttributes(before)));
   for (const [name, value] of Object.entries(change))

@@ -7,6 +7,6 @@ export interface ClusterInformation {
   readonly header: Readonly<Record<string, string>>;
   readonly configuration: Configuration;
   readonly status: ClusterStatus;
-  /** Seconds by which local time is ahead of UTC where it is decided: dates without a zone are local. @default 0 */
+  /** Offset of local time ahead of UTC on the deciding node, in seconds. Applies to dates without a zone. @default 0 */
   readonly utcOffsetSeconds?: number;
 }

@@ -2,8 +2,8 @@ import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { OperationRecord } from './operation-record.ts';
 
 /**
- * Options that later operations of a copy keep, whatever the configuration has become, by the operation's name:
- * `stop` -> { timeout: '60000', 'on-fail': 'block' }. Times in milliseconds; what is at its default is left out.
+ * Operation options that stay with a running instance even if the configuration changes, by operation name: `stop` -> {
+ * timeout: '60000', 'on-fail': 'block' }. Times are in milliseconds; default values are omitted.
  */
 export type CopyOptions = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
@@ -16,33 +16,33 @@ export interface ResourceHistory {
   readonly container?: string;
   readonly operations: readonly OperationRecord[];
   readonly extra?: Readonly<Record<string, string>>;
-  /** The member knows of a copy that was started or found there and is not proven gone. Not part of the CIB. */
+  /** Set if an instance was started or found on the node and is not confirmed stopped. Not part of the CIB. */
   readonly copy?: { readonly options?: CopyOptions };
-  /** Digest of the resource's parameters that it was last tried with, where something failed and no copy is known. */
+  /** Digest of the parameters of the last attempt. Set if an operation failed and no instance is known. */
   readonly triedWith?: string;
-  /** Nothing of the resource was ever granted to the node or found there. Not part of the CIB. */
+  /** Set if the node was never granted the resource and no instance was ever found there. Not part of the CIB. */
   readonly neverRan?: true;
 }
 
-/** State of one node as the cluster sees it (`node_state`). Fields hold the CIB's texts. */
+/** The cluster's view of one node (`node_state`). Fields hold the strings used in the CIB. */
 export interface NodeState {
   readonly id: string;
   readonly name: string;
-  /** In the membership: `true`, `false` or the epoch second of joining. */
+  /** Cluster membership: `true`, `false`, or the time of joining in epoch seconds. */
   readonly inCcm?: string;
-  /** Controller is reachable: `online`, `offline` or an epoch second. */
+  /** Whether the node's controller is reachable: `online`, `offline`, or a time in epoch seconds. */
   readonly crmd?: string;
   /** `down`, `pending`, `member`, `banned`. */
   readonly join?: string;
   readonly expected?: string;
   readonly remoteNode?: boolean;
   readonly nodeFenced?: string;
-  /** Its daemon was stopped in maintenance. The resources in its history keep running, unmanaged. */
+  /** The node's daemon was stopped in maintenance. The resources in its history keep running, unmanaged. */
   readonly unattended?: true;
   readonly transientAttributes: readonly AttributeBlock[];
   readonly transientUtilization?: readonly AttributeBlock[];
   readonly resources: readonly ResourceHistory[];
-  /** True when the node_state has an `lrm` element at all. */
+  /** Whether the `node_state` has an `lrm` element, even an empty one. */
   readonly hasHistory?: boolean;
   readonly extra?: Readonly<Record<string, string>>;
 }
@@ -56,7 +56,7 @@ export interface TicketState {
   readonly extra?: Readonly<Record<string, string>>;
 }
 
-/** State of the cluster's nodes and tickets as far as it is known (`status`). */
+/** The last known state of the cluster's nodes and tickets (`status`). */
 export interface ClusterStatus {
   readonly nodes: readonly NodeState[];
   readonly tickets: readonly TicketState[];

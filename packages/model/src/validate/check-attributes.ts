@@ -7,15 +7,15 @@ import type { NameTable } from './known-names.ts';
 import { ROLE_VALUES } from './known-names.ts';
 import { valueProblem } from './value-syntax.ts';
 
-/** Meaning of the names in a block; absent for free names (parameters, node attributes). */
+/** The known attribute names of a block. Not used for free-form blocks (parameters, node attributes). */
 export interface BlockMeaning {
   readonly table: NameTable;
-  /** Word for a name of the table, for people: `meta attribute`, `cluster option`. */
+  /** What error messages call a name in this table, such as `meta attribute` or `cluster option`. */
   readonly noun: string;
   readonly rename?: (name: string) => string;
 }
 
-/** Checks blocks of attributes: scores, rules, and names and values where their meaning is known. */
+/** Validates attribute blocks: scores, rules and, if the known names are given, names and values. */
 export function checkBlocks(
   blocks: readonly AttributeBlock[],
   owner: string,
@@ -58,12 +58,12 @@ function checkNamed(
     if (!isReplicationRecord(name)) report('warning', owner, `${owner}: ${name} is not a known ${noun}`);
     return;
   }
-  // An empty meta attribute counts as not set; an option of the cluster has no value that is empty.
+  // An empty meta attribute counts as unset, but a cluster option may be empty only if it is a string.
   const isEmpty = value === '' && (noun !== 'cluster option' || type === 'text');
   if (value !== undefined && !isEmpty) expectValue(value, type, `${owner}: ${name}`, owner, report);
 }
 
-/** Reports an error when a value is not of its type. `what` names the value in the sentence. */
+/** Reports an error if a value is not of the given type. `what` names the value in the message. */
 export function expectValue(
   value: string,
   type: Parameters<typeof valueProblem>[1],
@@ -75,7 +75,7 @@ export function expectValue(
   if (problem) report('error', owner, `${what} "${shorten(value)}" ${problem}`);
 }
 
-/** Checks rules and everything in them. */
+/** Validates rules and their nested expressions. */
 export function checkRules(rules: readonly Rule[], owner: string, report: Report, depth = 0): void {
   if (depth > LIMITS.nesting) {
     report('error', owner, `${owner}: rules are nested more than ${LIMITS.nesting} deep`);

@@ -11,7 +11,7 @@ import { factsOf } from './entity-facts.ts';
 import type { Report } from './finding.ts';
 import { BUILT_IN_ALERT_ATTRIBUTES, BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './known-names.ts';
 
-/** Checks everything about an entity that can be told from the entity alone. */
+/** Runs all checks that need only the entity itself. */
 export function checkEntity(entity: Entity, report: Report): void {
   for (const { id } of factsOf(entity).ids) checkId(id, report);
   if (isSet(entity) && entity.value.id === undefined && entity.value.idRef === undefined)
@@ -27,7 +27,8 @@ export function checkEntity(entity: Entity, report: Report): void {
       checkConstraint(entity.value, report);
       return;
     case 'options':
-      // Its names are not known. Errors are errors there, too, as for members that do not know of drills.
+      // The names in the drills set are not known options, so its warnings are suppressed. Errors are still reported,
+      // to match nodes of older versions that have no drills.
       checkBlock(
         entity.value,
         entity.value.id ?? 'property',
@@ -120,7 +121,7 @@ function checkLevel(level: Extract<Entity, { kind: 'fencing-level' }>['value'], 
     report('error', owner, `${owner}: a level names no target`);
 }
 
-// Control characters and blanks would make an id impossible to write in a statement.
+// An id with whitespace or control characters could not be written in crm syntax.
 const BAD_ID = /[\s"'<>&]|\p{Cc}/u;
 
 function checkId(id: string, report: Report): void {

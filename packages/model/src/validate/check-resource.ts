@@ -40,7 +40,9 @@ export function checkResource(resource: Resource, report: Report): void {
   }
 }
 
-/** Services in a container are reached over its network: at an address of its own, or (one per host) at a port. */
+/**
+ * Checks that a bundled resource is reachable: by its own IP address, or by a port if there is one replica per host.
+ */
 function checkNetwork({ id, child, container, network }: Bundle, report: Report): void {
   const { 'ip-range-start': address, 'control-port': port } = network?.attributes ?? {};
   if (child === undefined || address) return;
@@ -90,7 +92,7 @@ function checkOperations(primitive: Primitive | Template, report: Report): void 
     checkOperation(operation, primitive.id, report);
     const intervalMs = parseDurationMs(operation.attributes.interval ?? '0') ?? 0;
     const key = `${operation.name ?? ''} ${intervalMs}`;
-    // Whatever their roles: results are recorded by name and interval.
+    // Roles do not distinguish operations, because results are recorded by name and interval only.
     if (seen.has(key) && (intervalMs > 0 || operation.name === 'monitor'))
       report(
         intervalMs > 0 ? 'error' : 'warning',

@@ -8,11 +8,11 @@ import type { Finding } from './finding.ts';
 interface IdOwner {
   readonly role: IdRole;
   readonly owner: EntityKey;
-  /** Number of definitions; only names of guests may have more than one. */
+  /** Number of definitions. Only guest node names may have more than one. */
   readonly count: number;
 }
 
-/** Facts across all entities, kept up to date change by change so that a check costs what changed. */
+/** An index of all ids and references, updated incrementally so that validation cost follows the size of a change. */
 export interface ConfigurationIndex {
   readonly ids: OverlayMap<string, IdOwner>;
   /** Number of references to each id. */
@@ -37,8 +37,8 @@ export interface EntityDifference {
 }
 
 /**
- * Brings the index up to date and checks what spans entities: unique ids, references, total size.
- * `all` gives the entities after the change; it is read only to name the referrer of something removed.
+ * Updates the index and checks the constraints that span entities: unique ids, references and total size. `all` returns
+ * the entities after the change; it is called only to find what still refers to a removed id.
  */
 export function updateIndex(
   index: ConfigurationIndex,
@@ -54,7 +54,7 @@ export interface UpdatedIndex {
   readonly findings: readonly Finding[];
 }
 
-/** The same in slices: some milliseconds of work each, the last of which returns. */
+/** Runs `updateIndex` incrementally, yielding every few milliseconds. */
 export function* updateIndexInSlices(
   index: ConfigurationIndex,
   differences: readonly EntityDifference[],
@@ -68,7 +68,7 @@ export function* updateIndexInSlices(
   const referenced = yield* index.referenced.withInSlices(positiveOnly(counts));
   const next: ConfigurationIndex = { ids: nextIds, referenced, bytes, objects };
   const somethingLost = changedIds(index, ids, counts);
-  // Read only here, so that the usual change does not list all entities.
+  // Scan all entities only if a referenced id was lost, so that a typical change stays cheap.
   const checked = somethingLost ? [...all()] : afterOnly(differences);
   const slice = new SliceCounter();
   for (const entity of checked) {
@@ -79,7 +79,7 @@ export function* updateIndexInSlices(
   return { index: next, findings };
 }
 
-/** Ids and references that a change adds or takes away: only what differs. */
+/** The ids and reference counts that a change modifies, and the new totals. */
 interface Recount {
   readonly ids: ReadonlyMap<string, IdOwner | undefined>;
   readonly counts: ReadonlyMap<string, number>;
@@ -97,7 +97,7 @@ function* recount(
   let { bytes, objects } = index;
   const tally = (references: readonly Reference[], by: number): void => {
     for (const { id } of references) {
-      // An instance (`web:0`) is a mention of what it is an instance of, too.
+      // A reference to a clone instance (`web:0`) also counts as a reference to its resource.
       for (const each of new Set([id, id.replace(/:\d+$/, '')]))
         counts.set(each, (counts.get(each) ?? index.referenced.get(each) ?? 0) + by);
     }
@@ -142,25 +142,25 @@ function* recount(
   return { ids, counts, bytes, objects };
 }
 
-/** Only values differ, as in most changes: the same ids, in the same places, and no references. */
+/** Returns whether both versions define the same ids in the same order and have no references (the common case). */
 function meansTheSame(before: EntityFacts, after: EntityFacts): boolean {
   if (before.references.length > 0 || after.references.length > 0) return false;
   if (before.ids.length !== after.ids.length) return false;
   return before.ids.every(({ id, role }, at) => id === after.ids[at]?.id && role === after.ids[at]?.role);
 }
 
-/** True when something that a reference may mean has the id. */
+/** Returns whether the referenced id exists and is of a kind that the reference accepts. */
 function isDefined(index: ConfigurationIndex, reference: Reference): boolean {
   if (reference.accepts.includes('node') && index.ids.has(idKey(reference.id, 'node'))) return true;
   if (reference.accepts.includes('guest') && index.ids.has(idKey(reference.id, 'guest'))) return true;
   const found = index.ids.get(reference.id);
   if (found) return reference.accepts.includes(found.role);
-  // Instances of a clone may be named, as in old configurations: `web:0`.
+  // Old configurations may refer to clone instances, such as `web:0`.
   const instance = /^(.+):\d+$/.exec(reference.id);
   return instance?.[1] !== undefined && isDefined(index, { ...reference, id: instance[1] });
 }
 
-/** Ids that stopped meaning what they meant while something still refers to them. */
+/** Returns whether an id that is still referenced was removed or changed its role. */
 function changedIds(
   before: ConfigurationIndex,
   ids: ReadonlyMap<string, IdOwner | undefined>,

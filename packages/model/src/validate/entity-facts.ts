@@ -6,7 +6,7 @@ import type { OperationDefinition, Primitive, Resource, Template } from '../conf
 import type { Rule } from '../configuration/rule.ts';
 import { entityText } from '../json/entity-text.ts';
 
-/** Kind of thing an id stands for. A reference accepts some of these only. */
+/** The kind of object that an id identifies. Each reference accepts only some kinds. */
 export type IdRole =
   | 'resource'
   | 'template'
@@ -31,11 +31,11 @@ export interface DefinedId {
 export interface Reference {
   readonly id: string;
   readonly accepts: readonly IdRole[];
-  /** The object that refers, for people. */
+  /** Id of the referring object, for error messages. */
   readonly from: string;
 }
 
-/** Facts that one entity contributes to the checks that span entities. */
+/** The ids, references and size of one entity, as input to the checks that span entities. */
 export interface EntityFacts {
   readonly ids: readonly DefinedId[];
   readonly references: readonly Reference[];
@@ -45,7 +45,7 @@ export interface EntityFacts {
 
 const CACHE = new WeakMap<object, EntityFacts>();
 
-/** The facts of an entity. Computed once per value: values never change. */
+/** Returns the ids, references and size of an entity. Cached, because entity values are immutable. */
 export function factsOf(entity: Entity): EntityFacts {
   const known = CACHE.get(entity.value);
   if (known) return known;
@@ -57,7 +57,7 @@ export function factsOf(entity: Entity): EntityFacts {
   return facts;
 }
 
-/** The key under which an id is kept: nodes and guest names have name spaces of their own, as in the CIB. */
+/** Returns the index key of an id. Nodes and guest node names have their own namespaces, as in the CIB. */
 export function idKey(id: string, role: IdRole): string {
   return role === 'node' || role === 'guest' ? `${role} ${id}` : id;
 }
@@ -210,7 +210,9 @@ class FactCollector {
     for (const child of element.children) this.#raw(child);
   }
 
-  /** In ACLs a `role` inside a target or group names a role; everything else with an id defines it. */
+  /**
+   * Collects the ids of an ACL element. A `role` inside a target or group is a reference; other ids are definitions.
+   */
   #acl(element: RawElement): void {
     const isRole = element.name === 'acl_role';
     this.#define(element.attributes.id, isRole ? 'acl-role' : 'other');

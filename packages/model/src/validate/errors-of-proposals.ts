@@ -9,8 +9,8 @@ import { findLongParameters } from './long-parameters.ts';
 import type { ValueType } from './value-syntax.ts';
 
 /**
- * Errors that are looked for where a change is proposed, and not where it is applied: members of earlier versions do
- * not know them, and one that refused what another takes would have another configuration.
+ * Runs the checks that are made when a change is proposed, but not when it is applied. Nodes of older versions lack
+ * these checks, and the configurations would diverge if one node rejected a change that another accepted.
  */
 export function findErrorsOfProposals(entities: readonly Entity[]): Finding[] {
   return [...findLongParameters(entities), ...entities.flatMap(wrongOptions), ...entities.flatMap(wrongMeta)];
@@ -41,7 +41,7 @@ function wrongValues(
   const findings: Finding[] = [];
   for (const { name = '', value } of blocks.flatMap(({ pairs }) => pairs)) {
     const type = typeOf(name);
-    // An empty one counts as not set.
+    // An empty meta attribute counts as unset.
     if (type === undefined || value === undefined || (value === '' && entity.kind !== 'options')) continue;
     expectValue(value, type, `${owner}: ${name}`, owner, (level, id, problem) =>
       findings.push({ level, entity: entityKey(entity), id, problem }),

@@ -2,14 +2,14 @@ import { type Entity, entityKey } from '../change/entity.ts';
 import type { Finding } from './finding.ts';
 
 const INVISIBLE = /(?<!\P{ASCII})\p{Default_Ignorable_Code_Point}|[\u200B\u2060\uFEFF]|(?! )\p{Zs}/u;
-/** Quotes of word processors around all of a value: they came along with it. */
+/** Matches a value wrapped in typographic quotes, which were probably pasted along with it. */
 const WRAPPED = /^(?:[“”„‟«»].*[“”‟«»]|[‘’‚‛].*[‘’‛])$/su;
-/** Parts of an object that are text for people. */
+/** Fields that hold free text and are not checked. */
 const FREE_TEXT = new Set(['description', 'comments']);
 
 /**
- * Values that are not what they look like: with characters that nobody sees, or in quotes that are none. They may be
- * meant, so they are told and kept.
+ * Finds values that contain invisible characters or are wrapped in typographic quotes. These may be intentional, so
+ * they only cause a warning.
  */
 export function findHiddenCharacters(entities: readonly Entity[]): Finding[] {
   return entities.flatMap((entity) => {

@@ -4,15 +4,15 @@ import type { ColocationConstraint, OrderConstraint, ResourceSet } from '../conf
 import { LIMITS } from '../limits.ts';
 import type { Finding } from './finding.ts';
 
-/** A directed connection that a constraint makes between two resources. */
+/** A directed edge that a constraint creates between two resources. */
 interface Edge {
   readonly to: string;
   readonly constraint: OrderConstraint | ColocationConstraint;
 }
 
 /**
- * Orderings or colocations that lead back to where they start. Such constraints can be configured, but then nothing
- * in the loop can be decided, so they are told. Optional and Serialize orderings cannot block and are left out.
+ * Finds cycles of mandatory orderings or colocations. They are allowed, but cause a warning because the resources in a
+ * cycle cannot be scheduled. Optional and Serialize orderings cannot block and are ignored.
  */
 export function findLoops(configuration: Configuration): Finding[] {
   const orders = new Map<string, Edge[]>();
@@ -71,7 +71,7 @@ function connect(graph: Map<string, Edge[]>, from: string, to: string, constrain
   else graph.set(from, [{ to, constraint }]);
 }
 
-/** One finding for each loop met by a depth-first walk, as many as are told; every place is entered once. */
+/** Reports each cycle found by a depth-first search, up to the reporting limit. Visits each vertex once. */
 function loopsIn(graph: ReadonlyMap<string, readonly Edge[]>, noun: string): Finding[] {
   const findings: Finding[] = [];
   const finished = new Set<string>();

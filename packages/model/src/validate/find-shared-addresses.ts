@@ -9,7 +9,7 @@ import { shortestIpv6 } from '../values/ip-address.ts';
 import { INFINITY_SCORE, parseScore } from '../values/score.ts';
 import type { Finding } from './finding.ts';
 
-/** Agents that put an address on an interface, with the parameter that names it. */
+/** Agents that add an IP address to an interface, mapped to the parameter that holds the address. */
 const ADDRESS_AGENTS: ReadonlyMap<string, string> = new Map([
   ['heartbeat:IPaddr2', 'ip'],
   ['heartbeat:IPaddr', 'ip'],
@@ -17,10 +17,10 @@ const ADDRESS_AGENTS: ReadonlyMap<string, string> = new Map([
   ['holdfast:vip', 'ip'],
 ]);
 const POOL = 'holdfast:pool';
-/** Configurations never change: each is looked through once, however often its state is told. */
+/** Configurations are immutable, so each is scanned only once, however often the status is requested. */
 const FOUND = new WeakMap<Configuration, readonly Finding[]>();
 
-/** A service address, or a port of one, and the resource that has it. */
+/** A virtual IP, or one of its ports, and the resource that uses it. */
 interface Claim {
   readonly what: string;
   readonly by: Owner;
@@ -32,9 +32,9 @@ interface Owner {
 }
 
 /**
- * Resources that have the same address without excluding each other: once they run on two machines both answer for it,
- * and on one the first that stops takes it from the other. Not told are real servers of direct routing, which have
- * the balancer's address on `lo`, and what only rules say.
+ * Finds resources that use the same IP address without being mutually exclusive. On different nodes both would respond
+ * to it; on the same node, the first to stop removes it for the other. Ignores addresses on `lo`, which real servers
+ * use for direct routing, and parameters that depend on rules.
  */
 export function findSharedAddresses(configuration: Configuration): readonly Finding[] {
   const found = FOUND.get(configuration) ?? look(configuration);
@@ -55,7 +55,7 @@ function look(configuration: Configuration): readonly Finding[] {
       const [first, { id }] = [earlier.primitive.id, later.primitive];
       const problem = `${first} and ${id} have the same address, ${what}: only one of them can use it`;
       const entity = entityKey({ kind: 'resource', value: later.resource });
-      // Two pools may share several ports.
+      // Report each pair only once, because two pools may share several ports.
       const pair = `${first} ${id}`;
       if (!findings.has(pair)) findings.set(pair, { level: 'warning', entity, id, problem });
     });
@@ -91,23 +91,23 @@ function claimsOf(configuration: Configuration): Claim[] {
   return claims;
 }
 
-/** Parameters that containers give their members, the innermost first. */
+/** Returns the parameters that a primitive inherits from its group or clone, innermost first. */
 function outerParams(resource: Resource): (readonly AttributeBlock[])[] {
   if (resource.kind === 'primitive') return [];
   return resource.kind === 'clone' ? [...outerParams(resource.child), resource.params] : [resource.params];
 }
 
-/** One spelling for each address, without the length of its network; undefined when the text is none. */
+/** Returns the canonical form of an IP address, without its prefix length. Undefined if it is not an address. */
 function canonicalAddress(text: string, nic = ''): string | undefined {
   const [address = '', zone = nic] = text.trim().replace(/\/.*$/, '').split('%');
   if (/^\d+(\.\d+){3}$/.test(address)) return address.split('.').map(Number).join('.');
   const shortest = shortestIpv6(address);
   if (shortest === undefined) return undefined;
-  // The same link-local address is another one on another link.
+  // Link-local addresses on different links are distinct, so the zone is part of the address.
   return /^fe[89ab]/.test(shortest) && zone !== '' ? `${shortest}%${zone}` : shortest;
 }
 
-/** Tells whether two resources never have the address at once, or only date or tickets say when they do. */
+/** Returns a test for whether two resources are anti-colocated, or both controlled by date rules or tickets. */
 function exclusions({ constraints, tags }: Configuration): (a: Owner, b: Owner) => boolean {
   const namesOf = ({ primitive, resource }: Owner): ReadonlySet<string> => {
     const names = new Set([primitive.id, primitive.template ?? primitive.id, ...containersOf(resource)]);
@@ -127,7 +127,7 @@ function exclusions({ constraints, tags }: Configuration): (a: Owner, b: Owner) 
     const names = (known: ReadonlySet<string>) => (id: string | undefined) =>
       id !== undefined && known.has(id);
     if (timed.some(names(ofA)) && timed.some(names(ofB))) return true;
-    // What contains both sets nothing apart inside.
+    // The resources must match different ends of the constraint. One end that contains both does not separate them.
     return apart.some((ends) =>
       ends.some((end, at) => names(ofA)(end) && ends.some((other, to) => to !== at && names(ofB)(other))),
     );

@@ -5,9 +5,9 @@ import { LIMITS } from '../limits.ts';
 import type { Finding } from './finding.ts';
 
 /**
- * The constraint with which the sets of all constraints relate more pairs of resources than `LIMITS.constrainedPairs`.
- * The policy engine refuses such a configuration as a whole, so it must not be committed. Counted are the pairs between
- * neighbouring sets, which is where few words name many; the engine counts everything.
+ * Finds the constraint at which resource sets expand to more than `LIMITS.constrainedPairs` pairs. The policy engine
+ * rejects such a configuration entirely, so it must not be committed. Only pairs between adjacent sets are counted,
+ * because that is where a short constraint expands to many; the policy engine counts all pairs.
  */
 export function findTooManyPairs(configuration: Configuration): Finding[] {
   const tags = new Map(configuration.tags.map((each) => [each.id, each.members.length]));
@@ -34,9 +34,7 @@ function pairsBetweenSets(
   return constraint.kind === 'order' && constraint.symmetrical !== 'false' ? 2 * onWayUp : onWayUp;
 }
 
-/**
- * Number of members of a set that are related to each one of its neighbour: of a sequential set, only that at the end.
- */
+/** Returns how many members of a set are paired with the adjacent set. In a sequential set, only the end member is. */
 function widthOf({ members, attributes }: ResourceSet, tags: ReadonlyMap<string, number>): number {
   if (attributes.sequential !== 'false') return 1;
   return members.reduce((sum, each) => sum + (tags.get(each) ?? 1), 0);

@@ -1,16 +1,16 @@
 import type { EntityKey } from '../change/entity.ts';
 
-/** One thing wrong, or worth knowing, about a configuration. */
+/** An error or warning from validating a configuration. */
 export interface Finding {
-  /** An `error` keeps a change from being applied; a `warning` is only told. */
+  /** An `error` prevents a change from being applied; a `warning` is only reported. */
   readonly level: 'error' | 'warning';
-  /** The top-level object it is about. */
+  /** The top-level object that has the problem. */
   readonly entity: EntityKey;
-  /** The id of the innermost object it is about, for people. */
+  /** Id of the innermost object that has the problem, for display. */
   readonly id: string;
-  /** Problem, as part of a sentence. */
+  /** Description of the problem, as a sentence fragment. */
   readonly problem: string;
 }
 
-/** Receives findings about one entity. */
+/** Callback that receives the findings for one entity. */
 export type Report = (level: Finding['level'], id: string, problem: string) => void;

@@ -1,13 +1,13 @@
 import type { ValueType } from './value-syntax.ts';
 
-/** The names of one scope with the types of their values. */
+/** The known attribute names of one scope, mapped to the types of their values. */
 export type NameTable = ReadonlyMap<string, ValueType>;
 
 const table = (names: Readonly<Record<string, ValueType>>): NameTable => new Map(Object.entries(names));
 
 const ROLES = ['Stopped', 'Started', 'Promoted', 'Unpromoted', 'Master', 'Slave'] as const;
 
-/** Roles a resource may be asked for; `Master` and `Slave` are the old names. */
+/** Valid role names. `Master` and `Slave` are deprecated aliases. */
 export const ROLE_VALUES: readonly string[] = ROLES;
 
 /** Values of `on-fail`. */
@@ -33,7 +33,7 @@ const COMMON_META: Readonly<Record<string, ValueType>> = {
   requires: ['nothing', 'quorum', 'fencing', 'unfencing'],
   'migration-threshold': 'score',
   'failure-timeout': 'duration',
-  /** Ours: what new clusters do where Pacemaker waits for a person, or restarts what is merely slow. */
+  /** Holdfast extensions: retry a failed start or a slow monitor, where Pacemaker waits for an operator or restarts. */
   'start-retry-interval': 'duration',
   'monitor-retries': 'integer',
   'multiple-active': ['block', 'stop_only', 'stop_start', 'stop_unexpected'],
@@ -68,13 +68,13 @@ const CLONE_META: Readonly<Record<string, ValueType>> = {
   'master-node-max': 'integer',
 };
 
-/** Meta attributes that came after version 0.3.0, whose members take any value: see `findErrorsOfProposals`. */
+/** Meta attributes added after version 0.3.0, whose nodes accept any value for them. See `findErrorsOfProposals`. */
 export const LATER_META: Readonly<Record<string, ValueType>> = {
-  /** Ours: a resource goes back to a better node only once that was well for so long. */
+  /** Holdfast extension: how long a preferred node must be healthy before a resource fails back to it. */
   'move-back-after': 'duration',
 };
 
-/** Meta attributes of a resource and what their values must be (Pacemaker Explained, "Resource Meta-Attributes"). */
+/** Resource meta attributes and their value types (Pacemaker Explained, "Resource Meta-Attributes"). */
 export const RESOURCE_META = table({ ...COMMON_META, ...CLONE_META, ...asText(LATER_META) });
 
 /** Attributes of an `op` and meta attributes of an operation. */
@@ -94,15 +94,15 @@ export const OPERATION_META = table({
   prereq: ['nothing', 'quorum', 'fencing', 'unfencing'],
 });
 
-/** Names that may have any value where a change is applied. */
+/** Gives each name the unrestricted type `text`, so that any value is accepted when a change is applied. */
 function asText(names: Readonly<Record<string, ValueType>>): Readonly<Record<string, ValueType>> {
   return Object.fromEntries(Object.keys(names).map((name) => [name, 'text'] as const));
 }
 
-/** Attributes of the alerts that need no program of their own, by the path of these. */
+/** The attributes of each built-in alert agent, keyed by the alert's `path`. */
 export const BUILT_IN_ALERT_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
   webhook: ['token', 'proxy'],
   mail: ['server', 'user', 'password', 'from'],
 };
-/** Their paths. */
+/** The `path` values that select a built-in alert agent. */
 export const BUILT_IN_ALERTS: ReadonlySet<string> = new Set(Object.keys(BUILT_IN_ALERT_ATTRIBUTES));

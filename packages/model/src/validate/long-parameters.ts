@@ -4,20 +4,20 @@ import type { Primitive, Resource, Template } from '../configuration/resource.ts
 import type { Finding } from './finding.ts';
 
 /**
- * Longest string in the environment of a program, in bytes: MAX_ARG_STRLEN of Linux (execve(2)) without its end mark.
- * An agent gets each parameter as one such string, and cannot be executed at all with a longer one.
+ * Maximum size of one environment string in bytes: Linux's MAX_ARG_STRLEN (execve(2)) minus the terminating NUL. Each
+ * parameter is passed as one such string, and the agent cannot be executed at all if one is longer.
  */
 const LONGEST_STRING_BYTES = 131_071;
 /**
- * Parameters of one resource together, in bytes. Linux gives a program a quarter of its stack, 2 MiB by default, for
- * environment and arguments; half of it is left for the rest. Every command to a member carries them, too.
+ * Maximum total size of a resource's parameters in bytes. Linux allows a quarter of the stack, 2 MiB by default, for
+ * environment and arguments, and half of that is reserved for other uses. Every command to a node also carries them.
  */
 const ALL_STRINGS_BYTES = 1_048_576;
 const PREFIX = 'OCF_RESKEY_';
 
 /**
- * Parameters with which no agent could be executed, not even to stop something. What a cluster has stored stays as it
- * is, so this is no part of what every member checks when a change is applied.
+ * Finds parameters so long that the agent could not be executed, even to stop the resource. Stored configurations must
+ * remain valid, so this is not among the checks that every node runs when applying a change.
  */
 export function findLongParameters(entities: readonly Entity[]): Finding[] {
   return entities.flatMap((entity) => {
@@ -44,7 +44,7 @@ function problemsOf({ blocks }: Owned): string[] {
       problems.push(
         `the parameter ${name.slice(0, 60)} is longer than the ${LONGEST_STRING_BYTES} bytes that Linux allows`,
       );
-    // Of several values for one name, by rules, one is used.
+    // If rules give one name several values, only one is used, so count the longest.
     if (text.length > (texts.get(name)?.length ?? 0)) texts.set(name, text);
   }
   if (problems.length === 0 && isLonger([...texts.values()].join('\0'), ALL_STRINGS_BYTES))
@@ -53,7 +53,7 @@ function problemsOf({ blocks }: Owned): string[] {
 }
 
 function isLonger(text: string, bytes: number): boolean {
-  // No character of UTF-16 takes more than three bytes.
+  // A UTF-16 code unit takes at most three bytes in UTF-8.
   if (text.length * 3 <= bytes) return false;
   return text.length > bytes || new TextEncoder().encode(text).length > bytes;
 }

@@ -2,7 +2,7 @@ import type { Configuration } from '../configuration/configuration.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
 import type { Primitive, Template } from '../configuration/resource.ts';
 
-/** Agents that resources and templates name, as `CLASS:PROVIDER:TYPE` or `CLASS:TYPE`, each with who names it first. */
+/** Maps each agent in use (`CLASS:PROVIDER:TYPE` or `CLASS:TYPE`) to the first template or resource that uses it. */
 export function namedAgents(configuration: Configuration): ReadonlyMap<string, string> {
   const agents = new Map<string, string>();
   const add = ({ id, class: agentClass, provider, type }: Primitive | Template): void => {

@@ -2,7 +2,7 @@ import type { Entity } from '../change/entity.ts';
 import { checkEntity } from './check-entity.ts';
 import { factsOf } from './entity-facts.ts';
 
-/** Something wrong with an entity by itself. */
+/** A validation error that can be found from one entity alone. */
 export interface OwnError {
   readonly id: string;
   readonly problem: string;
@@ -10,7 +10,7 @@ export interface OwnError {
 
 const CACHE = new WeakMap<object, readonly OwnError[]>();
 
-/** Errors in an entity by itself. Computed once per value, together with its facts: values never change. */
+/** Validates an entity in isolation. Values are immutable, so the result is cached; also warms the `factsOf` cache. */
 export function ownErrors(entity: Entity): readonly OwnError[] {
   const known = CACHE.get(entity.value);
   if (known) return known;

@@ -3,12 +3,12 @@ import type { Configuration } from '../configuration/configuration.ts';
 import { resourceParts } from '../configuration/primitives-of.ts';
 import type { Resource, Template } from '../configuration/resource.ts';
 
-/** A construct of Pacemaker's that a running cluster does not carry out. All of them need Pacemaker Remote. */
+/** A Pacemaker construct that a live cluster does not support. All of them require Pacemaker Remote. */
 export interface Unsupported {
   readonly kind: 'connection' | 'guest' | 'remote-node' | 'bundled';
   /** The resource, template, defaults block or node that has the construct. */
   readonly id: string;
-  /** Name of the guest node, for that kind. */
+  /** Name of the guest node, if `kind` is `guest`. */
   readonly guest?: string;
   /** A sentence that names the construct and the alternative. */
   readonly problem: string;
@@ -20,7 +20,7 @@ export const REMOTE_ALTERNATIVE =
 
 const GUEST_ATTRIBUTE = 'remote-node';
 
-/** True for the agent that stands for a connection to a remote node. */
+/** Returns whether an agent is `ocf:pacemaker:remote`, which represents a connection to a remote node. */
 export function isRemoteAgent(agent: {
   readonly class?: string | undefined;
   readonly provider?: string | undefined;
@@ -95,12 +95,12 @@ export class GuestAttributes {
     this.#sources = sources;
   }
 
-  /** The guest names that the blocks set. */
+  /** Returns the guest node names that the blocks set. */
   namesIn(blocks: readonly AttributeBlock[]): string[] {
     return blocks.flatMap((block) => this.#resolve(block).pairs.flatMap((pair) => this.#guestOf(pair) ?? []));
   }
 
-  /** The blocks without the attribute. */
+  /** Returns the blocks without the `remote-node` attribute. */
   removeFrom(blocks: readonly AttributeBlock[]): AttributeBlock[] {
     return blocks.map((block) => {
       if (this.namesIn([block]).length === 0) return block;

@@ -14,15 +14,15 @@ import { findSharedAddresses } from './find-shared-addresses.ts';
 import { findTooManyPairs } from './find-too-many-pairs.ts';
 import type { Finding } from './finding.ts';
 
-/** All that was found about a configuration. Without errors it may be applied. */
+/** The result of validating a configuration, which may be applied if there are no errors. */
 export interface ValidationResult {
   readonly errors: readonly Finding[];
   readonly warnings: readonly Finding[];
 }
 
-/** Facts beside the configuration that its check may use. */
+/** Additional context for validating a configuration. */
 export interface ValidationOptions {
-  /** Names of the members; with them, constraints that name another node are told. @default not checked */
+  /** Names of the cluster nodes. Constraints that name any other node cause a warning. @default not checked */
   readonly nodes?: readonly string[];
 }
 
@@ -40,7 +40,7 @@ export function validateConfiguration(
   const findings: readonly Finding[] = [
     ...updateIndex(EMPTY_INDEX, differences, () => entities).findings,
     ...ofEntities,
-    // Loops are looked for along each pair.
+    // Cycle detection visits every pair, so it is skipped if there are too many.
     ...(tooMany.length > 0 ? tooMany : findLoops(configuration)),
     ...monitorWarnings(configuration),
     ...nodeWarnings(configuration, options.nodes),
@@ -56,7 +56,7 @@ export function validateConfiguration(
   };
 }
 
-/** Location constraints that name a node nobody configured: often a typing error, but allowed. */
+/** Warns about location constraints that name an unknown node. This is allowed, but is often a typo. */
 function nodeWarnings(configuration: Configuration, nodes: readonly string[] | undefined): Finding[] {
   if (nodes === undefined) return [];
   const known = new Set<string>(nodes);
@@ -74,7 +74,7 @@ function nodeWarnings(configuration: Configuration, nodes: readonly string[] | u
   return findings;
 }
 
-/** Resources nobody watches: their failures go unnoticed. Agents of templates and fence devices are left out. */
+/** Warns about resources without a recurring monitor. Skips fence devices and primitives that use a template. */
 function monitorWarnings(configuration: Configuration): Finding[] {
   return configuration.resources.flatMap((value) =>
     primitivesOf(value)
@@ -99,7 +99,7 @@ function isWatched({ operations, operationsContainer }: Primitive): boolean {
   );
 }
 
-/** Options that are kept for other programs, or because they were in an old configuration. */
+/** Warns about options that have no effect, but may be set for other tools or left from an old configuration. */
 function optionWarnings({ options }: Configuration): Finding[] {
   return options.flatMap((value) =>
     value.pairs

@@ -3,21 +3,20 @@ import { formatDuration, meantDurationMs } from '../values/duration.ts';
 import { parseScore } from '../values/score.ts';
 
 /**
- * The spellings of a duration that the configuration may hold. All members check each change by it when they apply it,
- * those of older versions too, so it stays as it is: one who refused what another takes would have another
- * configuration. `parseDurationMs` reads these and more.
+ * The duration syntax allowed in a stored configuration; `parseDurationMs` accepts more. It must not change: nodes of
+ * all versions check it when applying a change, and would diverge if one rejected what another accepted.
  */
 const STORED_NUMBER = /^\+?\d+\s*(?:us|usec|ms|msec|s|sec|m|min|h|hr|d)?$/i;
 const STORED_ISO = /^P(?=T?\d)(?:\d+Y)?(?:\d+M)?(?:\d+W)?(?:\d+D)?T?(?:\d+H)?(?:\d+M)?(?:\d+S)?$/i;
 
-/** Problem of a text as a duration, with the spelling to use instead where its meaning is clear. */
+/** Returns why a string is not a valid duration, suggesting a valid spelling if the intent is clear. */
 function durationProblem(text: string): string | undefined {
   if (STORED_NUMBER.test(text.trim()) || STORED_ISO.test(text.trim())) return undefined;
   const ms = meantDurationMs(text);
   return `is not a duration (such as ${ms === undefined ? '30s or 2min' : formatDuration(ms)})`;
 }
 
-/** Check for the value of a known name. */
+/** The value type of a known attribute. An array lists the allowed values. */
 export type ValueType =
   | 'boolean'
   | 'score'
@@ -28,7 +27,7 @@ export type ValueType =
   | 'version'
   | readonly string[];
 
-/** Says what is wrong with a value of the given type; undefined when nothing is. */
+/** Returns why a value is not of the given type, or undefined if it is valid. */
 export function valueProblem(value: string, type: ValueType): string | undefined {
   if (value === '#default') return undefined;
   switch (type) {
@@ -38,7 +37,7 @@ export function valueProblem(value: string, type: ValueType): string | undefined
     case 'boolean':
       return parseBoolean(value) === undefined ? 'is not a boolean (true or false)' : undefined;
     case 'score':
-      // A fraction is cut off, as the reference does.
+      // A fractional part is truncated, as in Pacemaker.
       return parseScore(value.replace(/\.\d+$/, '')) === undefined
         ? 'is not a score (a number, INFINITY or -INFINITY)'
         : undefined;
@@ -47,7 +46,7 @@ export function valueProblem(value: string, type: ValueType): string | undefined
     case 'positive-duration':
       return durationProblem(value);
     case 'duration':
-      // Values below 0 have a meaning of their own, or none that hurts.
+      // Negative durations either have a special meaning or are harmless.
       return /^-\d+[a-z]*$/i.test(value.trim()) ? undefined : durationProblem(value);
     default:
       return type.some((each) => each.toLowerCase() === value.trim().toLowerCase())

@@ -1,6 +1,6 @@
 /**
- * Units by how they begin, in milliseconds. The reference looks at the beginning only, so that `2minutes` is 2min; the
- * longer beginnings come first. `d` is ours: to the reference `1d` is no duration.
+ * Unit prefixes and their length in milliseconds, longer prefixes first. Pacemaker compares only the prefix, so
+ * `2minutes` is 2min. `d` is a Holdfast extension; Pacemaker rejects `1d`.
  */
 const UNITS: readonly (readonly [string, number])[] = [
   ['us', 0.001],
@@ -22,9 +22,9 @@ const DATE_UNIT_MS: Readonly<Record<string, number>> = {
 };
 
 /**
- * Reads a duration as the CIB writes it: `10`, `10s`, `1500ms`, `2min`, `1h`, or ISO 8601 (`PT1M30S`, `P1D`). A number
- * alone means seconds, a fraction is cut off, a month has 30 days and a year 365. Returns milliseconds, or undefined
- * when the text is no duration (Pacemaker Explained, "Duration"; where that is silent, as `crm_simulate` 2.1.5 reads it).
+ * Parses a CIB duration: `10`, `10s`, `1500ms`, `2min`, `1h`, or ISO 8601 (`PT1M30S`, `P1D`). A bare number is in
+ * seconds, a fraction is truncated, a month has 30 days and a year 365. Returns milliseconds, or undefined if the
+ * string is invalid. Follows Pacemaker Explained, "Duration", and otherwise `crm_simulate` 2.1.5.
  */
 export function parseDurationMs(text: string): number | undefined {
   const known = readings.get(text);
@@ -34,13 +34,13 @@ export function parseDurationMs(text: string): number | undefined {
   return ms;
 }
 
-/** A configuration says the same few durations with each of its operations. */
+/** Cache of parsed durations. The operations of a configuration repeat the same few values. */
 const readings = new Map<string, number>();
 const MAX_READINGS = 1000;
 
 /**
- * The time that the writer of a fraction means, in milliseconds: `0.5h` is half an hour. For advice only: where a
- * duration is read, its fraction is cut off. Undefined when the text is no duration.
+ * Parses a duration into milliseconds without truncating its fraction, so `0.5h` is half an hour. Used only for
+ * suggestions in messages, because `parseDurationMs` truncates. Returns undefined if the string is invalid.
  */
 export function meantDurationMs(text: string): number | undefined {
   return readDuration(text, true);
@@ -56,7 +56,7 @@ function readDuration(text: string, withFraction = false): number | undefined {
   return withFraction ? Math.round(Number(whole + fraction) * unitMs) : Math.floor(Number(whole) * unitMs);
 }
 
-/** `M` is a month before the `T` and a minute after it. Times without a `T` are read, too (`P10S`). */
+/** Parses an ISO 8601 duration. `M` is months before the `T` and minutes after it. `P10S` is also accepted. */
 function parseIsoDuration(text: string): number | undefined {
   const match = /^P((?:\d+[YMWDHS])*)(?:T((?:\d+[HMS])*))?$/.exec(text);
   if (match === null || /^PT?$/.test(text)) return undefined;
@@ -71,12 +71,12 @@ function sum(parts: string, unitMs: (unit: string) => number): number {
   return totalMs;
 }
 
-/** A duration with a default for absent and unreadable texts. */
+/** Parses a duration, returning the default if the value is absent or invalid. */
 export function durationMsOr(text: string | undefined, otherwiseMs: number): number {
   return text === undefined ? otherwiseMs : (parseDurationMs(text) ?? otherwiseMs);
 }
 
-/** The shortest clean spelling: `90s`, `2min`, `1500ms`. */
+/** Formats a duration in the largest unit that is exact: `90s`, `2min`, `1500ms`. */
 export function formatDuration(ms: number): string {
   if (ms % 1000 !== 0) return `${ms}ms`;
   if (ms > 0 && ms % 3_600_000 === 0) return `${ms / 3_600_000}h`;

@@ -1,6 +1,6 @@
 /**
- * Text with `${NAME}` and `${NAME:-TEXT}` replaced as a shell does it: by the variable, or by TEXT where that is unset or
- * empty. TEXT may hold further ones. Anything else stays as it is written.
+ * Expands `${NAME}` and `${NAME:-TEXT}` as a shell does: to the variable's value, or to TEXT if it is unset or empty.
+ * TEXT may contain further expansions. Everything else is left unchanged.
  */
 export function expandVariables(
   text: string,
@@ -24,7 +24,7 @@ export function expandVariables(
   return result;
 }
 
-/** Place after the brace that closes what began before `from`; -1: none does. */
+/** Returns the index after the brace that closes the expansion opened before `from`, or -1 if there is none. */
 function endOf(text: string, from: number): number {
   let depth = 1;
   for (let at = from; at < text.length; at++) {

@@ -1,8 +1,8 @@
 const STEP = /^value(?:\+\+|\+=(-?\d+))$/;
 
 /**
- * A node attribute's next value: agents count with `value++` and `value+=N`, from the present value, or from 0 where that
- * is no number. Every other text stands for itself.
+ * Returns the new value of a node attribute. `value++` and `value+=N` increment the current value, or 0 if that is not
+ * a number. Any other string is used literally.
  */
 export function nextAttributeValue(text: string, present: string | undefined): string {
   const step = STEP.exec(text);
@@ -11,12 +11,12 @@ export function nextAttributeValue(text: string, present: string | undefined): s
 
 const PRIVATE = 'private:';
 
-/** The name under which members keep an attribute that agents exchange and no rule may see. */
+/** Returns the stored name of a private attribute, which agents can exchange but rules cannot see. */
 export function privateAttribute(name: string): string {
   return `${PRIVATE}${name}`;
 }
 
-/** True if rules, and people who look at a node, are not to see an attribute of this name. */
+/** Returns whether an attribute is private, and so hidden from rules and from node listings. */
 export function isPrivateAttribute(name: string): boolean {
   return name.startsWith(PRIVATE);
 }

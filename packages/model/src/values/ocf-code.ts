@@ -1,4 +1,4 @@
-/** Exit codes of resource agents (OCF resource agent API 1.1, "exit status codes"), and 193 for "none yet". */
+/** Exit codes of resource agents (OCF resource agent API 1.1, "exit status codes"), and 193 for "no result yet". */
 export const OCF = {
   ok: 0,
   error: 1,
@@ -30,22 +30,22 @@ const TEXTS: ReadonlyMap<number, string> = new Map([
   [OCF.degradedPromoted, 'promoted (degraded)'],
 ]);
 
-/** Meaning of an exit code, in a few words for people; undefined for a number the standard does not know. */
+/** Returns a short description of an exit code, or undefined if the standard does not define it. */
 export function ocfCodeText(code: number): string | undefined {
   return TEXTS.get(code);
 }
 
-/** The same for a result that was not the expected one: "ok" would say that all is well. */
+/** Like `ocfCodeText`, but for an unexpected result, where "ok" would be misleading. */
 export function foundCodeText(code: number, expected: number): string | undefined {
   if (code === OCF.ok && expected === OCF.promoted) return 'not promoted';
   return code === OCF.ok && expected === OCF.notRunning ? 'running' : ocfCodeText(code);
 }
 
-/** State of a resource as a monitor found it by its exit code. */
+/** The state of a resource according to the exit code of a monitor. */
 export interface Found {
   readonly active: boolean;
   readonly promoted: boolean;
-  /** Active, but it needs care: soon (degraded) or now (failed). */
+  /** Health of an active resource: `degraded` needs attention soon, `failed` needs it now. */
   readonly condition: 'well' | 'degraded' | 'failed';
 }
 
@@ -58,13 +58,13 @@ const FOUND: ReadonlyMap<number, Found> = new Map([
   [OCF.degradedPromoted, { active: true, promoted: true, condition: 'degraded' }],
 ]);
 
-/** The exit code without the warning that a failure may come: what is degraded works (agent API 1.1). */
+/** Maps a degraded exit code to its healthy equivalent, because a degraded resource still works (agent API 1.1). */
 export function withoutDegradation(code: number): number {
   if (code === OCF.degraded) return OCF.ok;
   return code === OCF.degradedPromoted ? OCF.promoted : code;
 }
 
-/** State that the exit code of a monitor tells; undefined when the monitor could not tell. */
+/** Returns the resource state for a monitor's exit code, or undefined if the code does not determine one. */
 export function foundBy(code: number): Found | undefined {
   return FOUND.get(code);
 }

@@ -1,6 +1,6 @@
 import { withoutDegradation } from './ocf-code.ts';
 
-/** Ending of an operation's execution: `op-status` of the CIB. */
+/** The execution status of an operation: `op-status` in the CIB. */
 export const OP_STATUS = {
   pending: -1,
   done: 0,
@@ -8,9 +8,9 @@ export const OP_STATUS = {
   timeout: 2,
   notSupported: 3,
   error: 4,
-  /** No other try on this node can help. */
+  /** Retrying on this node cannot help. */
   hard: 5,
-  /** No other try on any node can help. */
+  /** Retrying on any node cannot help. */
   fatal: 6,
   notInstalled: 7,
   notConnected: 8,
@@ -35,12 +35,12 @@ const TEXTS: ReadonlyMap<number, string> = new Map([
   [OP_STATUS.noSecrets, 'CIB secrets unavailable'],
 ]);
 
-/** The status in the words of `crm_mon`; undefined for a number that means nothing. */
+/** Returns the status as `crm_mon` prints it, or undefined for an unknown number. */
 export function operationStatusText(status: number): string | undefined {
   return TEXTS.get(status);
 }
 
-/** True for a failure: an error status, or an exit code other than the expected one. */
+/** Returns whether an operation failed, with an error status or an unexpected exit code. */
 export function hasFailed(status: number, exitCode: number, expected: number): boolean {
   if (status === OP_STATUS.pending || status === OP_STATUS.cancelled) return false;
   return status !== OP_STATUS.done || withoutDegradation(exitCode) !== expected;

@@ -1,4 +1,4 @@
-/** Scores as the CIB defines them: integers saturating at +-1,000,000, with -INFINITY winning over INFINITY. */
+/** The value of INFINITY. CIB scores are integers that saturate at +-1,000,000. */
 export const INFINITY_SCORE = 1_000_000;
 
 /** Adds two scores, saturating; -INFINITY wins over INFINITY (Pacemaker Explained, "Score math"). */
@@ -9,7 +9,7 @@ export function addScores(a: number, b: number): number {
   return sum >= INFINITY_SCORE ? INFINITY_SCORE : sum <= -INFINITY_SCORE ? -INFINITY_SCORE : sum;
 }
 
-/** Parses `INFINITY`, `+INF`, `-inf`, `100`, ...; returns undefined if the text is no score. */
+/** Parses `INFINITY`, `+INF`, `-inf`, `100`, ...; returns undefined if the string is not a score. */
 export function parseScore(text: string): number | undefined {
   const match = /^([+-]?)(inf|infinity|\d+)$/i.exec(text.trim());
   if (!match) return undefined;
@@ -19,20 +19,20 @@ export function parseScore(text: string): number | undefined {
   return magnitude === 0 ? 0 : sign * magnitude;
 }
 
-/** A score with a default for absent and unreadable texts. What follows a number is ignored: `1.0` is 1. */
+/** Parses a score, returning the default if it is absent or invalid. Trailing text is ignored: `1.0` is 1. */
 export function scoreOr(text: string | undefined, otherwise: number): number {
   if (text === undefined) return otherwise;
   return parseScore(text) ?? parseScore(/^\s*[+-]?\d+/.exec(text)?.[0] ?? '') ?? otherwise;
 }
 
-/** An integer with a default for absent and unreadable texts (INFINITY is one); what follows the number is ignored. */
+/** Parses an integer, ignoring trailing text. Returns the default if it is absent or invalid, as INFINITY is. */
 export function integerOr(text: string | undefined, otherwise: number): number {
   if (text === undefined) return otherwise;
   const match = /^\s*([+-]?\d+)/.exec(text);
   return match ? Number(match[1]) : otherwise;
 }
 
-/** Prints a score the way the CIB writes it: `INFINITY`, `-INFINITY` or an integer. */
+/** Formats a score as in the CIB: `INFINITY`, `-INFINITY` or an integer. */
 export function formatScore(score: number): string {
   if (score >= INFINITY_SCORE) return 'INFINITY';
   if (score <= -INFINITY_SCORE) return '-INFINITY';

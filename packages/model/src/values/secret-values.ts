@@ -1,17 +1,17 @@
 import { isSecretName } from './secret-names.ts';
 
-/** Stands for a value that is not shown. */
+/** Placeholder for a redacted value. */
 export const HIDDEN_VALUE = '******';
 
-/** Tells by its name that the value of a parameter is not for everybody who looks over a shoulder. */
+/** Returns whether a parameter of this name is secret and must not be displayed. */
 export type SecretTest = (name: string) => boolean;
 
-/** Shorter ones are in too many words to be taken out, and guard nothing. */
+/** Shorter secrets are not redacted, because they occur in too many words and protect nothing. */
 const LEAST_CHARS = 3;
 
 /**
- * Plain data, such as a configuration, in which the values of secret parameters are not to be seen, in whatever form
- * they are there: as `{ name, value }`, as the attributes of an element, or by their name.
+ * Returns a copy of plain data, such as a configuration, with secret values redacted. Handles `{ name, value }` pairs,
+ * element attributes, and properties that have a secret name.
  */
 export function withoutSecrets<T>(data: T, isSecret: SecretTest = isSecretName): T {
   if (Array.isArray(data)) return data.map((each) => withoutSecrets(each, isSecret)) as T;
@@ -25,14 +25,14 @@ export function withoutSecrets<T>(data: T, isSecret: SecretTest = isSecretName):
   return Object.fromEntries(entries) as T;
 }
 
-/** The values that `withoutSecrets` hides. */
+/** Returns the values that `withoutSecrets` redacts. */
 export function secretValuesOf(data: unknown, isSecret: SecretTest = isSecretName): ReadonlySet<string> {
   const values = new Set<string>();
   collect(data, isSecret, values);
   return values;
 }
 
-/** A program's words without the secrets among the parameters that it was given. */
+/** Redacts the values of a program's secret parameters from its output. */
 export function withoutSecretValues(
   text: string,
   parameters: Readonly<Record<string, string>>,
@@ -41,10 +41,10 @@ export function withoutSecretValues(
   return text === '' ? text : withoutTexts(text, secretValuesOf(parameters, isSecret));
 }
 
-/** A text, which may be JSON, in which some others are not to be seen. */
+/** Redacts every occurrence of the `hidden` strings, including their JSON-escaped forms. */
 export function withoutTexts(text: string, hidden: ReadonlySet<string>): string {
   const forms = new Set([...hidden].flatMap((each) => [each, JSON.stringify(each).slice(1, -1)]));
-  // The longest first: of one that begins with another the rest would stay.
+  // Replace the longest first. Otherwise a secret that starts with another one would be only partly redacted.
   const wanted = [...forms].filter(({ length }) => length >= LEAST_CHARS);
   wanted.sort((one, other) => other.length - one.length);
   return wanted.reduce((told, each) => told.replaceAll(each, HIDDEN_VALUE), text);
@@ -59,7 +59,7 @@ function collect(data: unknown, isSecret: SecretTest, values: Set<string>): void
     else if ((key === 'value' && isSecretPair) || isSecret(key)) values.add(value);
 }
 
-/** An address for people who are not to use it: those in the web often are secrets, but for their server. */
+/** Shortens an HTTP URL to its host for display, because the rest of the URL often contains a secret. */
 export function shownAddress(address: string): string {
   const server = /^https?:\/\/(?:[^/@]*@)?([^/?#]+)/i.exec(address)?.[1];
   return server === undefined ? address : `${server}/...`;

@@ -1,4 +1,4 @@
-/** Text as one word of a line for a POSIX shell, whatever is in it. */
+/** Quotes any string as a single argument for a POSIX shell. */
 export function shellWord(text: string): string {
   return /^[\w./:@%+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -5,7 +5,7 @@ import { createCloneActions, createStartStop } from './clone-actions.ts';
 import { createMark } from './group-actions.ts';
 import { createPrimitiveActions } from './primitive-actions.ts';
 
-/** Actions of a bundle: those of all its parts, with the bundle's own marks around them. */
+/** Creates the actions of a bundle's implicit resources, and the bundle's own pseudo-actions. */
 export function createBundleActions(state: ClusterState, bundle: ResourceInstance): void {
   for (const { ip, container, remote } of bundle.bundle?.replicas ?? []) {
     for (const part of [ip, container, remote]) if (part !== undefined) createPrimitiveActions(state, part);

@@ -5,7 +5,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { orderResources } from '../steps/add-ordering.ts';
 import { createAction } from '../steps/create-action.ts';
 
-/** Schedules the deletion of a resource's history on a node: after its stop, before its start. */
+/** Schedules the deletion of a resource's history on a node, between its stop and its start. */
 export function scheduleCleanup(
   state: ClusterState,
   resource: ResourceInstance,
@@ -23,7 +23,8 @@ export function scheduleCleanup(
   });
   orderResources(state, resource, 'stop', resource, 'delete', flags);
   orderResources(state, resource, 'delete', resource, 'start', flags);
-  // A probe on the same node writes the history anew. Of a clone one instance is probed, and the others forget theirs.
+  // A probe on the same node rewrites the history, so it cancels the deletion. Only one instance of a clone is probed;
+  // the histories of the others are deleted.
   const unlessProbed = OrderFlag.ifOnSameNode | OrderFlag.thenCancelsFirst;
   orderResources(state, resource, 'delete', resource, 'monitor', unlessProbed);
 }

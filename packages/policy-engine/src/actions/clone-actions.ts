@@ -6,8 +6,8 @@ import { createPromotionMarks, createStartStopMarks } from './notifications.ts';
 import { createPrimitiveActions } from './primitive-actions.ts';
 
 /**
- * A clone's start and stop are marks: needed if any instance starts or stops, runnable if one can. Promotable
- * clones have the same for promote and demote.
+ * Creates the actions of a clone's instances and the clone's pseudo-actions. A pseudo-action is required if any
+ * instance performs the operation, and runnable if any instance can.
  */
 export function createCloneActions(state: ClusterState, clone: ResourceInstance): void {
   for (const instance of clone.children) {
@@ -19,7 +19,7 @@ export function createCloneActions(state: ClusterState, clone: ResourceInstance)
   if (clone.promotable) createPromotableActions(state, clone);
 }
 
-/** The marks of a collection, from the actions of its instances. */
+/** Creates the start and stop pseudo-actions of a clone or bundle from its instances' actions. */
 export function createStartStop(
   state: ClusterState,
   collective: ResourceInstance,
@@ -30,8 +30,8 @@ export function createStartStop(
   createMark(state, collective, 'start', !found.start);
   const started = createMark(state, collective, 'running', !found.start);
   const stop = createMark(state, collective, 'stop', !found.stop);
-  // A resource that leaves a node alive before an instance stops there need not stop itself. But one that needs the
-  // clone cannot be anywhere while an instance restarts or moves: it would arrive before the instance has started.
+  // A resource that depends on the clone may live-migrate instead of stopping, unless an instance restarts or moves. In
+  // that case it would reach the target node before the instance has started there.
   if (!found.restart) stop.flags |= ActionFlag.migratable;
   const stopped = createMark(state, collective, 'stopped', true);
   started.priority = 1_000_000;
@@ -41,11 +41,11 @@ export function createStartStop(
 interface Found {
   start: boolean;
   stop: boolean;
-  /** One instance, or member of one, does both. */
+  /** Whether a single instance, or a member of one, both stops and starts. */
   restart: boolean;
 }
 
-/** Notes the needed and possible operations of an instance; a stop by fencing is a mark, and happens, too. */
+/** Records an instance's required, runnable starts and stops. A stop implied by fencing counts too. */
 function look(instance: ResourceInstance, found: Found): void {
   for (const child of instance.children) look(child, found);
   if (instance.children.length > 0) return;

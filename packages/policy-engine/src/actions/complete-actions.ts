@@ -4,7 +4,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { findOperation, operationMeta } from '../steps/operation-meta.ts';
 
-/** Fills in what executors need to know of the actions that may be executed: meta attributes, parameters. */
+/** Adds meta attributes and operation parameters to every action that may be executed. */
 export function completeActions(state: ClusterState): void {
   state.actions.forEach((action) => {
     const { flags, resource } = action;
@@ -13,7 +13,7 @@ export function completeActions(state: ClusterState): void {
   });
 }
 
-/** The action's own values before those of the operation. Actions that share both share the result. */
+/** Merges an action's meta attributes over those of its operation. The last result is cached. */
 function withOwn(
   resource: ResourceInstance,
   meta: ReadonlyMap<string, string>,
@@ -27,7 +27,7 @@ function withOwn(
   return joined;
 }
 
-/** Gives an action the meta attributes of its operation, and the parameters that this has of its own. */
+/** Sets an action's meta attributes and operation-specific parameters from the configured operation. */
 export function completeAction(state: ClusterState, action: Action, resource: ResourceInstance): void {
   const { node, intervalMs } = action;
   const task = action.cancelTask ?? (action.task === 'notified' ? 'notify' : action.task);

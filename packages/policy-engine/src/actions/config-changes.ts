@@ -22,15 +22,16 @@ import { scheduleReload } from './reload.ts';
 const COMPARED = new Set(['monitor', 'start', 'promote', 'migrate_from']);
 
 /**
- * Compares what was executed with what is configured now: changed parameters restart or reload, removed
- * recurring operations are cancelled, a changed agent is replaced, histories of removed resources deleted.
+ * Compares the operation histories with the current configuration. Changed parameters cause a restart or reload, a
+ * changed agent causes a restart, orphaned recurring operations are cancelled, and the histories of orphaned resources
+ * are deleted.
  */
 export function handleConfigurationChanges(state: ClusterState): void {
   const byHistoryId = indexByHistoryId(state);
   for (const node of state.nodes) {
     const { status } = node;
     if (status === undefined) continue;
-    // Nothing can be done about nodes that take no actions; in maintenance, monitors are still cancelled.
+    // Unavailable nodes are skipped, except that monitors must still be cancelled on nodes in maintenance.
     if (!isAvailable(node) && !node.maintenance) continue;
     for (const history of historiesToCompare(node, status)) {
       if (history.operations.length === 0) continue;
@@ -42,8 +43,8 @@ export function handleConfigurationChanges(state: ClusterState): void {
 }
 
 /**
- * The histories that may differ from the configuration. What else is recorded about a resource that runs here counts,
- * too: a live migration from elsewhere may have brought it after a probe had found nothing.
+ * Returns the histories on a node that may differ from the configuration. A resource that is active on the node is
+ * always included, because it may have live-migrated there after a probe found it stopped.
  */
 function historiesToCompare(node: NodeInstance, status: NodeState): readonly ResourceHistory[] {
   const { compared, running } = node;
@@ -58,7 +59,7 @@ function indexByHistoryId(state: ClusterState): Map<string, ResourceInstance[]> 
   const index = new Map<string, ResourceInstance[]>();
   for (const resource of state.allResources) {
     if (!resource.isPrimitive) continue;
-    // An instance without any history has nothing in common with the others but the name.
+    // An anonymous instance that has no history must not be matched with the history of another instance.
     const names = new Set([resource.id, isNamedByHistory(resource) ? resource.historyId : resource.id]);
     for (const name of names) {
       const list = index.get(name);
@@ -81,7 +82,7 @@ function handleHistory(
   history: ResourceHistory,
 ): void {
   if (resource.removed) {
-    // Surplus instances of anonymous clones share their history with the others.
+    // An orphaned instance of an anonymous clone shares its history with the other instances, so keep it.
     const top = resource.top();
     const anonymous = top.isClone && !top.unique;
     if (!anonymous && resource.managed) scheduleCleanup(state, resource, node, false);
@@ -89,7 +90,7 @@ function handleHistory(
   }
   const running = resource.runningOn.includes(node);
   const changed = agentChanged(resource, history);
-  // Also where the device was only looked for: the node was unfenced with the old one all the same.
+  // This applies even if the device was only probed here, because the node was still unfenced with the old agent.
   if (changed) unfenceForDevice(state, resource, node, 'Device definition changed');
   if (!running) {
     if (changed) scheduleCleanup(state, resource, node, false);
@@ -109,8 +110,8 @@ function handleHistory(
 }
 
 /**
- * A recurring operation whose result is a forgotten failure is scheduled anew, unless an earlier result since the start
- * is there, too: then it is known to run, and will tell when it fails again.
+ * Avoids rescheduling a recurring operation with an expired failure if the history also has an earlier result since the
+ * start. The operation is then known to be running and will report its next failure.
  */
 function keepKnownToRun({ expiredRecurring }: ClusterState, active: readonly OperationRecord[]): void {
   if (expiredRecurring.size === 0) return;
@@ -121,7 +122,7 @@ function keepKnownToRun({ expiredRecurring }: ClusterState, active: readonly Ope
   }
 }
 
-/** Members before version 0.4 do not say what a copy ran with when they demoted it. */
+/** Returns whether a demote's digest is compared. Nodes before version 0.4 do not record one. */
 function isComparedDemotion({ pacemakerCompatible }: ClusterState, record: OperationRecord): boolean {
   // Pacemaker ignores a parameter change after a demotion; Holdfast restarts the instance.
   return !pacemakerCompatible && record.operation === 'demote' && record.opDigest !== undefined;
@@ -146,7 +147,7 @@ function handleRecord(
   checkDefinition(state, resource, node, record);
 }
 
-/** Checks that had to wait for the placement. */
+/** Runs the digest comparisons that were deferred until resources had been assigned to nodes. */
 export function handleDeferredChanges(state: ClusterState): void {
   for (const { resource, node, record } of state.deferredChecks) {
     checkDefinition(state, resource, node, record);
@@ -186,7 +187,7 @@ function scheduleCancel(
   addOrdering(state, { resource, key: resource.key('stop') }, { action: cancel }, OrderFlag.ordered);
 }
 
-/** True if the operation's definition is no longer what it was; schedules what follows from that. */
+/** Returns whether an operation's definition has changed, and schedules the resulting actions. */
 function definitionChanged(
   state: ClusterState,
   resource: ResourceInstance,
@@ -253,7 +254,7 @@ function reschedule(
 }
 
 function forceRestart(state: ClusterState, resource: ResourceInstance, record: OperationRecord): void {
-  // Monitors, promotions and migrations were run with the parameters of the start.
+  // Monitors, promotions and migrations use the parameters of the start, so the start must be repeated.
   const task = record.operation === 'start' ? record.operation : 'start';
   const key = resource.key(task);
   const action = createAction(state, { resource, key, task, optional: false });

@@ -5,7 +5,7 @@ import { createCloneActions } from './clone-actions.ts';
 import { createGroupActions } from './group-actions.ts';
 import { createPrimitiveActions } from './primitive-actions.ts';
 
-/** Creates every action that brings a resource from its present to its next state. */
+/** Creates all actions that take a resource from its current state to its next state. */
 export function createActions(state: ClusterState, resource: ResourceInstance): void {
   switch (resource.kind) {
     case 'primitive':

@@ -10,8 +10,8 @@ import { orderActions } from '../steps/order-actions.ts';
 import { notifyAfterFencing } from './notifications.ts';
 
 /**
- * Fences unclean nodes and shuts down those that asked for it. The leader comes last, so that nobody has to
- * take over in the middle; without concurrent fencing the others form a chain.
+ * Schedules fencing of unclean nodes and shutdown of nodes that requested it. The leader goes last, to avoid a leader
+ * change during the transition. Without `concurrent-fencing`, nodes are fenced one at a time.
  */
 export function scheduleFencingAndShutdowns(state: ClusterState): void {
   const haveManaged = state.resources.some(isManagedSomewhere);
@@ -66,7 +66,7 @@ function createShutdown(state: ClusterState, node: NodeInstance): Action {
     const { resource } = action;
     if (action.task !== 'stop' || action.node !== node || resource === undefined) continue;
     if (resource.maintenance || node.maintenance) continue;
-    // Unmanaged resources, which nobody may touch, do not hold up the shutdown.
+    // Unmanaged resources do not delay the shutdown, unless they are blocked.
     if (!resource.managed && !resource.blocked) continue;
     action.flags &= ~ActionFlag.optional;
     addOrdering(state, { action }, { action: down }, OrderFlag.ordered | OrderFlag.unrunnableFirstBlocks);
@@ -75,7 +75,7 @@ function createShutdown(state: ClusterState, node: NodeInstance): Action {
   return down;
 }
 
-/** Stops of what ran on a fenced node are implied; starts elsewhere wait for the fencing. */
+/** Makes stops on a fenced node implied by the fencing, and orders starts elsewhere after it. */
 function orderAroundFencing(state: ClusterState, fencing: Action): void {
   for (const resource of state.resources) orderResource(state, resource, fencing);
 }
@@ -90,7 +90,10 @@ function orderResource(state: ClusterState, resource: ResourceInstance, fencing:
   orderStops(state, resource, fencing);
 }
 
-/** Instances of an anonymous clone speak for each other, members of different instances of a cloned group do not. */
+/**
+ * Returns whether a resource's state on a node is known. For an anonymous clone of a primitive the history of any
+ * instance suffices; for members of a cloned group it does not.
+ */
 function isKnown(resource: ResourceInstance, node: NodeInstance): boolean {
   if (resource.knownOn.has(node.index)) return true;
   const clone = resource.unique ? undefined : resource.parent;
@@ -107,7 +110,7 @@ function orderStarts(resource: ResourceInstance, fencing: Action): void {
       resource.allowed.has(target.index) &&
       !isKnown(resource, target)
     ) {
-      // It may be active there without anybody knowing.
+      // The resource was never probed on the fencing target, so it may be active there.
       orderActions(fencing, action, OrderFlag.ordered | OrderFlag.unrunnableFirstBlocks);
     }
   }
@@ -115,7 +118,7 @@ function orderStarts(resource: ResourceInstance, fencing: Action): void {
 
 function orderStops(state: ClusterState, resource: ResourceInstance, fencing: Action): void {
   const target = fencing.node as NodeInstance;
-  // What a bundle is made of ends with its container, whose first stop waits for the fencing.
+  // The parts of a bundle stop with their container, whose first stop already waits for the fencing.
   const bundled = resource.top().parent?.isBundle === true;
   const afterFencing = resource.needs === 'fencing' || resource.needs === 'unfencing' || target.isGuest;
   const top = resource.top();
@@ -124,7 +127,7 @@ function orderStops(state: ClusterState, resource: ResourceInstance, fencing: Ac
     action.flags |= ActionFlag.pseudo | ActionFlag.runnable;
     if (afterFencing) {
       if (!bundled) orderActions(fencing, action, OrderFlag.guestAllowed);
-      // A resource that is active on several nodes has several stops: one waits for the fencing of every node.
+      // A multiply active resource has several stops. One of them waits for the fencing of all nodes.
       const parentStop = findAction(top, { task: 'stop' });
       if (parentStop !== undefined) orderActions(fencing, parentStop, OrderFlag.guestAllowed);
     }
@@ -138,7 +141,7 @@ function orderStops(state: ClusterState, resource: ResourceInstance, fencing: Ac
   }
 }
 
-/** A guest is "fenced" by the stop of its container; a mark stands for it. */
+/** Creates the fencing pseudo-action of a guest node, which is fenced by stopping its container. */
 function fenceGuest(state: ClusterState, node: NodeInstance): void {
   const container = node.connection?.launcher;
   const stop = container && findAction(container, { task: 'stop' });

@@ -4,7 +4,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { createPseudo } from '../steps/create-action.ts';
 import { createPrimitiveActions } from './primitive-actions.ts';
 
-/** A group's own actions are marks around those of its members. */
+/** Creates the actions of a group's members, and the group's own pseudo-actions around them. */
 export function createGroupActions(state: ClusterState, group: ResourceInstance): void {
   for (const member of group.children) createPrimitiveActions(state, member);
   createMark(state, group, 'start', true);
@@ -16,7 +16,7 @@ export function createGroupActions(state: ClusterState, group: ResourceInstance)
   }
 }
 
-/** A mark of a collection; optional until something inside needs it. */
+/** Creates a runnable pseudo-action of a group, clone or bundle. */
 export function createMark(state: ClusterState, resource: ResourceInstance, task: string, optional: boolean) {
   const key = resource.key(task);
   const mark = createPseudo(state, { resource, key, task, optional, runnable: true });

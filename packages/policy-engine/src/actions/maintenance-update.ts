@@ -3,8 +3,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { createAction } from '../steps/create-action.ts';
 
 /**
- * Remote and guest nodes keep in their status whether they are in maintenance, so that they stay in it over a restart
- * of the cluster. One pseudo action tells the controller of all nodes where this is no longer what is recorded.
+ * Creates the pseudo-action that lists all remote and guest nodes whose maintenance mode differs from the recorded one.
+ * The mode is stored in the node's status so that it survives a cluster restart.
  */
 export function updateMaintenanceModes(state: ClusterState): void {
   const changed = state.nodes.filter(

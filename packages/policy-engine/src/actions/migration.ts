@@ -7,8 +7,8 @@ import { addOrdering } from '../steps/add-ordering.ts';
 import { createAction, startAction, stopAction } from '../steps/create-action.ts';
 
 /**
- * True if a resource that moves may do so alive: it is healthy, and running on a clean node. Instances of clones may,
- * promoted ones too.
+ * Returns whether a resource may live-migrate: it must be healthy and active on a clean node. Clone instances qualify
+ * too, including promoted ones.
  */
 export function canMigrate(
   { pacemakerCompatible }: ClusterState,
@@ -21,7 +21,7 @@ export function canMigrate(
   return !current.unclean && (pacemakerCompatible || !resource.top(true).isBundle);
 }
 
-/** A migration of which the target is up but the source was not stopped: stop there. */
+/** Schedules the stop on the source node of a dangling migration, which is already active on the target. */
 export function abortDanglingMigration(
   state: ClusterState,
   resource: ResourceInstance,
@@ -32,8 +32,8 @@ export function abortDanglingMigration(
 }
 
 /**
- * Live migration: migrate_to on the source, migrate_from on the target, stop on the source, and a start that
- * is only a mark. If something turns out to prevent it, the plain stop and start take over.
+ * Creates the actions of a live migration: `migrate_to` on the source, `migrate_from` on the target, a stop on the
+ * source, and a pseudo start. If the migration proves unrunnable, a plain stop and start replace it.
  */
 export function createMigrationActions(
   state: ClusterState,
@@ -54,7 +54,7 @@ export function createMigrationActions(
   };
   const partial = resource.partialMigrationTarget !== undefined;
   const to = partial ? undefined : create('migrate_to', current);
-  // It is as good as a start. Once it has begun, the second half only ends it.
+  // `migrate_to` has the same requirements as a start. `migrate_from` has none, as it only completes the migration.
   if (to !== undefined) to.needs = start.needs;
   const from = create('migrate_from', target);
   const key = (task: string): { resource: ResourceInstance; key: string } => ({
@@ -76,7 +76,7 @@ export function createMigrationActions(
     action.meta.set('migrate_target', target.name);
   }
   if (to !== undefined && !resource.isRemoteConnection) {
-    // The record of a pending operation tells the next leader of a migration under way.
+    // Recording the pending operation lets a new leader detect the migration in progress.
     to.meta.set('record-pending', 'true');
   }
 }

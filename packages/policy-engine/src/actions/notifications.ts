@@ -12,17 +12,17 @@ import { createAction, createPseudo, findAction, notifyKey } from '../steps/crea
 import { orderActions } from '../steps/order-actions.ts';
 
 /*
- * Clones with notify=true tell every instance before and after instances start, stop, are promoted or demoted.
- * Each of the four operations has four marks around it: pre, confirmed-pre, (operation), post, confirmed-post.
- * The marks are made with the clone's own; the notifications themselves, with their lists of who does what
- * where, only once all orderings are resolved.
+ * With `notify=true`, every instance of a clone is notified before and after instances are started, stopped, promoted
+ * or demoted. Four pseudo-actions surround each operation: pre, confirmed-pre, (operation), post, confirmed-post. They
+ * are created with the clone's own pseudo-actions. The notify actions, which list the affected instances and nodes, are
+ * created only after all orderings are resolved.
  */
 
 type NotifiedTask = Notification['task'];
 
 const SURVIVES_ABORT = 1_000_000;
 
-/** Makes the marks around one operation of a clone; `done` is the mark of its end. */
+/** Creates the notification pseudo-actions around a clone operation that runs from `begin` to `done`. */
 function createNotificationMarks(
   state: ClusterState,
   clone: ResourceInstance,
@@ -71,7 +71,7 @@ function createNotificationMarks(
   return notification;
 }
 
-/** Marks around the start and the stop of a clone's instances. */
+/** Creates the notification pseudo-actions around a clone's start and stop. */
 export function createStartStopMarks(state: ClusterState, clone: ResourceInstance): void {
   const list = clone.clone?.notifications;
   if (list === undefined || !clone.notify) return;
@@ -83,7 +83,7 @@ export function createStartStopMarks(state: ClusterState, clone: ResourceInstanc
   orderMarks(clone, 'stop', 'start');
 }
 
-/** Marks around promotion or demotion; that of demotion comes second. */
+/** Creates the notification pseudo-actions around promote or demote. Call it for promote first. */
 export function createPromotionMarks(
   state: ClusterState,
   clone: ResourceInstance,
@@ -114,7 +114,7 @@ function orderMarks(clone: ResourceInstance, first: NotifiedTask, then: Notified
   if (before !== undefined && after !== undefined) orderActions(before, after, OrderFlag.ordered);
 }
 
-/** Makes the notifications of all clones, from the final actions. */
+/** Creates the notify actions of all clones. Must run after the orderings are resolved. */
 export function createNotifications(state: ClusterState): void {
   const visit = (resource: ResourceInstance): void => {
     for (const notification of resource.clone?.notifications ?? [])
@@ -124,7 +124,7 @@ export function createNotifications(state: ClusterState): void {
   state.resources.forEach(visit);
 }
 
-/** An instance and where it is or will be. */
+/** A clone instance with its current or future node. */
 interface Entry {
   readonly resource: ResourceInstance;
   readonly node: NodeInstance | undefined;
@@ -152,8 +152,8 @@ function notifyInstances(state: ClusterState, clone: ResourceInstance, notificat
 }
 
 /**
- * True if any instance is to do something, possible or not: the clone's own marks stand for both, so those around them
- * do, too, even if nobody is left to be told.
+ * Returns whether any instance requires the operation, runnable or not. The notification pseudo-actions are then
+ * required like the clone's own, even if no instance is left to notify.
  */
 function isWanted(resource: ResourceInstance, task: NotifiedTask): boolean {
   if (!resource.isPrimitive) return resource.children.some((child) => isWanted(child, task));
@@ -204,7 +204,8 @@ function collectInstance(resource: ResourceInstance, lists: Lists, withActions: 
   for (const action of resource.actions) {
     const { node } = action;
     if (action.is(ActionFlag.optional) || node === undefined) continue;
-    // An impossible operation is not told of - except that a lost node's instance counts as stopped, fenced or not.
+    // Unrunnable actions are not listed, except that an instance on an unclean node is listed as stopping even if the
+    // node cannot be fenced.
     if (!action.is(ActionFlag.runnable) && !(action.task === 'stop' && node.unclean)) continue;
     const list = lists[action.task as ListName];
     if (isNotifiedTask(action.task) && list !== undefined) list.push({ resource, node });
@@ -219,7 +220,7 @@ function compareEntries(a: Entry, b: Entry): number {
   return compareAsText(a.resource.id, b.resource.id) || compareNames(a.node?.name ?? '', b.node?.name ?? '');
 }
 
-/** Variables that tell each notified agent what happens; an empty list is a single space. */
+/** Builds the `notify_*` variables passed to notified agents. An empty list is a single space. */
 function describe(state: ClusterState, clone: ResourceInstance, lists: Lists): Map<string, string> {
   const result = new Map<string, string>();
   const set = (name: string, words: readonly string[]): void => {
@@ -277,7 +278,7 @@ function notifyInstance(
     action.notification = environment;
   }
   const { task } = notification;
-  // A stop may be implied by fencing and is told of even if no instance has one of its own.
+  // Stop notifications are sent even if no instance is listed, because fencing may imply the stop.
   if (task !== 'stop' && lists[task].length === 0) return;
   if (task === 'stop' || task === 'demote') {
     if (resource.role > Role.stopped) notifyBeforeEnd(state, resource, notification, environment);
@@ -285,13 +286,16 @@ function notifyInstance(
     const start = findAction(resource, { task: 'start' });
     if (isOutOfReach(start)) return;
     const starts = task === 'start' && start !== undefined && !start.is(ActionFlag.optional);
-    // An instance that is not running yet cannot be told beforehand.
+    // An instance that has not started yet cannot receive the pre-notification.
     if (!starts) notify(state, resource, resource.assignedTo, notification, 'pre', environment);
     notify(state, resource, resource.assignedTo, notification, 'post', environment);
   }
 }
 
-/** Nobody can be told behind a connection that cannot be made. An instance that is kept back for another reason is. */
+/**
+ * Returns whether a start is on a remote or guest node whose connection cannot start. Such an instance cannot be
+ * notified, unlike one whose start is blocked for another reason.
+ */
 function isOutOfReach(start: Action | undefined): boolean {
   const connection = start?.node?.connection;
   const connecting = connection === undefined ? undefined : findAction(connection, { task: 'start' });
@@ -308,7 +312,7 @@ function notifyBeforeEnd(
   const stopsAnywhere = stops.some((stop) => !stop.is(ActionFlag.optional));
   for (const node of resource.runningOn) {
     const stop = findAction(resource, { task: 'stop' }, node);
-    // Nobody is told on a node that is about to be fenced.
+    // Instances on a node that is about to be fenced are not notified.
     if (stop?.is(ActionFlag.pseudo) && (node.unclean || node.remoteRequiresReset)) continue;
     notify(state, resource, node, notification, 'pre', environment);
     if (notification.task === 'demote' || !stopsAnywhere) {
@@ -335,20 +339,20 @@ function notify(
     node,
     optional: mark.is(ActionFlag.optional),
   });
-  // One notification may belong to several marks; it tells of the first.
+  // A notify action may belong to several pseudo-actions. It keeps the meta attributes of the first.
   for (const [name, value] of mark.meta) if (!action.meta.has(name)) action.meta.set(name, value);
   action.notification = environment;
   orderActions(mark, action, OrderFlag.ordered);
   orderActions(action, done, OrderFlag.ordered);
   if (type === 'pre') return;
   action.priority = SURVIVES_ABORT;
-  // Monitoring begins once everybody knows.
+  // Recurring monitors start only after all instances have been notified.
   for (const monitor of resource.actions) {
     if (monitor.intervalMs > 0 && monitor.task !== 'cancel') orderActions(done, monitor, OrderFlag.ordered);
   }
 }
 
-/** Tells the other instances of a clone that fencing stopped one of them. */
+/** Notifies the other instances of a clone that fencing stopped one of them. */
 export function notifyAfterFencing(
   state: ClusterState,
   resource: ResourceInstance,
@@ -361,7 +365,7 @@ export function notifyAfterFencing(
     ['notify_stop_resource', resource.id],
     ['notify_stop_uname', stop.node.name],
   ]);
-  // The containers of a bundle are told of by nobody else; instances of clones get the whole of the lists later.
+  // Bundle containers get only these variables. Clone instances get the complete lists later.
   stop.notification = environment;
   const top = resource.top();
   for (const instance of top.isPrimitive ? [top] : instancesOf(top)) {

@@ -26,7 +26,7 @@ export function createPrimitiveActions(state: ClusterState, resource: ResourceIn
   let { needStop } = plan;
   let needPromote = false;
   if (resource.startPending) {
-    // A start in progress is waited for.
+    // Keep a pending start in the graph so that the transition waits for it.
     startAction(state, resource, resource.assignedTo, true).flags |= ActionFlag.alwaysInGraph;
   }
   if (!plan.moving) {
@@ -53,7 +53,7 @@ interface MovePlan {
   readonly needStop: boolean;
 }
 
-/** Finds out if a resource moves, may migrate live, or is active in too many places. */
+/** Determines whether a resource moves, may live-migrate, or must stop because it is multiply active. */
 function planMove(
   state: ClusterState,
   resource: ResourceInstance,
@@ -80,7 +80,7 @@ function planMove(
     assigned === target &&
     active.all < 3
   ) {
-    // The migration goes on as it began: no third node has the resource.
+    // The partial migration continues, because the resource is active only on its source and target.
   } else if (source !== undefined || target !== undefined) {
     needStop = true;
     resource.partialMigrationSource = undefined;
@@ -103,7 +103,7 @@ function planMove(
   return { moving, allowMigrate, needStop };
 }
 
-/** Next role on the way from one role to another, and what takes it there. */
+/** Returns the next intermediate role on the way from role `from` to role `to`. */
 function nextStep(from: Role, to: Role): Role {
   switch (from) {
     case Role.unknown:
@@ -135,7 +135,10 @@ function takeStep(
   else if (from === Role.stopped) start(state, resource, node, optional);
 }
 
-/** Down to stopped where it is and up again to the same role where it will be; optional unless needed. */
+/**
+ * Schedules a stop on the current node and a return to the same role on the assigned node. The actions are optional
+ * unless `needStop` or `needPromote` requires them.
+ */
 function scheduleRestart(
   state: ClusterState,
   resource: ResourceInstance,
@@ -170,7 +173,7 @@ function scheduleRoleChange(state: ClusterState, resource: ResourceInstance): vo
   }
 }
 
-/** While restarting something active in several places with stop_unexpected, its proper place is left alone. */
+/** Returns whether a restart under `multiple-active=stop_unexpected` leaves this node's instance running. */
 function isExpectedNode(resource: ResourceInstance, node: NodeInstance | undefined): boolean {
   return (
     resource.stopUnexpected &&
@@ -214,9 +217,9 @@ function start(
 }
 
 /**
- * Unfencing comes before whatever needs it, fence devices included: their agents often cannot even probe on a
- * fenced node. The order is optional, so that a new resource does not unfence every node - unless a node never
- * was.
+ * Orders an action after unfencing if the resource requires unfencing or is a fence device, whose agent often cannot
+ * even probe on a fenced node. The unfencing is optional, so that adding a resource does not unfence every node. It is
+ * required only for a node that has never been unfenced.
  */
 export function orderAfterUnfencing(
   state: ClusterState,
@@ -232,7 +235,7 @@ export function orderAfterUnfencing(
   if (!isUnfenced(node)) unfenceNode(state, node, `required by ${resource.id} ${action.task}`);
 }
 
-/** A node records when it was unfenced. */
+/** Returns whether the node has been unfenced, according to its `#node-unfenced` attribute. */
 function isUnfenced(node: NodeInstance): boolean {
   const value = node.attributes.get('#node-unfenced');
   return value !== undefined && value !== '0';
@@ -255,7 +258,7 @@ function promote(
   }
 }
 
-/** Everywhere it runs: more than one node means recovery. */
+/** Schedules a demote on every node where the resource is active. Several nodes imply a recovery. */
 function demote(state: ClusterState, resource: ResourceInstance, optional: boolean): void {
   for (const node of resource.runningOn) {
     if (!isExpectedNode(resource, node)) demoteAction(state, resource, node, optional);

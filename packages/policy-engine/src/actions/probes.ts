@@ -26,12 +26,12 @@ export function scheduleProbes(state: ClusterState): void {
   }
 }
 
-/** Fenced already, and connected again only after a while. */
+/** Returns whether a remote node has been fenced and is waiting for its `reconnect_interval`. */
 function waitsForReconnect({ connection, remoteWasFenced }: NodeInstance): boolean {
   return remoteWasFenced && connection !== undefined && connection.remoteReconnectMs !== 0;
 }
 
-/** Schedules the probe of a resource (or its parts) on a node if one is needed. */
+/** Schedules any probes that a resource or its children need on a node. Returns whether it added one. */
 export function probe(state: ClusterState, resource: ResourceInstance, node: NodeInstance): boolean {
   switch (resource.kind) {
     case 'primitive':
@@ -51,7 +51,10 @@ function probeAll(state: ClusterState, resources: readonly ResourceInstance[], n
   return any;
 }
 
-/** Probes a clone; an anonymous one by one instance: one known there, else one that will be there, or the first. */
+/**
+ * Probes a clone. An anonymous clone is probed through a single instance: one whose state is known on the node, else
+ * one assigned to the node, else the first.
+ */
 function probeClone(state: ClusterState, clone: ResourceInstance, node: NodeInstance): boolean {
   const { allowed } = clone;
   if (
@@ -71,7 +74,7 @@ function probeClone(state: ClusterState, clone: ResourceInstance, node: NodeInst
   return instance !== undefined && probe(state, instance, node);
 }
 
-/** Asked for every node: sorting takes longer. */
+/** Returns whether instances are sorted by number. This runs per node and is cheaper than sorting. */
 function areInOrder(instances: readonly ResourceInstance[]): boolean {
   let last = 0;
   for (const instance of instances) {
@@ -108,7 +111,7 @@ function probeBundle(state: ClusterState, bundle: ResourceInstance, node: NodeIn
   return any;
 }
 
-/** If a host has room for one replica only, none starts there before it is known that no other one runs there. */
+/** Orders a container's probe before the starts of the other containers, if a host allows only one replica. */
 function orderBeforeOtherContainers(
   state: ClusterState,
   bundle: ResourceInstance,
@@ -126,7 +129,7 @@ function orderBeforeOtherContainers(
   }
 }
 
-/** True if the history tells a resource's state on a node; anonymous instances speak for each other. */
+/** Returns whether a resource's state on a node is known. Any instance of an anonymous clone counts. */
 function isKnown(resource: ResourceInstance, node: NodeInstance): boolean {
   if (resource.knownOn.has(node.index)) return true;
   if (resource.unique) return false;
@@ -142,15 +145,15 @@ function isKnown(resource: ResourceInstance, node: NodeInstance): boolean {
   return false;
 }
 
-/** A guest node in a guest node is not supported. */
+/** Returns whether a resource provides a guest node. Nested guest nodes are not supported. */
 function hostsNode(resource: ResourceInstance): boolean {
   if (resource.replica?.container === resource) return resource.replica.remote !== undefined;
   return resource.launched.some((inner) => inner.isRemoteConnection);
 }
 
-/** True if a resource's state on a node is not known and may be asked for. */
+/** Returns whether a resource's state on a node is unknown and a probe is allowed there. */
 function needsProbe(resource: ResourceInstance, node: NodeInstance): boolean {
-  // In a large cluster this answers for nearly every pair.
+  // In a large cluster this check settles nearly every pair of resource and node.
   if (resource.knownOn.has(node.index)) return false;
   if (node.kind === 'remote') {
     if (resource.fenceDevice || resource.isRemoteConnection) return false;
@@ -164,14 +167,17 @@ function needsProbe(resource: ResourceInstance, node: NodeInstance): boolean {
     if (!allowed.has(node.index)) return false;
     if (allowed.discovery[node.index] !== Discovery.exclusive) return false;
   }
-  // In a bundle's replica there is nothing but what the bundle put there.
+  // Only a bundle's own resources are probed inside its replicas.
   const mayBeInside =
     allowed.discovery[node.index] === Discovery.exclusive || isAddressOfListed(resource, node);
   if (node.bundleNode && !mayBeInside) return false;
   return allowed.discovery[node.index] !== Discovery.never;
 }
 
-/** A replica that is listed as a node is an ordinary one until it is read, so for its address and those before it. */
+/**
+ * Returns whether a resource is the IP address of this replica node or of an earlier replica. A replica that is listed
+ * in the node configuration counts as an ordinary node until it is unpacked, so those addresses are probed there.
+ */
 function isAddressOfListed(resource: ResourceInstance, node: NodeInstance): boolean {
   const own = resource.replica;
   const replica = node.connection?.replica;
@@ -188,7 +194,8 @@ function probePrimitive(state: ClusterState, resource: ResourceInstance, node: N
   if (node.isGuest && !guestAllowsProbe(state, resource, node)) return false;
   const key = resource.key('monitor');
   const { probedOn } = resource;
-  // On large clusters most actions are probes: looking through those of all other nodes would take the square of them.
+  // Skip the search for an existing action when possible. In a large cluster most actions are probes, and searching
+  // those of all other nodes would take quadratic time.
   const onlyProbes = (resource.actionsByKey.get(key)?.length ?? 0) === probedOn.size;
   const isNew = onlyProbes && !probedOn.has(node.index);
   const action = createAction(state, { resource, key, task: 'monitor', node, optional: false, isNew });
@@ -200,7 +207,7 @@ function probePrimitive(state: ClusterState, resource: ResourceInstance, node: N
   const outer = resource.top();
   const top = outer.isClone ? outer : resource;
   let flags: number = OrderFlag.ordered;
-  // A probe that cannot be made prevents a start, but stops nothing that is active.
+  // An unrunnable probe blocks a start, but must not stop an active resource.
   if ((action.flags & ActionFlag.runnable) === 0 && top.runningOn.length === 0) {
     flags |= OrderFlag.unrunnableFirstBlocks;
   }
@@ -213,7 +220,7 @@ function probePrimitive(state: ClusterState, resource: ResourceInstance, node: N
   return true;
 }
 
-// There are more probes than all other actions together; what they expect is one of two things.
+// Meta attributes with the expected exit code, shared because probes outnumber all other actions.
 const EXPECT_STOPPED: ReadonlyMap<string, string> = new Map([['op_target_rc', '7']]);
 const EXPECT_PROMOTED: ReadonlyMap<string, string> = new Map([['op_target_rc', '8']]);
 
@@ -223,14 +230,14 @@ function expectOfProbe(probe: Action, expected: ReadonlyMap<string, string>): vo
 }
 
 /**
- * Nothing is probed in a guest that is down, will be down (also in order to be reset), or moves. One that restarts
- * where it is, even if it is active elsewhere, too, is probed once it is up again.
+ * Returns whether a resource may be probed in a guest node. It may not if the guest is down, stopping, being reset or
+ * moving. A guest that restarts in place, even if multiply active, is probed once it is up again.
  */
 function guestAllowsProbe(state: ClusterState, resource: ResourceInstance, node: NodeInstance): boolean {
   const guest = node.connection?.launcher;
   if (guest === undefined) return true;
   if (guest.role === Role.stopped) {
-    // The guest is stopped, so nothing runs there, unless its own probe finds that it is up.
+    // Nothing runs in a stopped guest, but the guest's own probe may still find the guest active.
     const host = guest.assignedTo;
     if (host !== undefined && !guest.knownOn.has(host.index))
       addOrderingBeforeStart(state, guest, 'monitor', resource);

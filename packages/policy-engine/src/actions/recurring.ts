@@ -20,11 +20,11 @@ const NEVER_RECURRING = new Set([
 ]);
 
 /**
- * Recurring operations: those for the role the resource will have run on its node; those for the stopped role
- * run on all other nodes. Operations of roles it no longer has are cancelled.
+ * Creates a resource's recurring operations. Those for its next role run on its assigned node, and those for the
+ * stopped role on all other nodes. Operations for a role that it is leaving are cancelled.
  *
- * Name and interval identify an operation on a node. If several share both, whatever their roles, their results
- * could not be told apart: none of them is scheduled, and none cancelled.
+ * Name and interval identify an operation on a node. Operations that share both, whatever their roles, are neither
+ * scheduled nor cancelled, because their results would be indistinguishable.
  */
 export function createRecurringActions(state: ClusterState, resource: ResourceInstance): void {
   if (resource.blocked || resource.maintenance) return;
@@ -42,7 +42,7 @@ export function createRecurringActions(state: ClusterState, resource: ResourceIn
     if (keys.indexOf(key) !== keys.lastIndexOf(key)) continue;
     const written = operation.definition.attributes.role;
     const role = parseRole(written);
-    // Nobody can tell when an operation of a role that does not exist is due.
+    // An operation with an invalid role is ignored, because it is unclear when it should run.
     if (written !== undefined && role === Role.unknown) continue;
     if (role === Role.stopped) createForStopped(state, resource, operation, key);
     else if (start !== undefined && node !== undefined) {
@@ -59,7 +59,7 @@ function createForActive(
   const { operation, key, start, node } = init;
   const role = init.role;
   const optional = isStillActive(resource, node, key, start);
-  // Without a role an operation is for every active role but the promoted one.
+  // An operation without a role applies to every active role except promoted.
   const matches = role === Role.unknown ? resource.nextRole !== Role.promoted : role === resource.nextRole;
   if (!matches) {
     if (optional) cancelOtherRole(state, resource, operation, role, node);
@@ -90,7 +90,7 @@ function createForActive(
   }
 }
 
-/** Already running there and nothing restarts it. */
+/** Returns whether a recurring operation is already active on the node and need not be rescheduled. */
 function isStillActive(resource: ResourceInstance, node: NodeInstance, key: string, start: Action): boolean {
   if ((start.flags & ActionFlag.optional) === 0) return false;
   const known = (resource.actionsByKey.get(key) ?? []).filter((action) => action.node === node);
@@ -144,7 +144,7 @@ export function cancelAction(
   return action;
 }
 
-/** An existing optional operation of the same key turns into its cancellation. */
+/** Changes an action's task, to turn an existing optional operation into its own cancellation. */
 function retask(resource: ResourceInstance, action: Action, task: string): void {
   if (action.task === task) return;
   const old = resource.actionsByTask.get(action.task);
@@ -161,7 +161,7 @@ function createForStopped(
   operation: OperationConfig,
   key: string,
 ): void {
-  // Instances of anonymous clones cannot be told apart where they are not running.
+  // Stopped instances of an anonymous clone are indistinguishable, so they get no stopped-role monitor.
   if (!resource.unique) return;
   const assigned = resource.assignedTo;
   const { name, intervalMs } = operation;
@@ -187,7 +187,7 @@ function createForStopped(
         if (probe.node === node) orderActions(probe, monitor, OrderFlag.unrunnableFirstBlocks);
       }
     }
-    // An active resource that cannot be stopped, not being managed, gets no monitor that expects it stopped.
+    // An active unmanaged resource cannot be stopped, so its stopped-role monitor becomes unrunnable.
     orderAfterStops(state, resource, node, monitor);
     if (!node.online || node.unclean) monitor.flags &= ~ActionFlag.runnable;
   }
@@ -203,7 +203,8 @@ function orderAfterStops(
     if (stop.node !== node) continue;
     const wanted = (monitor.flags & ActionFlag.optional) === 0 || (stop.flags & ActionFlag.optional) === 0;
     if (!wanted) continue;
-    // A stop that nobody may carry out; one that only ends a live migration is not waited for.
+    // The stop of an unmanaged resource never runs. An optional stop, which only completes a live migration, does not
+    // block the monitor.
     const isVain = !resource.managed && (stop.flags & ActionFlag.optional) === 0;
     if (isVain || (stop.flags & ActionFlag.runnable) === 0) monitor.flags &= ~ActionFlag.runnable;
     addOrdering(

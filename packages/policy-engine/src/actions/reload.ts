@@ -5,14 +5,14 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { orderResources } from '../steps/add-ordering.ts';
 import { createAction, stopAction } from '../steps/create-action.ts';
 
-/** Tells a running resource about changed parameters that need no restart. */
+/** Schedules a `reload-agent` action for an active resource whose reloadable parameters have changed. */
 export function scheduleReload(state: ClusterState, resource: ResourceInstance, node: NodeInstance): void {
   if (!resource.isPrimitive) {
     for (const child of resource.children) scheduleReload(state, child, node);
     return;
   }
   if (!resource.managed || resource.reload) return;
-  // The restart after a failure takes care of the parameters.
+  // A failed resource is restarted anyway, which applies the new parameters.
   if (resource.failed) return;
   if (resource.startPending) {
     stopAction(state, resource, node, false);

@@ -10,12 +10,12 @@ import { fenceNode } from '../steps/fence-node.ts';
 import { isAskedToLeave } from '../steps/node-available.ts';
 
 /*
- * Actions on a remote or guest node need the connection to it: resources there start after the connection and stop
- * before it. If the connection cannot come back, only fencing can end what is active behind it.
+ * Orders actions on remote and guest nodes relative to their connection: resources start after it and stop before it.
+ * If the connection cannot be recovered, only fencing can stop the resources on that node.
  */
 export function orderRemoteActions(state: ClusterState): void {
   if (!state.haveRemoteNodes) return;
-  // The loop may add actions; those are not on remote nodes.
+  // Iterate over a copy, because the loop may add actions. Those are never on remote nodes.
   const actions = [...state.actions].reverse();
   for (const action of actions) {
     const { resource, node } = action;
@@ -68,7 +68,7 @@ function beforeStop(state: ClusterState, action: Action, resource: ResourceInsta
   orderAround(state, { action }, { resource, task: 'stop' }, OrderFlag.thenImpliesFirst | extra);
 }
 
-/** Lets a resource that moves to a remote node run where it is until the connection is up. */
+/** Keeps a resource that moves to a remote node running on its old node until the connection is up. */
 function stopElsewhereAfterConnection(
   state: ClusterState,
   connection: ResourceInstance,
@@ -82,7 +82,7 @@ function stopElsewhereAfterConnection(
 
 type ConnectionState = 'alive' | 'resting' | 'unknown' | 'stopped' | 'failed';
 
-/** State of the connection to a remote node: up, up again soon, or not to be had. */
+/** Returns whether the connection to a remote node is up, will be up again soon, or is unavailable. */
 function connectionState(node: NodeInstance): ConnectionState {
   const connection = node.connection as ResourceInstance;
   const host = currentNode(connection);
@@ -121,7 +121,7 @@ function orderOnRemote(state: ClusterState, connection: ResourceInstance, action
   switch (action.task) {
     case 'start':
     case 'promote':
-      // A failed connection is recovered together with what needs it.
+      // A failed connection is recovered together with the resources that need it.
       afterStart(state, connection, action, reach === 'failed' ? OrderFlag.firstImpliesThen : 0);
       return;
     case 'stop':
@@ -147,7 +147,10 @@ function orderOnRemote(state: ClusterState, connection: ResourceInstance, action
   } else afterStart(state, connection, action, 0);
 }
 
-/** The end of a connection keeps nothing from leaving the guest alive, and waits also for the stop that ends that. */
+/**
+ * Orders an action in a guest before the connection's stop. The ordering does not prevent a live migration out of the
+ * guest, and also applies to the stop that completes such a migration.
+ */
 function beforeEndInGuest(state: ClusterState, action: Action, connection: ResourceInstance): void {
   const flags = OrderFlag.ordered | OrderFlag.guestAllowed;
   orderAround(state, { action }, { resource: connection, task: 'stop' }, flags);
@@ -160,7 +163,7 @@ function orderInGuest(
   action: Action,
 ): void {
   if (container.failed) fenceNode({ state }, action.node as NodeInstance, 'container failed', false);
-  // A failed container takes everything in it down.
+  // No ordering is needed if the container has failed, because recovering it stops everything inside.
   if (usesPresentConnection(state, action) || action.task === 'stop' || action.task === 'demote') {
     if (!container.failed) beforeEndInGuest(state, action, connection);
     return;
@@ -172,12 +175,12 @@ function orderInGuest(
       afterStart(state, connection, action, 0);
       return;
     case 'cancel':
-      // A monitor that will not run again needs no connection to be forgotten.
+      // Cancelling a monitor does not need the connection.
       return;
   }
   if (action.intervalMs === 0) afterStart(state, connection, action, 0);
   else if (AWAITING.has(action.task)) afterStart(state, connection, action, OrderFlag.firstImpliesThen);
 }
 
-/** Recurring operations in a guest that wait for the connection; others wait for the start of their resource. */
+/** Recurring operations in a guest that wait for the connection. Others wait for their resource's start. */
 const AWAITING: ReadonlySet<string> = new Set(['monitor', 'notify']);

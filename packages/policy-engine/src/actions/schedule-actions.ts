@@ -9,7 +9,7 @@ import { createActions } from './create-actions.ts';
 import { scheduleProbes } from './probes.ts';
 import { orderRemoteActions } from './remote-actions.ts';
 
-/** Creates all resource actions: probes, clean-up of removed resources, and what each resource needs. */
+/** Creates all resource actions: probes, cleanup of orphans, and each resource's state changes. */
 export function scheduleActions(state: ClusterState): void {
   handleDeferredChanges(state);
   if (state.options.enableStartupProbes) scheduleProbes(state);
@@ -17,7 +17,7 @@ export function scheduleActions(state: ClusterState): void {
     for (const resource of state.resources) forgetFailures(state, resource);
   }
   for (const resource of state.resources) createActions(state, resource);
-  // Last, since what it finds may mean that nodes have to be fenced.
+  // This comes last because it may find that remote nodes have to be fenced.
   orderRemoteActions(state);
 }
 

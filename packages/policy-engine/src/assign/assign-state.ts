@@ -19,8 +19,8 @@ export type Assign = (
 ) => NodeInstance | undefined;
 
 /**
- * Gives a resource (everything inside it) a node, or takes it away. Without `force` an unavailable or banned
- * node means no node. Without a node and with `stopIfFail` the resource will be stopped.
+ * Assigns a resource and its children to a node, or to none, and returns whether that changed anything. Without
+ * `force`, an unavailable or banned node counts as none. With `stopIfFail`, a resource without a node is stopped.
  */
 export function assignTo(
   resource: ResourceInstance,
@@ -34,7 +34,7 @@ export function assignTo(
   }
   let node = wanted;
   if (!options.force && node !== undefined) {
-    // A guest node is taken to come up: if it does not, what is to start there is blocked, not forgotten.
+    // A guest node is assumed to come up. If it does not, starts there show as blocked instead of being dropped.
     const usable = resource.allowed.score(node.index) >= 0 && (isAvailable(node) || node.isGuest);
     if (!usable) {
       if (options.stopIfFail) setNextRole(resource, Role.stopped, 'node availability');
@@ -68,8 +68,8 @@ function stopUnassigned(resource: ResourceInstance): void {
 }
 
 /**
- * Takes the node back; the resource counts as not yet assigned, with every member of it. If no member has a node, or
- * the group has none as a whole, there is nothing to take back, and the members stay decided.
+ * Undoes the assignment of a resource and its members. The members stay marked as assigned if none of them has a node,
+ * or if the group has no node as a whole.
  */
 export function unassign(resource: ResourceInstance): void {
   if (isPlaced(resource)) for (const child of resource.children) unassign(child);
@@ -88,7 +88,7 @@ function isPlaced({ assignedTo, hasPlace, children }: ResourceInstance): boolean
 
 const NO_SCORES = { scores: [], present: [] };
 
-/** Records what a resource takes of its node's capacities, for the score output. */
+/** Records the capacity that a resource consumes on its node, for the score output. */
 export function recordUtilization(state: ClusterState, resource: ResourceInstance): void {
   const node = resource.assignedTo;
   if (!state.recordScores || resource.removed || node === undefined) return;
@@ -96,7 +96,7 @@ export function recordUtilization(state: ClusterState, resource: ResourceInstanc
   state.scoreTables.push({ phase: 'utilization', resource: resource.id, ...NO_SCORES, taken });
 }
 
-/** Records the scores of a resource (and what is inside it) for the score output. */
+/** Records the scores of a resource and its children, for the score output. */
 export function recordScores(state: ClusterState, resource: ResourceInstance, phase: string): void {
   if (!state.recordScores || resource.removed) return;
   state.scoreTables.push({

@@ -10,8 +10,8 @@ import { sortForPlacement } from './sort-resources.ts';
 import { resetCapacities } from './utilization.ts';
 
 /**
- * Chooses nodes for all resources, in the order of their priority. Connections to remote nodes come first,
- * since whether those nodes can be used depends on them.
+ * Assigns all resources to nodes in order of priority. Remote connections come first, because they determine whether
+ * their remote nodes are usable.
  */
 export function assignResources(state: ClusterState): void {
   resetCapacities(state);
@@ -30,7 +30,7 @@ export function assignResources(state: ClusterState): void {
   }
 }
 
-/** Assigns one resource of any kind; the node it (or its first member) got. */
+/** Assigns a resource of any kind. Returns its node, or for a group that of its first member. */
 function assign(
   state: ClusterState,
   resource: ResourceInstance,

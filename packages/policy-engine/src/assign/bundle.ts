@@ -60,7 +60,7 @@ function assignReplica(
   if (remote !== undefined) {
     const host = container?.assignedTo;
     if (host?.kind === 'remote' && host.connection !== undefined) {
-      // A remote host's connection serves one cluster node only; the one into the container must be there.
+      // A remote host accepts only one cluster node, so the connection to the container must run on that node too.
       addColocation(state, {
         id: '#replica-remote-with-host-remote',
         dependent: remote,

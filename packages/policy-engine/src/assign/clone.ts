@@ -9,7 +9,7 @@ import { instanceComparison } from './instance-order.ts';
 import { assignInstances } from './instances.ts';
 import { addPromotionScores, chooseRoles } from './promotable.ts';
 
-/** Assigns a clone: what it is placed with first, then its instances, then (promotable) their roles. */
+/** Assigns a clone's colocation primaries, then its instances, then their roles if it is promotable. */
 export function assignClone(
   state: ClusterState,
   assign: Assign,

@@ -4,15 +4,15 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { compareByDependent, compareByPrimary } from '../steps/add-colocation.ts';
 
 /*
- * Colocations that matter for a resource. Those of a clone or bundle matter for each instance. Those of a
- * group matter for its first member when the group is the dependent (the others follow that one), and
- * for its last member when the group is the primary (it is up only when its last member is). In the same way the
- * first member looks after what later members are placed with, and the last one after what is placed with earlier
- * members, as far as the configuration says so and the group is collocated. A member that is not managed may be
- * anywhere: what the group must be with then matters for each of those after it.
+ * Collects the colocations that affect a resource. Those of a clone or bundle affect each instance. If a group is the
+ * dependent they affect its first member, which the others follow. If it is the primary they affect its last member,
+ * because the group is active only when that member is. Likewise, in a collocated group the first member takes on the
+ * configured colocations in which later members are dependents, and the last member those in which earlier members are
+ * primaries. An unmanaged member may be on any node, so each member after it also gets the group's mandatory
+ * colocations.
  */
 
-/** Colocations in which this resource, or what it is part of, is the dependent. */
+/** Returns the colocations in which the resource or one of its ancestors is the dependent. */
 export function colocationsOf(resource: ResourceInstance): readonly Colocation[] {
   if (resource.parent === undefined) return resource.colocations;
   const list = [...resource.colocations];
@@ -59,9 +59,7 @@ function isRequirement({ score }: Colocation): boolean {
   return score >= INFINITY_SCORE;
 }
 
-/**
- * Adds the colocations of a group's later members: where they belong, the first one belongs, too, as they follow it.
- */
+/** Adds the colocations of a group's later members to the first member, because they follow its placement. */
 function addLaterMembers(group: ResourceInstance, first: ResourceInstance, list: Colocation[]): void {
   for (const member of group.children) {
     if (member === first) continue;
@@ -72,9 +70,9 @@ function addLaterMembers(group: ResourceInstance, first: ResourceInstance, list:
 }
 
 /**
- * Colocations in which this resource, or what it is part of, is the primary and influenced by the dependent.
+ * Returns the colocations in which the resource or an ancestor is the primary and the dependent has influence.
  *
- * @param counts instead of the influence: which of them count
+ * @param counts filter that replaces the influence check
  */
 export function colocationsWith(
   resource: ResourceInstance,
@@ -107,8 +105,8 @@ export function colocationsWith(
 }
 
 /**
- * Constraints of a bundle are about where its containers are. Once those have their nodes and the roles of what
- * is inside are being chosen, they are about those roles.
+ * Returns whether a bundle's constraints apply to this part of it. They apply to the containers and, once those are
+ * assigned and roles are being chosen, to the roles of the bundled resource.
  */
 function hasConstraintsOf(
   bundle: ResourceInstance,
@@ -122,8 +120,8 @@ function hasConstraintsOf(
 }
 
 /**
- * True if a dependent's preferences may move the primary: if `influence` says so, or the primary is not yet active. A
- * clean active container is not moved because of the connection to it.
+ * Returns whether the dependent's preferences may affect the primary: if `influence` is true or the primary is
+ * inactive. A healthy active container is never moved because of its connection.
  */
 export function hasInfluence(
   colocation: Colocation,

@@ -4,15 +4,16 @@ import type { Colocation } from '../state/constraints.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
-/** The value by which two nodes count as one place. */
+/** Returns the value that a colocation compares nodes by: its `node-attribute`, or the node name. */
 export function placeOf(node: NodeInstance, colocation: Colocation | undefined): string | undefined {
   const attribute = colocation?.nodeAttribute;
   return attribute === undefined ? node.place : node.attributes.get(attribute);
 }
 
 /**
- * The same, for a resource whose attributes may live on the host of its container. What is inside a bundle is where its
- * container is. For anything else a replica is no such place, even where the configuration lists it as a node.
+ * Returns the value that a colocation compares nodes by, for one resource. A bundled resource, or one with
+ * `container-attribute-target=host`, uses the value of the container's host. For other resources a replica does not
+ * match its host, even if it is listed in the node configuration.
  */
 export function placeFor(
   node: NodeInstance,
@@ -26,19 +27,19 @@ export function placeFor(
   return host === undefined ? undefined : placeOf(host, colocation);
 }
 
-/** True if it says so itself, or what is inside the bundle to which it belongs does. */
+/** Returns whether the resource, or its replica's bundled resource, keeps node attributes on the host. */
 function keepsAttributesOnHost({ meta, replica }: ResourceInstance): boolean {
   const target =
     meta.get('container-attribute-target') ?? replica?.child?.meta.get('container-attribute-target');
   return target === 'host';
 }
 
-/** True for the resource inside a bundle, and for its instances. */
+/** Returns whether the resource is a bundled resource or one of its instances. */
 function isInside(resource: ResourceInstance): boolean {
   return resource.top() === resource.top(true).bundle?.child;
 }
 
-/** The node a guest node is going to live on, as far as that is known. */
+/** Returns the node that a guest node's container is assigned to, if any. */
 export function hostOf(node: NodeInstance): NodeInstance | undefined {
   return node.connection?.launcher?.assignedTo;
 }
@@ -48,9 +49,9 @@ export function samePlace(a: string | undefined, b: string | undefined): boolean
 }
 
 /**
- * Bans the dependent from all nodes but the given ones; optionally adds the scores found there. Where the primary is
- * against its wish (it is not managed), only its being there counts. Unlike elsewhere it has to be the same node,
- * whatever node attribute the colocation names.
+ * Bans the dependent from all nodes except the given ones, and optionally adds their scores. A score of -INFINITY is
+ * not added, because an unmanaged primary may be on a node that it is banned from. Nodes must be identical here; the
+ * colocation's `node-attribute` is ignored.
  */
 export function intersectNodes(
   state: ClusterState,

@@ -10,36 +10,36 @@ import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists
 import { placeFor } from './colocation-nodes.ts';
 
 /*
- * Wishes of dependents, added to the scores of the resource they are placed with.
+ * Adds the node preferences of dependents to the scores of their colocation primary.
  *
- * Rule: every dependent's score for a node is added, scaled by colocation score / INFINITY and rounded away
- * from zero; then those of the dependent's own dependents, scaled by the product of the factors, and so on
- * through chains, groups and clones. A loop ends at the resource already being merged. If the result leaves
- * no usable node, the contribution is dropped.
+ * Each dependent's score for a node is multiplied by (colocation score / INFINITY), rounded away from zero, and added.
+ * The dependent's own dependents follow, scaled by the product of the factors, and so on through chains, groups and
+ * clones. A loop stops at the resource that is already being merged. A contribution that leaves no usable node is
+ * dropped.
  */
 
-/** Marks a node whose positive score would have become negative, while merging for a comparison only. */
+/** Placeholder for a positive score that would have become negative in a `nonNegative` merge. */
 const UNUSABLE = -100 * INFINITY_SCORE;
 
 /**
- * Most colocations that wishes travel along a chain, and most wishes that are heard for one resource. No real
- * configuration comes near; without bounds long chains take the square of their length and the stack, and nets of
- * colocations, which have many ways from one end to the other, time without end.
+ * Limits on the length of a colocation chain and on the merges for one resource. No real configuration comes close.
+ * Without them, long chains take quadratic time and overflow the stack, and meshes of colocations with many paths take
+ * practically forever.
  */
 const MAX_CHAIN = 200;
 const MAX_MERGES = 2000;
 /**
- * Most colocations that are looked at on the way, for all resources together: thousands between a few would each be
- * followed along thousands. A dependent's own wishes are always heard.
+ * Limit on the colocations followed for all resources together, because thousands of colocations between a few
+ * resources would each lead to thousands more. The scores of direct dependents are always merged.
  */
 const MAX_FOLLOWED = 10_000_000;
 
 export interface MergeOptions {
-  /** Follow what the source is placed with instead of what is placed with it. */
+  /** Whether to follow the source's primaries instead of its dependents. */
   readonly own?: boolean;
-  /** Keep scores from turning negative. */
+  /** Whether to keep scores from becoming negative. */
   readonly nonNegative?: boolean;
-  /** Give up quietly when no node remains. */
+  /** Whether to discard the merge if it leaves no available node. */
   readonly active?: boolean;
 }
 
@@ -50,7 +50,7 @@ export function addDependentScores(
   target: ResourceInstance,
 ): void {
   if (!hasInfluence(colocation)) return;
-  // A node that one dependent avoids must not be closed to a whole clone.
+  // One dependent that avoids a node must not ban the whole clone from it.
   const options = target.isClone ? { active: true, nonNegative: true } : { active: true };
   const merged = mergeScores(state, {
     source: colocation.dependent,
@@ -68,14 +68,14 @@ export function addDependentScores(
 interface Merge {
   readonly source: ResourceInstance;
   readonly target: ResourceInstance;
-  /** Scores so far; undefined: start from the source's own. */
+  /** Scores merged so far, or undefined to start from the source's own scores. */
   readonly table: NodeTable | undefined;
   readonly colocation: Colocation | undefined;
   readonly factor: number;
   readonly options: MergeOptions;
 }
 
-/** The table with the source's scores merged in; the same table if nothing is added. */
+/** Returns the table with the source's scores merged in, or the same table if nothing was added. */
 export function mergeScores(state: ClusterState, merge: Merge): NodeTable | undefined {
   const { source } = merge;
   if (source.isGroup) return mergeGroup(state, merge);
@@ -91,12 +91,12 @@ export function mergeScores(state: ClusterState, merge: Merge): NodeTable | unde
   return result;
 }
 
-/** Nothing more is followed for the resource that is looked at now, or for any. */
+/** Returns whether the merge limit for the current resource, or the overall limit, has been reached. */
 function isExhausted(state: ClusterState): boolean {
   return state.merges >= MAX_MERGES || state.colocationsFollowed >= MAX_FOLLOWED;
 }
 
-/** Notes that so many colocations are going to be looked at. */
+/** Counts colocations towards `MAX_FOLLOWED`, and warns when that limit is reached. */
 function follow(state: ClusterState, colocations: readonly Colocation[]): void {
   const before = state.colocationsFollowed;
   state.colocationsFollowed += colocations.length;
@@ -105,10 +105,10 @@ function follow(state: ClusterState, colocations: readonly Colocation[]): void {
   }
 }
 
-/** A group's wishes are those of its first member, to which the others' are chained. */
+/** Merges a group's scores through its first member, with which the other members are colocated. */
 function mergeGroup(state: ClusterState, merge: Merge): NodeTable | undefined {
   const { source } = merge;
-  // For what a group itself is placed with, all its members count: the last one is chained to those before.
+  // To reach the primaries of all members, start from the last one, which is colocated with those before it.
   const first = merge.options.own && merge.table === undefined ? source.children.at(-1) : source.children[0];
   if (source.merging || first === undefined) return merge.table;
   source.merging = true;
@@ -128,7 +128,7 @@ function mergeOne(state: ClusterState, merge: Merge): NodeTable | undefined {
     work = table.draft();
     addMatching(state, { ...merge, target }, work);
   }
-  // Where no node is left, what comes further along the chain does not make up for it.
+  // Once no node is available, scores from further along the chain cannot make one available again.
   if (anyAvailable(state, work)) {
     const next = isExhausted(state) ? [] : options.own ? colocationsOf(source) : colocationsWith(source);
     follow(state, next);
@@ -151,7 +151,7 @@ function mergeNext(state: ClusterState, merge: Merge, colocation: Colocation): N
   if (!options.own && !hasInfluence(colocation)) return merge.table;
   const other = options.own ? colocation.primary : colocation.dependent;
   const factor = (merge.factor * colocation.score) / INFINITY_SCORE;
-  // Wishes from further along a chain are never worth giving up every node for.
+  // Preferences from further along the chain must never rule out all nodes.
   return mergeScores(state, {
     ...merge,
     source: other,
@@ -181,7 +181,7 @@ function addMatching(state: ClusterState, merge: Merge, work: NodeTable): void {
   }
 }
 
-/** Rounds half away from zero, and never to 0 unless something is 0. */
+/** Returns the product rounded half away from zero. The result is 0 only if an operand is 0. */
 function scaled(factor: number, score: number): number {
   const product = factor * score;
   const rounded = Math.trunc(product < 0 ? product - 0.5 : product + 0.5);
@@ -196,8 +196,8 @@ function saturate(a: number, b: number): number {
 }
 
 /**
- * A dependent that must stay away and also avoids a node is no reason for the primary to go there - unless
- * that is the dependent's only chance and nothing holds the primary back.
+ * Returns whether an anti-colocated dependent's negative score for a node may attract the primary to that node. It may
+ * only if the dependent is allowed on exactly one node and the primary's stickiness does not outweigh the score.
  */
 function mayCountDoubleNegative(
   state: ClusterState,
@@ -218,8 +218,9 @@ function allowedOnOne(state: ClusterState, resource: ResourceInstance): boolean 
 }
 
 /**
- * The locations of a collocated group are scores of its first member, which the others follow. But where the
- * configuration places a later one with something, that has to come where the group may be.
+ * Returns the scores that a dependent contributes. A collocated group's locations are applied only to its first member.
+ * If a later member is the dependent of a configured colocation they are added here, so that the primary goes where the
+ * group may run.
  */
 function wishesOf(source: ResourceInstance, colocation: Colocation | undefined): NodeTable {
   const { parent, allowed } = source;
@@ -234,7 +235,7 @@ function wishesOf(source: ResourceInstance, colocation: Colocation | undefined):
   return table;
 }
 
-/** The best score of the source among the available nodes of the place that a node is for the target. */
+/** Returns a lookup of the source's best score among the available nodes that match a given node. */
 function bestOf(
   state: ClusterState,
   source: ResourceInstance,
@@ -243,7 +244,7 @@ function bestOf(
 ): (node: NodeInstance) => number {
   const allowed = wishesOf(source, colocation);
   if (colocation === undefined || (colocation.nodeAttribute === undefined && !state.haveRemoteNodes)) {
-    // Every node is a place of its own.
+    // Without a colocation attribute or remote nodes, each node matches only itself.
     return (node) =>
       allowed.has(node.index) && isAvailable(node) ? allowed.score(node.index) : -INFINITY_SCORE;
   }

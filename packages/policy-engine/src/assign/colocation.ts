@@ -12,23 +12,23 @@ import { homeOf, isBlocked, locationOf } from './instance-placement.ts';
 import { placeWithPromoted, promoteWithPromoted } from './promoted-colocation.ts';
 
 /*
- * Colocation, once the primary has its node.
+ * Applies a colocation to its dependent after the primary has been assigned.
  *
- * Rule for placement: on nodes that match the primary's (same node, or same value of the node attribute) the
- * score is added; if it is +INFINITY, the other nodes are banned instead. If the primary has no node, the
- * score counts against every node. An optional colocation that would leave no node is not applied. A colocation
- * of a role that the dependent will not have does not place it.
+ * Placement: the score is added on nodes that match the primary's node (the same node, or the same value of
+ * `node-attribute`). With +INFINITY, all other nodes are banned instead. If the primary has no node, the score is
+ * subtracted on every node. An optional colocation that would leave no node is ignored, as is one for a role that the
+ * dependent will not have.
  *
- * Rule for roles: if the dependent already has its node and the colocation names a promotion role, the score
- * goes to the promotion priority of the dependent instead (subtracted for the unpromoted role); +INFINITY and
- * no match mean that the dependent cannot be promoted.
+ * Roles: if the dependent is already assigned and the colocation names a promotion role, the score is added to the
+ * dependent's promotion priority instead (subtracted for the unpromoted role). With +INFINITY and no matching node, the
+ * dependent cannot be promoted.
  *
- * A group as primary stands for its last member (mandatory) or first member (optional); as dependent only its
- * first member is placed, the others follow. With `collocated=false` it is in no one place: each member counts for an
- * optional colocation with it, and a mandatory one is not applied.
+ * Groups: a primary group is represented by its last member (mandatory) or first member (optional). Of a dependent
+ * group only the first member is affected, and the others follow it. If a primary group has `collocated=false`, an
+ * optional colocation applies to each member and a mandatory one is ignored.
  */
 
-/** Effect of a colocation on this pair now: on the dependent's role, on its place, or none. */
+/** Returns whether a colocation currently affects the dependent's role, its location, or neither. */
 function colocationEffect(
   dependent: ResourceInstance,
   primary: ResourceInstance,
@@ -42,24 +42,24 @@ function colocationEffect(
   return 'location';
 }
 
-/** True if a colocation is about a role that a resource will not have. What is not promotable has only `Started`. */
+/** Returns whether a resource will not have the given role. Non-promotable ones can only be `Started`. */
 function excludes(resource: ResourceInstance, role: Role): boolean {
   return role !== Role.unknown && role !== actor(resource).nextRole;
 }
 
-/** An instance that has its node: a role in the colocation is about whether it is promoted there. */
+/** Returns whether a colocation affects the promotion of an assigned instance instead of its node. */
 function decidesRole(dependent: ResourceInstance, colocation: Colocation): boolean {
   const acting = actor(dependent);
   return colocation.dependentRole >= Role.unpromoted && acting.parent?.promotable === true && acting.assigned;
 }
 
-/** The resource whose role counts: for the container of a bundle, the one inside. */
+/** Returns the resource whose role counts: for a bundle's container, the bundled resource. */
 function actor(resource: ResourceInstance): ResourceInstance {
   const { replica } = resource;
   return replica?.container === resource ? (replica.child ?? resource) : resource;
 }
 
-/** Applies a colocation to one dependent (a primitive or group), whatever kind the primary is. */
+/** Applies a colocation to a dependent primitive or group. The primary may be of any kind. */
 export function applyColocation(
   state: ClusterState,
   dependent: ResourceInstance,
@@ -71,7 +71,7 @@ export function applyColocation(
     if (first !== undefined) applyColocation(state, first, primary, colocation);
     return;
   }
-  // What is in no one place is not with anything, and so nothing that it must be with decides its role.
+  // A group without a single node cannot be colocated as a whole, so its primaries do not decide its role.
   if (!dependent.hasPlace && (colocation.score >= INFINITY_SCORE || primary.isCollective)) return;
   switch (primary.kind) {
     case 'primitive':
@@ -91,7 +91,7 @@ export function applyColocation(
   }
 }
 
-/** The members of a group that count for what is placed with it. */
+/** Returns the members that represent a group as the primary of a colocation. */
 function standingFor(group: ResourceInstance, { score }: Colocation): readonly ResourceInstance[] {
   const isMandatory = score >= INFINITY_SCORE;
   if (!group.isCollocated) return isMandatory ? [] : group.children;
@@ -121,7 +121,7 @@ function applyToScores(
 ): void {
   const { score } = colocation;
   const at = primary.assignedTo;
-  // Avoiding something that is nowhere is no restriction.
+  // An anti-colocation with a primary that has no node restricts nothing.
   if (at === undefined && score < 0) return;
   const place = at === undefined ? undefined : placeFor(at, colocation, primary);
   const work = dependent.allowed.copy();
@@ -129,7 +129,7 @@ function applyToScores(
     if (!work.has(node.index)) continue;
     if (at === undefined) work.add(node.index, -score, colocation.id);
     else if (samePlace(placeFor(node, colocation, dependent), place)) {
-      // A requirement bans the other nodes; it is no preference for this one.
+      // A mandatory colocation bans the other nodes but adds no score to this one.
       if (score < INFINITY_SCORE) work.add(node.index, score, colocation.id);
     } else if (score >= INFINITY_SCORE) work.set(node.index, -INFINITY_SCORE, colocation.id);
   }
@@ -147,7 +147,8 @@ function applyToPriority(
   const own = locationOf(dependent);
   if (own === undefined) return;
   const { score, dependentRole, primaryRole } = colocation;
-  // What is nowhere has no role that could be another one; it counts where the node has no value to compare either.
+  // The role of a primary without a node is not checked. Such a primary matches a node that lacks the colocation
+  // attribute.
   if (at !== undefined && excludes(primary, primaryRole)) return;
   const place = at === undefined ? undefined : placeFor(at, colocation, primary);
   const together = samePlace(place, placeFor(own, colocation, dependent));
@@ -157,19 +158,19 @@ function applyToPriority(
   }
   const added = dependentRole === Role.unpromoted ? -score : score;
   dependent.priority = addScores(dependent.priority, added);
-  // A group's first member stands for it, and its actions go by that, too.
+  // The first member represents the group, and its priority also becomes that of its actions.
   const first = dependent.children[0];
   if (first !== undefined) first.priority = addScores(first.priority, added);
 }
 
 /*
- * Colocation with a clone.
+ * Applies a colocation whose primary is a clone.
  *
- * - With a role of a promotable clone: see promoted-colocation.
- * - If both are clones with interleave, each instance goes with the instance that would be on its node; a
- *   mandatory one without partner cannot run.
- * - Otherwise a mandatory colocation allows the nodes where the clone will have an instance, and an optional
- *   one adds its score for each instance.
+ * - For a role of a promotable clone, see `promoted-colocation.ts`.
+ * - Between interleaved clones, each instance is colocated with the instance that would be on its node.
+ *   If the colocation is mandatory and there is none, the instance cannot run.
+ * - Otherwise a mandatory colocation allows only nodes where the clone will have an instance, and an
+ *   optional one adds its score for each instance.
  */
 function applyWithClone(
   state: ClusterState,
@@ -177,7 +178,7 @@ function applyWithClone(
   clone: ResourceInstance,
   colocation: Colocation,
 ): void {
-  // In a loop of colocations the clone may be still without nodes; then it says nothing.
+  // In a colocation loop the clone may still be unassigned. The colocation then has no effect.
   if (!clone.assigned) return;
   if (clone.promotable) {
     if (colocation.primaryRole !== Role.unknown) {
@@ -202,7 +203,7 @@ function applyWithClone(
   if (colocation.score >= INFINITY_SCORE) {
     const nodes: { node: NodeInstance; score: number }[] = [];
     for (const instance of clone.children) {
-      // A group whose members are apart is on no node.
+      // A group instance whose members are on different nodes has no node.
       const node = homeOf(instance);
       if (node !== undefined && !isBlocked(instance))
         nodes.unshift({ node, score: instance.allowed.score(node.index) });
@@ -239,8 +240,9 @@ function maxPerNode(collective: ResourceInstance): number {
 }
 
 /**
- * Colocation with a bundle: with its containers. A promotion role restricts that to replicas whose inner
- * resource has the role. Mandatory: only nodes with such a container; optional: the score for each.
+ * Applies a colocation whose primary is a bundle to the bundle's containers. A mandatory colocation allows only nodes
+ * with a container, and with a promotion role only those whose bundled resource has that role. An optional colocation
+ * adds its score for each container.
  */
 function applyWithBundle(
   state: ClusterState,
@@ -248,7 +250,7 @@ function applyWithBundle(
   bundle: ResourceInstance,
   colocation: Colocation,
 ): void {
-  // In a loop of colocations the bundle may be still without nodes; then it says nothing.
+  // In a colocation loop the bundle may still be unassigned. The colocation then has no effect.
   if (!bundle.assigned) return;
   if (colocation.dependent.isCollective) {
     applyWithPartner(state, dependent, bundle, colocation);
@@ -271,8 +273,8 @@ function applyWithBundle(
 }
 
 /**
- * An instance of a clone or bundle goes with the container that is, or would be, on its node. Where it must and
- * there is none it cannot run, even if that shows only when roles are chosen.
+ * Colocates an instance of a clone or bundle with the container that is, or would be, on its node. If a mandatory
+ * colocation has no such container the instance cannot run, even if that only emerges when roles are chosen.
  */
 function applyWithPartner(
   state: ClusterState,
@@ -282,7 +284,7 @@ function applyWithPartner(
 ): void {
   const own = locationOf(dependent);
   if (own?.bundleNode && hostOf(own) === undefined && !colocation.dependent.isBundle) {
-    // Another clone's instance inside a container that is going to be nowhere: it waits for that, and is not promoted.
+    // The instance is in a replica whose container has no node. Its start stays blocked and it is not promoted.
     dependent.priority = -INFINITY_SCORE;
     return;
   }

@@ -5,7 +5,7 @@ import { Role } from '../state/role.ts';
 import { homeOf, instancesOf, isBlocked } from './instance-placement.ts';
 import { sortedNodes } from './sort-nodes.ts';
 
-/** The instance of a clone that belongs with a given resource: the one on its node, or on its best nodes. */
+/** Returns the instance to interleave a resource with: the one on its node, else on its best node. */
 export function compatibleInstance(
   state: ClusterState,
   resource: ResourceInstance,
@@ -15,7 +15,7 @@ export function compatibleInstance(
 ): ResourceInstance | undefined {
   const own = current ? currentLocation(resource) : homeOf(resource);
   if (own !== undefined) return instanceOn(collective, own, role, current);
-  // Not placed yet: whichever instance is on the best node possible.
+  // The resource has no single node yet, so try its allowed nodes from best to worst.
   for (const node of sortedNodes(state, resource)) {
     const found = instanceOn(collective, node, role, current);
     if (found !== undefined) return found;
@@ -23,7 +23,7 @@ export function compatibleInstance(
   return undefined;
 }
 
-/** Where a resource is active with all its members; one that is active in several places is in none of them. */
+/** Returns the only node where a resource and its members are active, or undefined if there are several. */
 function currentLocation(resource: ResourceInstance): NodeInstance | undefined {
   const [node, ...others] = new Set(currentNodes(resource));
   return others.length === 0 ? node : undefined;
@@ -33,7 +33,7 @@ function currentNodes({ isPrimitive, runningOn, children }: ResourceInstance): r
   return isPrimitive ? runningOn : children.flatMap(currentNodes);
 }
 
-/** The instance that is, or will be, on a node in a role; none that is blocked, whole or in part. */
+/** Returns the unblocked instance that is (with `current`) or will be on a node in the given role. */
 export function instanceOn(
   collective: ResourceInstance,
   node: NodeInstance,

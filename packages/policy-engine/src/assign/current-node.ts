@@ -5,13 +5,13 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 export interface ActiveNodes {
   readonly current: NodeInstance | undefined;
   readonly all: number;
-  /** On nodes that are up and clean. */
+  /** Number of active nodes that are online and clean. */
   readonly clean: number;
 }
 
 /**
- * The node a primitive counts as active on: the source of a migration half done, else (if fencing does not
- * matter to it) the first clean node, else the first.
+ * Returns the node that a primitive counts as active on, and the node counts. This is the source of a partial
+ * migration, else the first clean node if the resource does not require fencing, else the first node.
  */
 export function activeNodes(resource: ResourceInstance): ActiveNodes {
   let current: NodeInstance | undefined;
@@ -30,7 +30,7 @@ export function activeNodes(resource: ResourceInstance): ActiveNodes {
   return { current, all: resource.runningOn.length, clean };
 }
 
-/** Where a resource counts as active; a bundle where the first of its containers does, whatever its connections say. */
+/** Returns the node that a resource counts as active on. For a bundle, only its containers count. */
 export function currentNode(resource: ResourceInstance): NodeInstance | undefined {
   if (resource.isBundle) {
     const containers = resource.bundle?.replicas.flatMap(({ container }) => container ?? []) ?? [];

@@ -7,8 +7,8 @@ import { recordScores } from './assign-state.ts';
 import { assignPrimitive } from './primitive.ts';
 
 /**
- * Assigns the members one after the other; each is colocated with the one before it. A group that is not collocated may
- * have no node as a whole: then a clone does not count its instances.
+ * Assigns a group's members in order; each is colocated with the previous one. A group with `collocated=false` may have
+ * no node as a whole, in which case its clone does not count the instance.
  */
 export function assignGroup(
   state: ClusterState,

@@ -11,14 +11,14 @@ import { activeNodes } from './current-node.ts';
 import { hasFailed } from './instance-placement.ts';
 
 /**
- * Order in which instances are placed, for one sorting: fewer nodes active on, an allowed current node, higher
- * priority, active at all, on a node that can run it, on a node with fewer instances, not failed,
- * better standing of its node and colocation scores there, lower number.
+ * Returns a comparator, valid for one sort, for the order in which instances are assigned. The criteria are: active on
+ * fewer nodes, allowed on the current node, higher priority, active, on an available node, on a node with fewer
+ * instances, not failed, higher node and colocation scores there, lower instance number.
  */
 export function instanceComparison(
   state: ClusterState,
 ): (a: ResourceInstance, b: ResourceInstance) => number {
-  // Sorting changes nothing that these depend on, and asks for each many times.
+  // The scores are cached, because they do not change during the sort and each is needed many times.
   const worth = new Map<ResourceInstance, number>();
   const worthOf = (instance: ResourceInstance, node: NodeInstance): number => {
     let known = worth.get(instance);
@@ -31,7 +31,7 @@ export function instanceComparison(
   return (a, b) => compareInstances(state, worthOf, a, b);
 }
 
-/** Score that colocations give an instance on its current node. */
+/** Returns the score that colocations give an instance on its current node. */
 type Worth = (instance: ResourceInstance, node: NodeInstance) => number;
 
 function compareInstances(
@@ -60,14 +60,14 @@ function compareInstances(
   return compareActive(worthOf, a, nodeA, b, nodeB);
 }
 
-/** One beyond the limit that is on no node that is up. To the reference it may hold the place of one that runs. */
+/** Returns whether an instance is an orphan on no online node. In Pacemaker it can displace an active one. */
 function isLost({ removed }: ResourceInstance, node: NodeInstance | undefined): boolean {
   return removed && !node?.online;
 }
 
 /**
- * Where an instance may stay. One that is beyond the limit has no such place on a node whose negative standing
- * outweighs its stickiness, unless only locations open nodes at all.
+ * Returns the current node if the instance is allowed to stay there. In an opt-out cluster an orphan may not stay on a
+ * node whose own negative score outweighs its stickiness.
  */
 function allowedCurrent(
   { options }: ClusterState,
@@ -76,7 +76,7 @@ function allowedCurrent(
 ): NodeInstance | undefined {
   if (node === undefined) return undefined;
   const { allowed, removed, managed } = instance;
-  // Who is not managed is held where it is, unless that node is down.
+  // An unmanaged instance is pinned to its node, unless that node is down.
   const worth = addScores(standing(node), managed ? Math.max(0, instance.stickiness) : INFINITY_SCORE);
   if (options.symmetric && removed && worth < 0) return undefined;
   return allowed.has(node.index) && allowed.score(node.index) >= 0 ? node : undefined;
@@ -121,8 +121,8 @@ function compareByColocation(
 }
 
 /**
- * Score from colocations and the node's standing on an instance's own node; dislikes of dependents do not count. Of
- * instances that cannot stay, one left on a node that goes comes last.
+ * Returns the node's own score plus colocation scores on an instance's current node, ignoring negative scores of
+ * dependents. Among instances that cannot all stay, one on a node that is shutting down thus sorts last.
  */
 function scoreWithColocations(state: ClusterState, instance: ResourceInstance, own: NodeInstance): number {
   const primaries = colocationsOf(instance);

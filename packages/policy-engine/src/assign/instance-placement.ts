@@ -2,7 +2,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 
-/** Instances of a clone, or the containers of a bundle. */
+/** Returns the instances of a clone, or the containers of a bundle. */
 export function instancesOf(collective: ResourceInstance): readonly ResourceInstance[] {
   if (!collective.isBundle) return collective.children;
   const containers: ResourceInstance[] = [];
@@ -12,7 +12,7 @@ export function instancesOf(collective: ResourceInstance): readonly ResourceInst
   return containers;
 }
 
-/** The part of an instance that tells where it is: of a group the first member that was given a node. */
+/** Returns the primitive that determines an instance's node: for a group, the first assigned member. */
 export function placedPart(instance: ResourceInstance): ResourceInstance | undefined {
   if (instance.isPrimitive) return instance.assignedTo === undefined ? undefined : instance;
   for (const child of instance.children) {
@@ -22,29 +22,32 @@ export function placedPart(instance: ResourceInstance): ResourceInstance | undef
   return undefined;
 }
 
-/** The node an instance was given. */
+/** Returns the node that an instance is assigned to. */
 export function locationOf(instance: ResourceInstance): NodeInstance | undefined {
   return placedPart(instance)?.assignedTo;
 }
 
-/** The one node an instance was given: none if a member is elsewhere, unless each has a place of its own. */
+/**
+ * Returns the node that an instance is assigned to as a whole. Undefined if its members are on different nodes, unless
+ * the group has `collocated=false`.
+ */
 export function homeOf(instance: ResourceInstance): NodeInstance | undefined {
   const node = locationOf(instance);
   if (instance.hasPlace && !instance.isCollocated) return node;
   return instance.children.every(({ assignedTo }) => (assignedTo ?? node) === node) ? node : undefined;
 }
 
-/** Blocked, or a group with a blocked member: nothing should rely on it. */
+/** Returns whether an instance or any of its members is blocked, so that nothing should depend on it. */
 export function isBlocked(instance: ResourceInstance): boolean {
   return instance.blocked || instance.children.some(isBlocked);
 }
 
-/** The instance or any part of it failed. */
+/** Returns whether an instance or any of its members has failed. */
 export function hasFailed(instance: ResourceInstance): boolean {
   return instance.failed || instance.children.some(hasFailed);
 }
 
-/** The role an instance will have: of a group the highest of its members. */
+/** Returns an instance's next role. For a group, this is the highest next role among its members. */
 export function nextRoleOf(instance: ResourceInstance): Role {
   if (instance.isPrimitive) return instance.nextRole;
   let role: Role = Role.unknown;
@@ -55,7 +58,7 @@ export function nextRoleOf(instance: ResourceInstance): Role {
   return role;
 }
 
-/** The role an instance has now. */
+/** Returns an instance's current role. For a group, this is the highest role among its members. */
 export function currentRoleOf(instance: ResourceInstance): Role {
   if (instance.isPrimitive) return instance.role;
   let role: Role = Role.unknown;

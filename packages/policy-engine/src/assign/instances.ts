@@ -14,20 +14,19 @@ interface Limits {
   readonly maxPerNode: number;
 }
 
-/** Room that there is for each instance. */
+/** The limits that apply while the instances of one clone or bundle are assigned. */
 interface Placement {
   readonly collective: ResourceInstance;
   readonly assign: Assign;
   readonly maxPerNode: number;
-  /** Instances that stay where they are, whatever is decided, and leave no room for others there. */
+  /** Instances that cannot be stopped. They count towards their node's limit whatever is decided. */
   readonly stuck: readonly ResourceInstance[];
 }
 
 /**
- * Assigns the instances of a clone (or containers of a bundle). Instances stay where they are as far as the
- * nodes' shares allow; the rest follow by score. How many each node has is counted in the collective's table.
- * Instances beyond the limit are not assigned at all: they have no node and stop, even where what would be assigned
- * is left as it is because nothing can be fenced.
+ * Assigns the instances of a clone or the containers of a bundle. Active instances keep their node, up to an even share
+ * per node; the rest are assigned by score. The parent's node table counts the instances per node. Instances beyond the
+ * maximum are not assigned, so they stop even when the others are left unmanaged because there is no fence device.
  */
 export function assignInstances(
   state: ClusterState,
@@ -57,7 +56,7 @@ export function assignInstances(
   }
 }
 
-/** Clears the instance counts; the number of nodes that can take resources. */
+/** Resets the per-node instance counts and returns the number of available nodes. */
 export function resetCounts(state: ClusterState, collective: ResourceInstance): number {
   let available = 0;
   collective.allowed.counts.fill(0);
@@ -88,19 +87,19 @@ function isRunning(instance: ResourceInstance): boolean {
   return instance.runningOn.length > 0;
 }
 
-/** Nobody manages an active part of it, or that failed to stop. */
+/** Returns whether an active part of an instance is unmanaged, which includes one that failed to stop. */
 function isStuck(instance: ResourceInstance): boolean {
   return instance.isPrimitive ? isRunning(instance) && !instance.managed : instance.children.some(isStuck);
 }
 
-/** Node of an instance; a group instance is where its first active member is. */
+/** Returns an instance's current node. For a group, this is the node of its first active member. */
 function instanceNode(instance: ResourceInstance): NodeInstance | undefined {
   return currentNode(instance);
 }
 
 /**
- * Tries to keep an instance on its node. If its best node turns out to be another one, one place there is
- * reserved for an instance and the attempt repeated, until the current node wins or nothing is left to reserve.
+ * Tries to keep an instance on its current node. If another node scores better, one slot there is reserved and the
+ * attempt is repeated, until the current node wins or no instances are left to reserve for.
  */
 function keepInPlace(
   state: ClusterState,
@@ -153,7 +152,7 @@ function place(state: ClusterState, placement: Placement, instance: ResourceInst
   return true;
 }
 
-/** An attempt with a preferred node can be taken back, so its failure does not stop the instance. */
+/** Assigns an instance. An attempt with `prefer` is tentative, so its failure does not stop the instance. */
 function tryPlace(
   state: ClusterState,
   placement: Placement,
@@ -165,7 +164,7 @@ function tryPlace(
   return placement.assign(state, instance, prefer, prefer === undefined);
 }
 
-/** Bans an instance from nodes that are full, banned for the clone, or cannot take resources. */
+/** Bans an instance from nodes that are full, banned for the clone, or unavailable. */
 function banUnavailable(state: ClusterState, placement: Placement, instance: ResourceInstance): void {
   for (const node of state.nodes) {
     const { index } = node;

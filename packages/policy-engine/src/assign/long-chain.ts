@@ -2,7 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import type { Assign } from './assign-state.ts';
 
-/** Longer chains of colocations than any real configuration has; shorter ones are followed by recursion. */
+/** Longest colocation chain that is followed by recursion. No real configuration has a longer one. */
 const LONG_CHAIN = 200;
 
 interface Walk {
@@ -12,8 +12,8 @@ interface Walk {
 }
 
 /**
- * A resource is placed after what it is placed with. If that makes a very long chain, its far end is placed first, so
- * that the stack does not run out; in a loop, the resource reached again is taken as it is, as always.
+ * Assigns the primaries of a very long colocation chain from its far end, so that the usual recursion into primaries
+ * does not overflow the stack. As in the recursion, a loop stops at the resource that is reached again.
  */
 export function assignLongChain(state: ClusterState, assign: Assign, resource: ResourceInstance): void {
   if (resource.assigned || !isLong(resource)) return;
@@ -24,7 +24,7 @@ export function assignLongChain(state: ClusterState, assign: Assign, resource: R
 }
 
 function isLong(resource: ResourceInstance): boolean {
-  // Nearly always nothing is left to be placed first.
+  // Fast path: nearly always, all primaries are already assigned.
   if (unassignedPrimaries(resource).length === 0) return false;
   let longest = 0;
   walk(resource, new Set(), (each, path) => {
@@ -34,7 +34,7 @@ function isLong(resource: ResourceInstance): boolean {
   return longest > LONG_CHAIN;
 }
 
-/** Visits what a resource is placed with, directly or not, far ends first; what is on the way counts as begun. */
+/** Visits a resource's direct and indirect primaries in post-order, setting `assigning` along the path. */
 function walk(
   start: ResourceInstance,
   seen: Set<ResourceInstance>,

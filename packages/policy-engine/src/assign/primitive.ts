@@ -17,8 +17,8 @@ import { compareNodes, sortedNodes } from './sort-nodes.ts';
 import { banInsufficientCapacity } from './utilization.ts';
 
 /**
- * Chooses the node of one primitive: mandatory colocations first, so that as many as possible can be met,
- * then optional ones, then the best node.
+ * Assigns a primitive to its best node. Mandatory colocations are applied before optional ones, so that as many as
+ * possible can be satisfied.
  */
 export function assignPrimitive(
   state: ClusterState,
@@ -33,7 +33,7 @@ export function assignPrimitive(
     return resource.assignedTo;
   }
   if (resource.assigned) return resource.assignedTo;
-  // Colocations may form a loop; whoever is reached again is taken as it is.
+  // Colocations may form a loop. Stop at a resource that is already being assigned.
   if (resource.assigning) return undefined;
   resource.assigning = true;
   applyColocations(state, assign, resource);
@@ -41,13 +41,13 @@ export function assignPrimitive(
   if (resource.nextRole === Role.stopped) {
     adjustScoreEverywhere(state, resource, -INFINITY_SCORE, 'target-role');
   } else if (resource.nextRole > resource.role && !state.quorate && options.noQuorumPolicy === 'freeze') {
-    // What is stopped is not wanted stopped: its start is told of, and waits for quorum.
+    // A stopped resource gets no next role, so that its start is reported as blocked until quorum returns.
     const frozen = resource.role === Role.stopped ? Role.unknown : resource.role;
     setNextRole(resource, frozen, 'no-quorum-policy=freeze');
   }
   recordScores(state, resource, 'pcmk__primitive_assign');
   resource.allowed.journal?.settle();
-  // Starting things without any means to fence is not safe.
+  // Starting resources is unsafe if fencing is enabled but there is no fence device.
   if (options.fencingEnabled && !state.haveFenceDevice) resource.managed = false;
   if (!resource.managed) {
     setNextRole(resource, resource.role, 'unmanaged');
@@ -81,7 +81,10 @@ function isMandatory(colocation: Colocation): boolean {
   return Math.abs(colocation.score) >= INFINITY_SCORE;
 }
 
-/** Takes a primary's placement into account; taken back if it leaves no node for an optional colocation. */
+/**
+ * Applies a colocation to its dependent, assigning the primary first. An optional anti-colocation, or one for the
+ * promoted role, is reverted if it leaves no available node.
+ */
 function applyOwn(
   state: ClusterState,
   assign: Assign,
@@ -98,16 +101,15 @@ function applyOwn(
   if (saved !== undefined && !anyAvailable(state, resource.allowed)) resource.allowed.assign(saved);
 }
 
-/** True if two must be apart, each from the other, and only the one that is being placed is active. */
+/** Returns whether two resources are mutually anti-colocated and only the dependent is active. */
 function wouldGiveWay({ dependent, primary, score }: Colocation): boolean {
   if (score >= 0 || dependent.runningOn.length === 0 || primary.runningOn.length > 0) return false;
   return primary.colocations.some((each) => each.primary === dependent && each.score < 0);
 }
 
 /**
- * The best node: highest score, then more free capacity (if the placement strategy wants it), then fewer
- * assigned resources, then the current node, then the name. The current node wins among equals with a score
- * above 0.
+ * Assigns a resource to its best node: highest score, then most free capacity (with the `balanced` strategy), then
+ * fewest assigned resources, then the current node, then by name. The current node wins any tie at a score above 0.
  */
 function assignBestNode(
   state: ClusterState,
@@ -128,7 +130,7 @@ function assignBestNode(
   assignTo(resource, chosen, { force: false, stopIfFail });
 }
 
-/** Where it runs, if that is as good as the best node, and worth something by itself. */
+/** Returns the current node if it ties with `best` at a positive score, else `best`. */
 function keepIfEqual(resource: ResourceInstance, best: NodeInstance): NodeInstance {
   const { allowed, parent } = resource;
   const score = allowed.score(best.index);
@@ -140,7 +142,7 @@ function keepIfEqual(resource: ResourceInstance, best: NodeInstance): NodeInstan
   return allowed.score(running.index) === score ? running : best;
 }
 
-/** The first of the nodes a resource knows; they are put in order only where comparing them goes in circles. */
+/** Returns the best allowed node. Nodes are sorted only for `balanced`, whose comparison is intransitive. */
 function bestNode(state: ClusterState, resource: ResourceInstance): NodeInstance | undefined {
   const active = currentNode(resource);
   if (state.options.placementStrategy === 'balanced') return sortedNodes(state, resource, active)[0];
@@ -152,14 +154,14 @@ function bestNode(state: ClusterState, resource: ResourceInstance): NodeInstance
   return best;
 }
 
-/** Once a connection has a node, the remote node counts as up; without one it is going down. */
+/** Marks a remote node as online if its connection is assigned, and as shutting down otherwise. */
 function connectionAssigned(state: ClusterState, connection: ResourceInstance): void {
   const node = state.nodesByName.get(connection.id);
   if (node === undefined) return;
   if (connection.assignedTo !== undefined && connection.nextRole !== Role.stopped) {
-    // One that was removed from the configuration and has failed is not made again.
+    // A failed connection that was removed from the configuration is not re-established.
     if (!connection.removed || node.unseen || node.status !== undefined) node.online = true;
-    // Fencing is not needed if the connection can be made again.
+    // Fencing is not needed if the connection can be re-established.
     if (node.unseen) node.unclean = false;
   } else {
     node.shutdown = true;

@@ -16,19 +16,18 @@ import { resetCounts } from './instances.ts';
 import { promotionScore } from './promotion-score.ts';
 
 /*
- * Choice of the instances of a promotable clone that are promoted.
+ * Chooses which instances of a promotable clone are promoted.
  *
- * Rule: an instance's promotion priority is its promotion score (a node attribute that the agent sets; -1 if
- * there is none), plus the scores of locations with the promoted role, plus colocations that name a role.
- * Instances are sorted by it (then by current role, then as for placement; of those that are alike one without a node
- * goes first), after adding what the resources that are placed with the promoted role think of the nodes.
- * The first ones that are allowed are promoted, up to promoted-max and promoted-node-max. A negative priority is never
- * promoted.
+ * An instance's promotion priority is its promotion score (a node attribute set by the agent, -1 if unset) plus the
+ * scores of locations for the promoted role and of colocations that name a role. The node preferences of resources
+ * colocated with the promoted role are then added. Instances are sorted by the result, then by current role, then as
+ * for assignment, and finally with unassigned ones first. The first eligible ones are promoted, up to `promoted-max`
+ * and `promoted-node-max`. An instance with a negative priority is never promoted.
  */
 
 /**
- * Lets promotion scores count for placement: instances go where they can be promoted. Negative ones say that an
- * instance must not be promoted there, which is no reason against running it there.
+ * Adds positive promotion scores to the node scores, so that instances go where they can be promoted. A negative score
+ * only forbids promotion on a node, not running there.
  */
 export function addPromotionScores(state: ClusterState, clone: ResourceInstance): void {
   if (clone.clone === undefined || clone.clone.colocationsMerged) return;
@@ -46,7 +45,7 @@ export function addPromotionScores(state: ClusterState, clone: ResourceInstance)
   }
 }
 
-/** Chooses the role of every instance that has a node. */
+/** Chooses the role of every assigned instance. */
 export function chooseRoles(state: ClusterState, clone: ResourceInstance): void {
   resetCounts(state, clone);
   for (const instance of clone.children) {
@@ -72,7 +71,7 @@ export function chooseRoles(state: ClusterState, clone: ResourceInstance): void 
   }
 }
 
-/** Counts an instance that was started and not promoted as unpromoted from now on. */
+/** Changes the current role of an instance and its members from started to unpromoted. */
 function countAsUnpromoted(instance: ResourceInstance): void {
   for (const child of instance.children) countAsUnpromoted(child);
   if (instance.role === Role.started) instance.role = Role.unpromoted;
@@ -96,14 +95,14 @@ function promotes(state: ClusterState, clone: ResourceInstance, instance: Resour
   const options = clone.clone;
   if (options === undefined) return false;
   if (options.promotedCount >= options.promotedMax && clone.managed) return false;
-  // Without quorum nothing new is promoted if the policy is to freeze.
+  // With `no-quorum-policy=freeze`, no further instance is promoted while quorum is lost.
   return !(instance.role < Role.promoted && !state.quorate && state.options.noQuorumPolicy === 'freeze');
 }
 
 function setRoles(instance: ResourceInstance, role: Role, reason: string): void {
-  // An instance without a node is stopped, also if it is wanted unpromoted.
+  // An instance without a node is stopped, even if its target role is unpromoted.
   const nowhere = instance.isPrimitive && instance.assignedTo === undefined;
-  // Also what is unmanaged and promoted, if its group as a whole cannot be: it counts as unpromoted from now on.
+  // Even an unmanaged promoted member counts as unpromoted if its group as a whole cannot be promoted.
   const open = nowhere || instance.nextRole !== Role.unpromoted;
   const next = nowhere ? Role.stopped : role;
   if (open && instance.nextRole !== Role.stopped && instance.nextRole !== next) {
@@ -134,7 +133,7 @@ function nodeForPromotion(clone: ResourceInstance, instance: ResourceInstance): 
 function setPriority(state: ClusterState, clone: ResourceInstance, instance: ResourceInstance): void {
   const chosen = homeOf(instance);
   if (chosen !== undefined) judgePromotion(state, clone, instance, chosen);
-  // Also what lost its node because the other clone has no instance for it there.
+  // Check the node again, because an interleaved colocation may have just unassigned the instance.
   if (homeOf(instance) !== undefined) return;
   instance.priority = -INFINITY_SCORE;
   instance.sortIndex = -INFINITY_SCORE;
@@ -215,7 +214,7 @@ function mergeAsPrimary(state: ClusterState, clone: ResourceInstance, colocation
   if (table !== undefined && table !== clone.allowed) clone.allowed.takeScores(table);
 }
 
-/** Without its ticket nothing is promoted. */
+/** Prevents promotion while a ticket that the promoted role requires is revoked or in standby. */
 function requirePromotionTickets(state: ClusterState, clone: ResourceInstance): void {
   for (const dependency of clone.tickets) {
     if (dependency.role !== Role.promoted) continue;

@@ -8,13 +8,12 @@ import { intersectNodes, placeFor, samePlace } from './colocation-nodes.ts';
 import { isBlocked, locationOf, nextRoleOf, placedPart } from './instance-placement.ts';
 
 /*
- * Colocation with a role of a promotable clone.
+ * Applies a colocation with a role of a promotable clone.
  *
- * Placement of the dependent, whatever role it will have: every instance that will have the role counts as a primary; a
- * mandatory colocation then also restricts the dependent to those nodes (their scores merged in). Only that promoted
- * ones must be together is left to the promotion.
- * Promotion of the dependent: with a promoted instance on its node the score adds to its priority; without
- * one, +INFINITY makes promotion impossible.
+ * Placement, whatever the dependent's next role: every instance that will have the role acts as a primary. A mandatory
+ * colocation also restricts the dependent to their nodes and adds their scores. A mandatory colocation of promoted with
+ * promoted affects only promotion. Promotion: if a promoted instance is on the dependent's node, the score is added to
+ * the dependent's priority. Otherwise +INFINITY prevents its promotion.
  */
 export function placeWithPromoted(
   state: ClusterState,
@@ -31,14 +30,14 @@ export function placeWithPromoted(
     if (part?.assignedTo === undefined || nextRoleOf(instance) !== primaryRole) continue;
     const node = part.assignedTo;
     if (!isMandatory) addWhereMatching(state, dependent, colocation, placeFor(node, colocation, instance));
-    // A node that leaves or is gone cannot be followed to.
+    // The dependent cannot follow the primary to a node that is offline or shutting down.
     if (node.unattended || (node.online && !node.shutdown))
       nodes.unshift({ node, score: part.assignedScore });
   }
   if (isMandatory) intersectNodes(state, dependent, colocation, nodes, true);
 }
 
-/** Adds the score of each instance, even if that leaves no node: the caller takes back all of them then. */
+/** Adds the colocation score on matching nodes. If that leaves no node, the caller reverts all additions. */
 function addWhereMatching(
   state: ClusterState,
   dependent: ResourceInstance,

@@ -3,9 +3,9 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
 /**
- * Promotion score of an instance on a node: the transient attribute `master-NAME` that the agent sets there, NAME
- * being what its history calls it, or its own id without one; else the configured id. It counts only where the
- * instance may run and its state is known; a group's score is the sum over its members.
+ * Returns an instance's promotion score on a node: the transient attribute `master-NAME` set by the agent. NAME is the
+ * history id, or the instance id if there is no history, with the configured id as a fallback. The score counts only
+ * where the instance is allowed and its state is known. A group's score is the sum over its members.
  */
 export function promotionScore(
   instance: ResourceInstance,
@@ -30,14 +30,17 @@ export function promotionScore(
   return value === undefined ? { score: 0, isDefault: true } : { score: scoreOr(value, 0), isDefault: false };
 }
 
-/** Inside a bundle the attribute may be kept on the host: until the instance has its place the current one. */
+/**
+ * Returns the node that holds the promotion score. With `container-attribute-target=host` this is the container's host:
+ * the current one until the instance is assigned.
+ */
 function attributeNode(instance: ResourceInstance, node: NodeInstance): NodeInstance | undefined {
   if (instance.meta.get('container-attribute-target')?.toLowerCase() !== 'host' || !node.isGuest) return node;
   const container = node.connection?.launcher;
   return instance.assigned ? container?.assignedTo : container?.runningOn[0];
 }
 
-/** True if an instance is wanted on a node: elsewhere nothing is expected of its promotion. */
+/** Returns whether an instance is allowed on a node. Its promotion score is ignored elsewhere. */
 function mayRun({ allowed }: ResourceInstance, node: NodeInstance): boolean {
   return allowed.has(node.index) && allowed.score(node.index) >= 0;
 }
@@ -54,7 +57,7 @@ function applies(instance: ResourceInstance, node: NodeInstance): boolean {
   return instance.knownOn.has(node.index) || instance.runningOn.includes(node);
 }
 
-/** The first counterpart of a clone's member, in any of the instances, that something holds for. */
+/** Returns the first counterpart of `member`, in any instance of the clone, that satisfies a predicate. */
 function findMember(
   clone: ResourceInstance,
   member: ResourceInstance,

@@ -6,7 +6,7 @@ import { effectiveScore } from '../steps/node-available.ts';
 import { inTableOrder } from './table-order.ts';
 import { compareCapacity } from './utilization.ts';
 
-/** Nodes a resource knows, best first; with `active` that one goes before others that are as good. */
+/** Returns a resource's allowed nodes, best first. The `active` node wins ties. */
 export function sortedNodes(
   state: ClusterState,
   resource: ResourceInstance,
@@ -16,7 +16,7 @@ export function sortedNodes(
   for (const node of state.nodes) if (resource.allowed.has(node.index)) nodes.push(node);
   if (nodes.length < 2) return nodes;
   const compare = (a: NodeInstance, b: NodeInstance) => compareNodes(state, resource, active, a, b);
-  // Only capacities compare in circles.
+  // Only the comparison of capacities is intransitive, which makes the initial order matter.
   if (state.options.placementStrategy !== 'balanced') return nodes.sort(compare);
   return mergeSort(inTableOrder(nodes).reverse(), compare);
 }
@@ -45,7 +45,7 @@ export function compareNodes(
   return compareAsText(a.name, b.name);
 }
 
-/** The last resort between two nodes: their names character by character (node10 goes before node2). */
+/** Compares names character by character (node10 before node2), as the final tiebreak between nodes. */
 export function compareAsText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -10,8 +10,8 @@ import { compareAsText } from './sort-nodes.ts';
 import { compareCapacity } from './utilization.ts';
 
 /**
- * Order of placement when capacity matters: higher priority, then higher score (with colocations) on the
- * current node, then on each node from the best on.
+ * Sorts resources for assignment when capacity matters: by priority, then by score (including colocations) on the
+ * current node, then by score on each node from best to worst.
  */
 export function sortForPlacement(state: ClusterState): void {
   const nodes = [...state.nodes];
@@ -31,7 +31,7 @@ export function sortForPlacement(state: ClusterState): void {
   state.resources.sort((a, b) => compare(a, b, tables, nodes));
 }
 
-/** Nodes by their own scores, then by what they could take, before anything is placed. */
+/** Compares nodes before any assignment: by their own scores, then by free capacity. */
 function compareEmptyNodes(state: ClusterState, a: NodeInstance, b: NodeInstance): number {
   const difference = ownScore(b) - ownScore(a);
   if (difference !== 0) return difference;

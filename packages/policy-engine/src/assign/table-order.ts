@@ -1,17 +1,17 @@
 import type { NodeInstance } from '../state/node-instance.ts';
 
 /*
- * Nodes may be better than each other in circles: with two capacities the first may have more of one than the second,
- * which has more of the other than the third, and names decide between the rest. Which of them is found to be the best
- * then depends on the order in which they are looked at, and so does which one of equals comes first. The reference
- * keeps them in a hash table by id (multiplied string hash regardless of case, modulo a prime, quadratic probing as
- * GLib's) and looks at them in the order of its slots; observed on random capacities and ids of three to five nodes.
+ * Reproduces the order in which Pacemaker iterates over nodes. The comparison of capacities is intransitive: with two
+ * capacities, A may beat B on one and B beat C on the other, while names decide the remaining pairs. The best node, and
+ * the order of equal nodes, then depend on the iteration order. Pacemaker keeps nodes in a hash table keyed by id
+ * (case-insensitive multiplicative string hash, modulo a prime, with quadratic probing as in GLib) and iterates in slot
+ * order. This was observed with random capacities and ids on three to five nodes.
  */
 
-/** The largest primes below the powers of two from 8 on. */
+/** The largest prime below each power of two, starting from 8. */
 const PRIMES = [7, 13, 31, 61, 127, 251, 509, 1021, 2039, 4093, 8191, 16381, 32749, 65521];
 
-/** Nodes in the order of the slots that a table by id has for them. */
+/** Returns the nodes in the slot order of Pacemaker's hash table, which is keyed by node id. */
 export function inTableOrder(nodes: readonly NodeInstance[]): NodeInstance[] {
   let bits = 0;
   while (2 ** (bits + 3) <= nodes.length && bits + 1 < PRIMES.length) bits++;

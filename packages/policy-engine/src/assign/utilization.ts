@@ -11,18 +11,18 @@ import { instancesOf } from './instance-placement.ts';
 import { inTableOrder } from './table-order.ts';
 
 /*
- * Utilization: nodes have capacities, resources needs, both by free names. Placement strategies: `default`
- * ignores them; `utilization` only counts what fits; `minimal` likewise and fills few nodes; `balanced` also
- * prefers the node with more free capacity.
+ * Utilization: nodes provide capacities and resources consume them, under arbitrary names. The `default` placement
+ * strategy ignores them. `utilization` allows only nodes with enough free capacity, `minimal` also packs resources onto
+ * few nodes, and `balanced` also prefers the node with the most free capacity.
  */
 
 /**
- * Most resources that must be on one node and count together for its capacity. No real configuration comes near;
- * without a bound, long chains of colocations take the square of their length.
+ * Limit on the colocated resources whose utilization is summed for one node. No real configuration comes close. Without
+ * a limit, long colocation chains take quadratic time.
  */
 const MAX_TOGETHER = 1000;
 
-/** Capacities before anything is placed. */
+/** Resets every node's free capacity to its full capacity. */
 export function resetCapacities(state: ClusterState): void {
   for (const node of state.nodes) {
     node.capacityLeft.clear();
@@ -30,7 +30,7 @@ export function resetCapacities(state: ClusterState): void {
   }
 }
 
-/** Takes what a resource needs, also what its node does not offer: what is not managed may be there anyway. */
+/** Subtracts a resource's utilization, even if the node lacks it: an unmanaged resource may run anywhere. */
 export function consumeCapacity(node: NodeInstance, resource: ResourceInstance): void {
   for (const [name, need] of resource.utilization) {
     node.capacityLeft.set(name, (node.capacityLeft.get(name) ?? 0) - need);
@@ -43,7 +43,7 @@ export function releaseCapacity(node: NodeInstance, resource: ResourceInstance):
   }
 }
 
-/** Negative if `a` has more free capacity: the one that leads in more capacities wins. */
+/** Returns a negative number if `a` has more free capacity than `b` in more of the named capacities. */
 export function compareCapacity(a: NodeInstance, b: NodeInstance): number {
   let result = 0;
   const names = new Set([...a.capacityLeft.keys(), ...b.capacityLeft.keys()]);
@@ -64,8 +64,9 @@ function fits(node: NodeInstance, needs: ReadonlyMap<string, number>): boolean {
 }
 
 /**
- * Bans nodes without room for the resource and all that must be placed with it. If no node has room for all of
- * that, only the resource itself counts, and the node with most room is preferred: more of the rest may fit there.
+ * Bans nodes that lack capacity for a resource plus all resources that must be colocated with it. If no node fits them
+ * all, only the resource itself counts, and the node with the most free capacity is returned as the preferred one,
+ * because more of the others may fit there.
  */
 export function banInsufficientCapacity(
   state: ClusterState,
@@ -78,7 +79,7 @@ export function banInsufficientCapacity(
     (node) =>
       resource.allowed.has(node.index) && resource.allowed.score(node.index) >= 0 && isAvailable(node),
   );
-  // What waits for a node that has yet to come up is not turned away from there.
+  // Do not ban a resource that is waiting for a node that has yet to come up.
   if (usable.length === 0) return undefined;
   if (usable.some((node) => fits(node, together))) {
     banWhereTooBig(usable, resource, together);
@@ -92,7 +93,10 @@ export function banInsufficientCapacity(
   return mostFree;
 }
 
-/** Not from nodes that are not up: what waits for a guest node is blocked, not forgotten. */
+/**
+ * Bans the usable nodes that lack capacity. Others are left alone, so that a start waiting for a guest node shows as
+ * blocked instead of being dropped.
+ */
 function banWhereTooBig(
   usable: readonly NodeInstance[],
   resource: ResourceInstance,
@@ -129,14 +133,14 @@ function sumNeeds(
 }
 
 /**
- * Adds the parts of a resource that come to the node of one that must be with it: one instance of a clone, one
- * container, unless one counts already.
+ * Adds the primitives of a resource that would share a node with a colocated resource. A clone or bundle contributes
+ * one instance or container, unless one is already included.
  */
 function addParts(resource: ResourceInstance, parts: Set<ResourceInstance>): void {
   if (resource.isPrimitive) {
     if (!resource.assigned) parts.add(resource);
   } else if (resource.isGroup) {
-    // The others of a group whose members may be apart need not come along.
+    // With `collocated=false`, only the first member of a group has to be on the same node.
     const { children, isCollocated } = resource;
     for (const member of isCollocated ? children : children.slice(0, 1)) addParts(member, parts);
   } else {
@@ -151,12 +155,12 @@ function isIn(parts: ReadonlySet<ResourceInstance>, instance: ResourceInstance):
 }
 
 /**
- * Resources that must be on the same node, followed through mandatory colocations, the nearest first. What is placed
- * already needs no more room, but leads on to what else must be with it.
+ * Returns the resources linked to this one by mandatory colocations, nearest first. Assigned resources need no further
+ * capacity, but their colocations are still followed.
  */
 function mandatorySet(state: ClusterState, resource: ResourceInstance): ReadonlySet<ResourceInstance> {
   const found = new Set([resource]);
-  // A set is visited in the order of insertion, also what is added on the way.
+  // Iterating over a `Set` also visits entries added during the loop, so this is a breadth-first search.
   for (const each of found) {
     for (const other of mandatoryNeighbours(state, each)) {
       if (found.has(other)) continue;
@@ -184,13 +188,13 @@ function* mandatoryNeighbours(
     ? colocationsWith(resource, () => true)
     : colocationsWith(resource);
   for (const colocation of dependents) {
-    // A resource that follows a clone has its own choice of instances.
+    // A dependent of a clone can choose among the instances, so it need not fit on this node.
     if (resource.isClone && !colocation.dependent.isClone) continue;
     if (claimsRoom(colocation)) yield colocation.dependent;
   }
 }
 
-/** True if both must be on one node whatever their roles: nobody knows yet who will have the one that is named. */
+/** Returns whether a colocation is mandatory and names no role. Roles are not chosen yet at this stage. */
 function claimsRoom({ score, dependentRole, primaryRole }: Colocation): boolean {
   return score >= INFINITY_SCORE && dependentRole === Role.unknown && primaryRole === Role.unknown;
 }

@@ -9,8 +9,8 @@ import { type TicketNeed, ticketsOf } from './instance-state.ts';
 const ACTIVATIONS: readonly string[] = ['start', 'running', 'promote', 'promoted'];
 
 /**
- * The primitives that cannot run, or cannot be promoted, while a ticket is revoked or in standby: those that a ticket
- * constraint names, and those that depend on them through a mandatory colocation or ordering.
+ * Returns the primitives that cannot run or be promoted while a ticket is revoked or in standby: those named by a
+ * ticket constraint, and those that depend on them through a mandatory colocation or ordering.
  */
 export function awaitedTickets({ state }: PolicyResult): Record<string, TicketNeed> {
   const missing = new Set(
@@ -52,7 +52,7 @@ export function awaitedTickets({ state }: PolicyResult): Record<string, TicketNe
   return Object.fromEntries(awaited);
 }
 
-/** The starts and promotions of other resources without which this start or promotion cannot run. */
+/** Returns the starts and promotions of other resources that must be runnable for this action to run. */
 function mandatoryOrderings(second: Action): { first: Action; second: Action }[] {
   const { resource, task } = second;
   if (resource === undefined || (task !== 'start' && task !== 'promote')) return [];

@@ -7,7 +7,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role, roleName } from '../state/role.ts';
 import { findAction } from '../steps/create-action.ts';
 
-/** The transition summary: fencing first, then each resource whose state is to change. */
+/** Builds the transition summary: fencing first, then each resource whose state will change. */
 export function summarise(state: ClusterState): Decision[] {
   const decisions: Decision[] = [];
   for (let i = state.actions.length - 1; i >= 0; i--) {
@@ -40,7 +40,7 @@ function visit(state: ClusterState, resource: ResourceInstance, decisions: Decis
     visit(state, child, decisions);
 }
 
-/** Replica by replica. */
+/** Returns the implicit resources of a bundle, ordered by replica. */
 function bundleParts(bundle: ResourceInstance): ResourceInstance[] {
   const parts: ResourceInstance[] = [];
   for (const replica of bundle.bundle?.replicas ?? []) {
@@ -82,7 +82,7 @@ interface Found {
   readonly moving: boolean;
   readonly start: Action | undefined;
   readonly stop: Action | undefined;
-  /** Of something active in several places one line tells: for the reference by the stop that was planned first. */
+  /** The stop that the summary reports for a multiply active resource. Pacemaker uses the first one created. */
   readonly told: Action | undefined;
 }
 
@@ -122,7 +122,7 @@ function otherRole(found: Found, find: Find): Decision[] {
       return item('Stop', resource, node, undefined, own, own?.reason === undefined ? start : own);
     });
   }
-  // A failure that only asks for a demotion is dealt with by that: the rest is not for its sake.
+  // A failure with `on-fail=demote` is handled by the demote, so further actions are not a recovery.
   const recovers = resource.failed && resource.stopByFailure;
   if (moving) return [item(recovers ? 'Recover' : 'Move', resource, current, next, stop)];
   if (stop !== undefined && recovers && !is(stop, ActionFlag.optional)) {
@@ -150,7 +150,7 @@ function item(
   source: Action | undefined = action,
 ): Decision {
   const { role, nextRole } = resource;
-  // A member that was merely started, in a group that was promoted in part, becomes unpromoted.
+  // In a partly promoted group, a member whose role is still started becomes unpromoted.
   const isSettled = to !== undefined && role === Role.started && nextRole === Role.unpromoted;
   const needRole = role > Role.started || nextRole > Role.unpromoted || isSettled;
   return {

@@ -12,8 +12,8 @@ import { describeFailure, FAILURE_SOURCES } from './failure-text.ts';
 import { describeBans } from './source-text.ts';
 
 /**
- * For each primitive: what is decided, the scores and what made them up, why it is not elsewhere, why each action is
- * wanted and what keeps it from running. The contributions of a node add up to its score.
+ * Explains each primitive: the decisions, its score on each node with the contributions that add up to it, why other
+ * nodes were not chosen, and why each action is required or blocked.
  */
 export function explain(state: ClusterState, decisions: readonly Decision[]): ResourceExplanation[] {
   return state.allResources
@@ -28,7 +28,7 @@ export function explain(state: ClusterState, decisions: readonly Decision[]): Re
     }));
 }
 
-/** A node that no constraint of an opt-in cluster names, or that the resource is not for at all. */
+/** The contribution for a node that is absent from a resource's allowed nodes, as in an opt-in cluster. */
 const NOT_ALLOWED: readonly ScoreChange[] = [{ source: '#not-allowed', score: -INFINITY_SCORE }];
 
 function explainNode(state: ClusterState, resource: ResourceInstance, node: NodeInstance): NodeExplanation {
@@ -45,7 +45,7 @@ interface NodeFacts {
   readonly state: ClusterState;
   readonly resource: ResourceInstance;
   readonly node: NodeInstance;
-  /** The resource may be there at all. */
+  /** Whether the node is among the resource's allowed nodes. */
   readonly known: boolean;
   readonly score: number;
   readonly contributions: readonly ScoreChange[];
@@ -78,12 +78,12 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
   return best > score ? `${chosen.name} has the better score` : `${chosen.name} was preferred at equal score`;
 }
 
-/** Points by which the node that was chosen has the better score. */
+/** Returns by how much the assigned node's score exceeds that of `node`. */
 function leadOver({ assignedTo, allowed }: ResourceInstance, node: NodeInstance): number {
   return assignedTo === undefined ? 0 : allowed.score(assignedTo.index) - allowed.score(node.index);
 }
 
-/** The first member of a group decides where all of them are, and so when they go back. */
+/** Describes a group member's delayed failback, which the first member determines for the whole group. */
 function returnOfGroup(
   state: ClusterState,
   { parent }: ResourceInstance,

@@ -3,8 +3,8 @@ import type { ActionExplanation, ResourceExplanation } from '../result.ts';
 import { describeSource } from './source-text.ts';
 
 /**
- * An explanation for people: what is decided, the nodes with their scores and what made them up, best first (`*`: the
- * one that was chosen), and the actions with why they are wanted and what they wait for in vain.
+ * Formats an explanation as text: the decisions, the nodes with their scores and contributions (best first, `*` marks
+ * the chosen node), and the actions with their reasons and the unrunnable actions that block them.
  */
 export function formatExplanation(explanation: ResourceExplanation): string {
   const { resource, decisions, nodes, actions } = explanation;

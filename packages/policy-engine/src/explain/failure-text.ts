@@ -3,7 +3,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
-/** Sources of scores that a failure stands behind. */
+/** Score sources that result from a failure. */
 export const FAILURE_SOURCES: ReadonlySet<string> = new Set([
   'migration threshold',
   'hard-error',
@@ -12,7 +12,10 @@ export const FAILURE_SOURCES: ReadonlySet<string> = new Set([
   'failed with on-fail=migrate',
 ]);
 
-/** The last failure of a resource on a node, in the agent's own words where it had some. Undefined: no record tells. */
+/**
+ * Describes a resource's last failure on a node, using the agent's exit reason if it gave one. Returns undefined if no
+ * failure is recorded.
+ */
 export function describeFailure(
   state: ClusterState,
   resource: ResourceInstance,

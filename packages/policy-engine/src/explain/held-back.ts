@@ -3,7 +3,7 @@ import type { ResourceExplanation } from '../result.ts';
 const FEW_COPIES = /^unrunnable clone-one-or-more:(\S+)$/;
 const UNRUNNABLE = /^unrunnable (\S+) (\S+)$/;
 
-/** Why a resource that has a place is not started there: what it needs does not run. Undefined for any other cause. */
+/** Describes the missing dependency that blocks an assigned resource's start. Undefined for other causes. */
 export function whyHeldBack(explanation: ResourceExplanation): string | undefined {
   const reason = reasonOfNoStart(explanation);
   const [, few] = FEW_COPIES.exec(reason) ?? [];
@@ -13,7 +13,7 @@ export function whyHeldBack(explanation: ResourceExplanation): string | undefine
   return `it needs ${needed}, ${task.startsWith('promote') ? 'of which no copy is promoted' : 'which does not run'}`;
 }
 
-/** The resource that this one, which has a place, waits for in vain. Undefined: there is another cause. */
+/** Returns the dependency that blocks an assigned resource's start. Undefined for other causes. */
 export function heldBackBy(explanation: ResourceExplanation): string | undefined {
   return UNRUNNABLE.exec(reasonOfNoStart(explanation))?.[1];
 }

@@ -2,46 +2,46 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { parseRole, Role, type RoleName, roleName } from '../state/role.ts';
 
-/** State of one copy of a primitive on one node, and what the cluster may do with it. */
+/** The state of one instance of a primitive on one node, and how the cluster may manage it. */
 export interface InstanceState {
-  /** Instance: `web`, or `web:1` of a clone. */
+  /** Instance id: `web`, or `web:1` in a clone. */
   readonly id: string;
-  /** The primitive as configured. */
+  /** Configured id of the primitive. */
   readonly resource: string;
-  /** Class, provider and type. */
+  /** The agent as `class:provider:type`. */
   readonly agent: string;
-  /** Null: active nowhere. */
+  /** The instance's node, or null if it is not active anywhere. */
   readonly node: string | null;
   readonly role: RoleName;
-  /** Operation under way there, such as `start` or `promote`; null for none. */
+  /** The operation pending on the node, such as `start` or `promote`, or null. */
   readonly pending: string | null;
-  /** The cluster may start and stop it. */
+  /** Whether the cluster may start and stop the instance. */
   readonly managed: boolean;
-  /** In maintenance: not even watched. */
+  /** Whether the instance is in maintenance, in which case it is not monitored either. */
   readonly maintenance: boolean;
-  /** Somebody wants it stopped (`target-role`). */
+  /** Whether `target-role` is `Stopped`. */
   readonly disabled: boolean;
   readonly failed: boolean;
-  /** It works, but its agent warns of a failure to come. */
+  /** Whether the agent reports that the instance works but is likely to fail. */
   readonly degraded: boolean;
-  /** Left alone after a failure, until somebody has looked at it. */
+  /** Whether the instance is blocked after a failure until an operator intervenes. */
   readonly blocked: boolean;
-  /** Not in the configuration any more, but still there. */
+  /** Whether the instance is an orphan: present in the status but no longer configured. */
   readonly removed: boolean;
-  /** Promotable, and nobody has said that no copy is to be promoted. */
+  /** Set if the resource is promotable and its `target-role` allows promotion. */
   readonly toBePromoted?: true;
-  /** Tickets that constraints require for it or for a resource that contains it. Absent: none. */
+  /** Tickets that constraints require for the instance or its ancestors. Absent if there are none. */
   readonly tickets?: readonly TicketNeed[];
 }
 
 /** A ticket that a resource requires. */
 export interface TicketNeed {
   readonly id: string;
-  /** Only the promoted role requires the ticket. */
+  /** Whether only the promoted role requires the ticket. */
   readonly promotedOnly: boolean;
 }
 
-/** The tickets that the resource and its ancestors require. */
+/** Returns the tickets that the resource and its ancestors require. */
 export function ticketsOf({ tickets, parent }: ResourceInstance): TicketNeed[] {
   const own = tickets.map(({ ticket, role, lossPolicy }) => ({
     id: ticket.id,
@@ -51,8 +51,8 @@ export function ticketsOf({ tickets, parent }: ResourceInstance): TicketNeed[] {
 }
 
 /**
- * State of every copy of every primitive by configuration and histories: one entry for each node where it is active, or
- * one without a node. This is the one reading that decisions and status displays share.
+ * Returns the state of all primitive instances: one entry per node where an instance is active, or a single entry if it
+ * is inactive. The scheduler and the status displays share this interpretation of the histories.
  */
 export function instanceStates(state: ClusterState): InstanceState[] {
   return state.allResources.filter(({ isPrimitive }) => isPrimitive).flatMap(statesOf);
@@ -85,7 +85,7 @@ function statesOf(resource: ResourceInstance): InstanceState[] {
   }));
 }
 
-/** The role as people are told it: what is active and can be promoted is unpromoted until it is. */
+/** Returns the role to display. A started instance of a promotable clone is shown as unpromoted. */
 export function shownRole(resource: ResourceInstance): RoleName {
   const isUnpromoted = resource.role === Role.started && isPromotable(resource);
   return roleName(isUnpromoted ? Role.unpromoted : resource.role);
@@ -96,7 +96,7 @@ function isToBePromoted(resource: ResourceInstance): boolean {
   return isPromotable(resource) && wanted !== Role.unpromoted && wanted !== Role.stopped;
 }
 
-/** True if copies of it can be promoted. */
+/** Returns whether a resource or any of its ancestors is promotable. */
 export function isPromotable(resource: ResourceInstance): boolean {
   for (let each: ResourceInstance | undefined = resource; each !== undefined; each = each.parent) {
     if (each.promotable) return true;

@@ -1,21 +1,21 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 
-/** Decisions about a node as a place for resources, by somebody or by a failure. */
+/** The standby and maintenance modes of a node, as set by an operator or by a failure. */
 export interface NodeStanding {
   readonly name: string;
-  /** Hosts nothing: by an attribute of the node, permanent or until its next start. */
+  /** Whether a permanent or transient node attribute puts the node in standby. */
   readonly standby: boolean;
-  /** Hosts nothing, because an operation with `on-fail=standby` failed there. */
+  /** Whether the node is in standby because an operation with `on-fail=standby` failed there. */
   readonly standbyOnFail: boolean;
-  /** Resources that run there are left alone. */
+  /** Whether the node is in maintenance, which leaves its resources unmanaged. */
   readonly maintenance: boolean;
 }
 
-/** The standing of every node, as decisions take it. */
+/** Returns the modes of every node as the scheduler sees them. */
 export function nodeStandings(state: ClusterState): NodeStanding[] {
   return state.nodes.map(({ name, standby, standbyOnFail, pending, maintenance }) => ({
     name,
-    // A node on its way into the cluster counts as standby until it is there, but nobody has decided that.
+    // A pending node is treated as standby internally while it joins, but is not reported as such.
     standby: standby && !standbyOnFail && !pending,
     standbyOnFail,
     maintenance,

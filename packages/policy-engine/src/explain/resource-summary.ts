@@ -1,6 +1,6 @@
 import type { InstanceState } from './instance-state.ts';
 
-/** Operations under way as the state they stand for. */
+/** The transitional role that is shown for each pending operation. */
 const PENDING = {
   start: 'Starting',
   stop: 'Stopping',
@@ -10,14 +10,14 @@ const PENDING = {
   migrate_from: 'Migrating',
 } as const;
 
-/** The same for readers that know of no more than starting and stopping. */
+/** Fallbacks for clients that know no transitional roles other than `Starting` and `Stopping`. */
 const PLAIN = { Promoting: 'Unpromoted', Demoting: 'Promoted', Migrating: 'Started' } as const;
 
 type PlainRole = InstanceState['role'] | 'Starting' | 'Stopping';
 
-/** One copy of a resource that is somewhere. */
+/** One instance of a resource that is active or pending on a node. */
 export interface CopySummary {
-  /** `web`, or `web:1` of a clone. */
+  /** Instance id: `web`, or `web:1` in a clone. */
   readonly id: string;
   readonly node: string;
   readonly role: PlainRole | keyof typeof PLAIN;
@@ -28,12 +28,12 @@ export interface CopySummary {
   readonly unmanaged?: boolean;
 }
 
-/** A primitive in all its copies, as people are told of it. */
+/** A primitive with all its instances, as shown in the status. */
 export interface ResourceSummary {
   readonly id: string;
   readonly parents: readonly string[];
   readonly agent: string;
-  /** Role of its copies; of several roles the promoted one. */
+  /** The role of the instances. If they differ, `Promoted` takes precedence. */
   readonly role: PlainRole;
   readonly nodes: readonly string[];
   readonly managed: boolean;
@@ -42,11 +42,11 @@ export interface ResourceSummary {
   readonly blocked: boolean;
   readonly maintenance: boolean;
   readonly copies: readonly CopySummary[];
-  /** It runs and is to have a promoted copy, and none is one or becomes one. */
+  /** Set if the resource is active and should have a promoted instance, but none is promoted or promoting. */
   readonly lacksPromoted?: true;
 }
 
-/** Puts together what was found of a primitive. @param parents the containers it is in, from the outermost inward */
+/** Summarizes the instances of a primitive. @param parents ids of its ancestors, outermost first */
 export function summarizeResource(
   id: string,
   parents: readonly string[],
@@ -54,7 +54,7 @@ export function summarizeResource(
 ): ResourceSummary {
   const copies = instances.flatMap(copyOf);
   const roles = copies.map(({ role }) => role);
-  // What one copy begins or ends does not say how the others are.
+  // One instance that is starting or stopping must not hide the role of the others.
   const steady = roles.find((role) => role !== 'Starting' && role !== 'Stopping');
   const main = roles.includes('Promoted') ? 'Promoted' : (steady ?? roles[0] ?? 'Stopped');
   const isLed = roles.some((role) => role === 'Promoted' || role === 'Promoting');
@@ -83,7 +83,7 @@ function isUnderWay(pending: string | null): pending is keyof typeof PENDING {
   return pending !== null && Object.hasOwn(PENDING, pending);
 }
 
-/** The copy, if there is one. */
+/** Returns the summary of an instance as a one-element list, or an empty list if it is stopped. */
 function copyOf(instance: InstanceState): CopySummary[] {
   const { id, node, role, pending, failed, degraded, removed, blocked, managed } = instance;
   const shown: CopySummary['role'] = isUnderWay(pending) ? PENDING[pending] : role;

@@ -1,11 +1,11 @@
 import type { ClusterState, ScoreLine, UtilizationLine } from '../state/cluster-state.ts';
 
-/** The scores recorded while placing, one line per phase, resource and node. */
+/** Returns the scores recorded during assignment, one line per phase, resource and node. */
 export function scoreLines(state: ClusterState): ScoreLine[] {
   return placementLines(state).filter((line) => 'score' in line);
 }
 
-/** The same with what resources take of the capacities, in the order of the placement. */
+/** Returns the recorded scores together with the utilization lines, in order of assignment. */
 export function placementLines(state: ClusterState): (ScoreLine | UtilizationLine)[] {
   const lines: (ScoreLine | UtilizationLine)[] = [];
   for (const { phase, resource, scores, present, single, taken } of state.scoreTables) {

@@ -1,6 +1,6 @@
 import { TICKET_SOURCES } from '../unpack/tickets.ts';
 
-/** Sources of scores that no constraint of the configuration is. */
+/** Descriptions of the score sources that are not configured constraints. */
 const SOURCES: Readonly<Record<string, string>> = {
   '#group-members': 'stays with the other members of its group',
   '#resource-with-container': 'stays with its container',
@@ -31,7 +31,7 @@ const SOURCES: Readonly<Record<string, string>> = {
   'beside its container': 'runs beside its container',
 };
 
-/** A source of scores in words; constraints go by their id. */
+/** Describes a score source. A constraint is described by its id. */
 export function describeSource(source: string): string {
   return wordsOf(source) ?? source;
 }
@@ -44,7 +44,7 @@ function wordsOf(source: string): string | undefined {
   return SOURCES[source];
 }
 
-/** Reasons that keep a resource off a node: constraints by their ids, and everything else in words. */
+/** Describes why a resource is banned from a node: constraints by id, other sources by description. */
 export function describeBans(sources: readonly string[]): string {
   const constraints: string[] = [];
   const words: string[] = [];

@@ -4,15 +4,15 @@ import { ActionFlag } from '../state/index.ts';
 import { EXTERNAL_ADDRESS } from '../steps/parameter-digest.ts';
 import { ancestry } from './include-input.ts';
 
-/** The parameters of a resource as evaluated for a node. */
+/** Returns the parameters of a resource as evaluated for a node. */
 export type ParameterReader = (
   resource: ResourceInstance,
   node: NodeInstance | undefined,
 ) => ReadonlyMap<string, string>;
 
 /**
- * Everything the agent is told with an action: the resource's parameters, and as `CRM_meta_*` the operation's
- * own meta attributes, where it runs, and what it is an instance of.
+ * Returns the attributes passed to the agent for an action: the resource's parameters, and `CRM_meta_*` values for the
+ * operation's meta attributes, its node and its clone.
  */
 export function actionAttributes(action: Action, parametersOf: ParameterReader): Record<string, string> {
   const { resource, node } = action;
@@ -32,7 +32,7 @@ export function actionAttributes(action: Action, parametersOf: ParameterReader):
 const ON_NODE = 'CRM_meta_on_node';
 const ON_NODE_UUID = 'CRM_meta_on_node_uuid';
 
-/** The last attributes made for a resource. */
+/** The most recently built attributes of a resource, with the inputs they were built from. */
 interface Made {
   readonly hasNode: boolean;
   readonly parameters: ReadonlyMap<string, string>;
@@ -43,8 +43,9 @@ interface Made {
 const made = new WeakMap<ResourceInstance, Made>();
 
 /**
- * Attributes that do not depend on the node: those of all probes of a resource, most actions of a large cluster. Room
- * for the node is in them, for a copy that grows takes much longer to make.
+ * Returns the node-independent attributes of an action. They are cached because all probes of a resource share them,
+ * and probes dominate in a large cluster. They include placeholders for the node, because adding keys to a copy is much
+ * slower.
  */
 function commonAttributes(
   action: Action,
@@ -52,7 +53,7 @@ function commonAttributes(
   hasNode: boolean,
 ): Readonly<Record<string, string>> {
   const { resource, node, notification, metaNow } = action;
-  // Marks of collections are not for an agent, so parameters set for all members are not in them.
+  // Pseudo-actions of groups, clones and bundles run no agent, so they carry no parameters.
   const parameters = resource?.isPrimitive ? parametersOf(resource, node) : undefined;
   if (resource === undefined || parameters === undefined || action.hasExtra || notification !== undefined)
     return makeAttributes(action, parameters);
@@ -77,7 +78,7 @@ function makeAttributes(
   for (const [name, value] of parameters ?? []) setOwn(result, name, value);
   const external = resource?.meta.get('external-ip');
   if (external !== undefined) result[EXTERNAL_ADDRESS] = external;
-  // Modes of maintenance have an element of their own.
+  // The maintenance modes are stored in a separate element of the graph action.
   if (action.hasExtra && action.task !== 'maintenance_nodes')
     for (const [name, value] of action.extra) setOwn(result, name, value);
   const meta = (name: string, value: string): void => {
@@ -89,7 +90,7 @@ function makeAttributes(
   return result;
 }
 
-/** Parameters may have any name, also one that objects have a meaning for. */
+/** Sets an own property, even for a parameter named `__proto__`. */
 function setOwn(record: Record<string, string>, name: string, value: string): void {
   if (name !== '__proto__') record[name] = value;
   else Object.defineProperty(record, name, { value, writable: true, enumerable: true, configurable: true });
@@ -98,7 +99,7 @@ function setOwn(record: Record<string, string>, name: string, value: string): vo
 const metaNames = new Map<string, string>();
 const MAX_META_NAMES = 1000;
 
-/** `CRM_meta_start_delay` for `start-delay`. The names repeat with every action, so they are remembered. */
+/** Converts `start-delay` to `CRM_meta_start_delay`. Names recur in every action, so they are cached. */
 function metaName(name: string): string {
   const known = metaNames.get(name);
   if (known !== undefined) return known;
@@ -107,7 +108,7 @@ function metaName(name: string): string {
   return result;
 }
 
-/** Marks have no place, except the fencing of a guest, which is a mark too. */
+/** Returns whether the graph names an action's node. Pseudo-actions have none, except guest fencing. */
 export function showsNode(action: Action): boolean {
   return (action.flags & ActionFlag.pseudo) === 0 || action.task === 'stonith';
 }
@@ -147,8 +148,8 @@ const DOWN_TASKS = new Set(['stop', 'stopped', 'demote', 'demoted']);
 const UP_TASKS = new Set(['start', 'running', 'monitor', 'promote', 'promoted']);
 
 /**
- * Actions inside a guest name its host: where the container runs now for what ends something, where it will
- * run for what starts or watches something, none for the rest (cancelling a monitor, say).
+ * Adds the host to an action in a guest node: the container's current host for a stop or demote, and its assigned host
+ * for a start, promote or monitor. Other actions, such as a cancel, get none.
  */
 function addHost(action: Action, node: NodeInstance, meta: MetaSetter): void {
   const launcher = node.connection?.launcher;

@@ -2,9 +2,9 @@ import { type Action, type ClusterState, OrderFlag } from '../state/index.ts';
 import { belongsAsInput } from './include-input.ts';
 
 /**
- * Resources that change places alive would wait for each other's room forever: each migration for its target to be
- * relieved, which takes another one's migration. A migration does not wait for room that depends on itself.
- * Migrations are looked at newest first, each with what was dropped before.
+ * Breaks cycles among utilization orderings. Resources that swap nodes by live migration would deadlock, because each
+ * migration waits for the other to free capacity on its target. An ordering that makes a migration wait for itself is
+ * dropped. Migrations are checked newest first, taking earlier drops into account.
  */
 export function breakLoadLoops(state: ClusterState, inGraph: (action: Action) => boolean): void {
   for (let i = state.actions.length - 1; i >= 0; i--) {
@@ -18,7 +18,7 @@ export function breakLoadLoops(state: ClusterState, inGraph: (action: Action) =>
   }
 }
 
-/** True if an action waits for another one, directly or not. */
+/** Returns whether `action` waits for `wanted`, directly or transitively. */
 function waitsFor(
   action: Action,
   wanted: Action,

@@ -28,21 +28,21 @@ type ResourceName = NonNullable<GraphAction['resource']>;
 interface GraphContext {
   readonly state: ClusterState;
   readonly inGraph: (action: Action) => boolean;
-  /** All actions of a resource share one name of it. */
+  /** Returns the resource's descriptor, which all its actions share. */
   readonly nameOf: (resource: ResourceInstance) => ResourceName;
   readonly parametersOf: ParameterReader;
-  /** Options that copies keep for their end; undefined if members are not to remember any. */
+  /** Returns the stop and demote options that a node stores with an instance. Undefined if none are stored. */
   readonly keptBy: ((resource: ResourceInstance) => CopyOptions | undefined) | undefined;
-  /** Inputs besides the orderings of an action. */
+  /** Ids of additional inputs of an action, beyond its orderings. */
   readonly waits: ReadonlyMap<Action, readonly number[]>;
-  /** Orderings that nothing waits for. */
+  /** For each action, the `first` actions whose orderings are left out of the graph. */
   readonly dropped: ReadonlyMap<Action, ReadonlySet<Action>>;
 }
 
 /**
- * Turns the actions of a computation into a graph. Synapses come resource by resource, a group's own before those of
- * its members and a clone's own after those of its instances; then, together, what bundles have of their own and what
- * belongs to no resource. Within each the newest comes first. Inputs come by id.
+ * Builds the transition graph. Synapses are emitted per resource: a group's own actions before those of its members,
+ * and a clone's own after those of its instances. Actions of bundles and actions without a resource come last. Within
+ * each set the newest action comes first. Inputs are sorted by id.
  */
 export function buildGraph(state: ClusterState, parametersOf: ParameterReader): ActionGraph {
   const inGraph = memoize(belongsInGraph, state.actionId);
@@ -96,7 +96,7 @@ function graphHeader(state: ClusterState): Record<string, string> {
   };
 }
 
-/** Most actions wait for nothing and end no node; they share the empty list. */
+/** Shared empty list, because most actions have no inputs. */
 const NO_INPUTS: readonly number[] = [];
 
 function makeSynapse(id: number, action: Action, context: GraphContext): Synapse {
@@ -125,8 +125,9 @@ function inputsOf(action: Action, context: GraphContext): readonly number[] {
 }
 
 /**
- * Rule: an instance of a promotable clone has the clone's priority, for its own has become its promotion priority; a
- * member of such an instance keeps its own, with what colocations of the promoted role added.
+ * Returns a resource's synapse priority. An instance of a promotable clone uses the clone's priority, because its own
+ * holds the promotion priority. A member of such an instance keeps its own, including additions from colocations of the
+ * promoted role.
  */
 function resourcePriority(resource: ResourceInstance | undefined): number {
   if (resource === undefined) return 0;
@@ -134,7 +135,7 @@ function resourcePriority(resource: ResourceInstance | undefined): number {
   return parent?.clone !== undefined && parent.promotable ? parent.priority : resource.priority;
 }
 
-/** Two orderings between the same actions count as one with the flags of both. */
+/** Merges multiple orderings between the same two actions into one with the union of their flags. */
 function mergeRelations(
   relations: readonly Relation[],
   walk: number,
@@ -170,7 +171,7 @@ function graphAction(action: Action, context: GraphContext): GraphAction {
   const name = resource === undefined || kind === 'pseudo' ? undefined : context.nameOf(resource);
   const attributes = actionAttributes(action, context.parametersOf);
   const downed = downedNodes(action, context.state);
-  // The fields of nearly all actions are written at once: objects made that way take half the memory.
+  // The common fields are set in one object literal, which takes half the memory of adding them later.
   const draft: Draft<GraphAction> =
     onNode === undefined || name === undefined
       ? { id: action.id, kind, operation: task, operationKey: action.key, attributes, downed }
@@ -202,7 +203,7 @@ function graphAction(action: Action, context: GraphContext): GraphAction {
   return draft;
 }
 
-/** Adds what the member needs to tell the copy's own parameters from those of the operation. */
+/** Adds the data that a node stores with an instance, and the names of operation-specific parameters. */
 function addCopy(
   draft: Draft<GraphAction>,
   action: Action,
@@ -213,7 +214,7 @@ function addCopy(
   if (kept !== undefined) draft.copyOptions = kept;
 }
 
-/** Histories know an anonymous instance by another name than we do; the key carries theirs. */
+/** Rewrites the operation key of an anonymous instance to use the id by which histories know it. */
 function useHistoryId(draft: Draft<GraphAction>, action: Action): void {
   const { resource, key } = action;
   if (!resource?.historyKnown || resource.historyId === resource.id) return;
@@ -222,7 +223,7 @@ function useHistoryId(draft: Draft<GraphAction>, action: Action): void {
   draft.internalOperationKey = key;
 }
 
-/** A notice after fencing goes by what it is about: a stop. */
+/** Returns the key suffix after the resource id. A notification after fencing is keyed as one of a stop. */
 function keyTail({ task, key, meta }: Action, resource: ResourceInstance): string {
   if (task === 'notified') return '_notified_0';
   if (task === 'notify') return `_${meta.get('notify_type')}_notify_${meta.get('notify_operation')}_0`;
@@ -248,8 +249,8 @@ function graphResource(resource: ResourceInstance): ResourceName {
 }
 
 /**
- * An instance goes by the configured name, its number is said besides. One too many has to be named as its node
- * knows it, or the operation could hit the instance that is to stay.
+ * Returns a resource's ids in the graph: the configured id, with the instance id as `longId`. An orphaned instance must
+ * use the id known to its node, or the operation could hit an instance that should keep running.
  */
 function resourceNames(resource: ResourceInstance): { id: string; longId?: string } {
   const { id, configured, historyId } = resource;

@@ -2,16 +2,16 @@ import type { CopyOptions } from '@holdfast/model';
 import type { Action, ClusterState, ResourceInstance } from '../state/index.ts';
 import { findOperation, operationMeta } from '../steps/operation-meta.ts';
 
-/** Operations that end a copy, or its promotion: they may come when the resource is not configured any more. */
+/** Operations that may have to run after the resource has been removed from the configuration. */
 const ENDING = ['stop', 'demote'] as const;
 const DEFAULT_TIMEOUT_MS = '20000';
 
-/** True if a copy may begin with this action, or be found by it. */
+/** Returns whether an action can start an instance or discover one: a start, `migrate_from` or probe. */
 export function meetsCopy({ task, intervalMs }: Action): boolean {
   return task === 'start' || task === 'migrate_from' || (task === 'monitor' && intervalMs === 0);
 }
 
-/** Options that the copies of a resource keep for their end. Undefined where everything is at its default. */
+/** Returns the stop and demote options to store with a resource's instances. Undefined if all are defaults. */
 export function copyOptionsOf(state: ClusterState, resource: ResourceInstance): CopyOptions | undefined {
   const { operationDefaults } = state.input.configuration;
   const options: Record<string, Record<string, string>> = {};

@@ -1,13 +1,13 @@
 import type { GraphAction, Synapse } from '@holdfast/model';
 
-/** Which actions of a graph wait for fencing, and which others can without holding up anything else. */
+/** Finds the actions in a graph that wait for fencing, and those that could wait without delaying others. */
 export class FencingWaits {
-  /** Ids of the actions that put a node out of action. */
+  /** Ids of the actions that fence a node. */
   readonly fencings: readonly number[];
   readonly #synapses: readonly Synapse[];
   readonly #inputs = new Map<number, readonly number[]>();
   readonly #successors = new Map<number, number[]>();
-  /** Actions that wait for every fencing of the graph. */
+  /** Ids of the actions that wait for every fencing action in the graph. */
   readonly #waiting: ReadonlySet<number>;
 
   constructor(synapses: readonly Synapse[]) {
@@ -25,14 +25,14 @@ export class FencingWaits {
     this.#waiting = new Set([...(first ?? [])].filter((id) => others.every((each) => each.has(id))));
   }
 
-  /** True if an action waits for every fencing of the graph. */
+  /** Returns whether an action waits for every fencing action in the graph. */
   has(id: number): boolean {
     return this.#waiting.has(id);
   }
 
   /**
-   * Those of the actions that can wait for all fencing: whatever waits for them does so anyway, or is one of them.
-   * Fencing itself is neither, so none ever waits for what waits for it.
+   * Returns those of `actions` that can be delayed until all fencing is done: each of their successors either waits for
+   * the fencing already or is in `actions`. A fencing action is neither, so no cycle can arise.
    */
   canWait(actions: ReadonlySet<number>): ReadonlySet<number> {
     const others = this.#synapses.filter(
@@ -46,7 +46,7 @@ export class FencingWaits {
     return new Set([...actions].filter((id) => !needed.has(id)));
   }
 
-  /** Actions that wait for a start or a promotion other than these. */
+  /** Returns the actions that wait for a start or promotion other than the given ones. */
   afterOthers(beginnings: ReadonlySet<number>): ReadonlySet<number> {
     const others = this.#synapses.filter(
       ({ action: { id, kind, operation } }) =>
@@ -58,7 +58,10 @@ export class FencingWaits {
     );
   }
 
-  /** The graph in which these actions, which can wait, do. So do notifications that announce nothing else. */
+  /**
+   * Returns the synapses with `actions` made to wait for all fencing, along with notifications that announce only those
+   * actions. The actions must have passed `canWait`.
+   */
   hold(actions: ReadonlySet<number>): readonly Synapse[] {
     const notices = this.#synapses.filter(
       ({ action }) => action.operation === 'notify' && !this.has(action.id),
@@ -76,12 +79,12 @@ export class FencingWaits {
   }
 }
 
-/** True for fencing, not for letting a node in again. */
+/** Returns whether an action fences a node, as opposed to unfencing it. */
 export function putsOut({ operation, kind, attributes }: GraphAction): boolean {
   return operation === 'stonith' && kind === 'cluster' && attributes.CRM_meta_stonith_action !== 'on';
 }
 
-/** Everything that is reached from these actions, without themselves unless they are reached again. */
+/** Returns all ids reachable from `from` over at least one edge. */
 function reached(from: readonly number[], next: ReadonlyMap<number, readonly number[]>): ReadonlySet<number> {
   const found = new Set<number>();
   for (const id of from) for (const each of next.get(id) ?? []) found.add(each);

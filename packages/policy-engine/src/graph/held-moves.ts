@@ -10,12 +10,12 @@ import { isAvailable } from '../steps/node-available.ts';
 import { FencingWaits, putsOut } from './fencing-waits.ts';
 import { ancestry } from './include-input.ts';
 
-/** Actions that are wanted before anything is placed only because a definition has changed. */
+/** Tasks that are required before assignment only if the resource's definition has changed. */
 const CHANGING: ReadonlySet<string> = new Set(['start', 'stop', 'reload-agent']);
 
 /**
- * Copies that run well and may go on where they are, as far as it is about them alone: no failure, ban or changed
- * definition, and no node that is to be left. Only before the placement can that be told from what others bring about.
+ * Returns the healthy instances that have no reason of their own to stop: no failure, ban, changed definition or
+ * unavailable node. Must be called before assignment, which mixes in the effects of other resources.
  */
 export function copiesAtEase(state: ClusterState): ReadonlySet<ResourceInstance> {
   return new Set(state.allResources.filter(isAtEase));
@@ -27,7 +27,7 @@ function isAtEase(resource: ResourceInstance): boolean {
   if (node === undefined || runningOn.length > 1 || !resource.isPrimitive || !resource.managed) return false;
   if (resource.failed || resource.blocked || resource.removed || resource.startPending) return false;
   if (resource.reload || danglingMigrations.length > 0 || partialMigrationSource !== undefined) return false;
-  // Carriers of nodes, what is on those, and parts of bundles stop for more than their own sake.
+  // Connections, containers, resources on remote nodes and bundle parts also stop for other resources' sake.
   if (resource.isRemoteConnection || launched.length > 0 || node.isRemoteKind) return false;
   if (resource.top(true).isBundle) return false;
   if (!isAvailable(node) || !allowed.has(node.index) || allowed.score(node.index) < 0) return false;
@@ -35,9 +35,10 @@ function isAtEase(resource: ResourceInstance): boolean {
 }
 
 /**
- * The graph in which a copy that runs well is not stopped for a start that waits for fencing: neither for a move that
- * is for balance only, nor for the sake of one. It waits for the fencing, too, or it would be down for nothing if that
- * fails. The reference stops it at once. Whatever else waits for the end of the copy is not held up by it.
+ * Returns the graph with the stops of healthy instances deferred until after fencing, if their restart waits for
+ * fencing anyway. This covers moves that only rebalance the cluster and restarts caused by such moves. Pacemaker stops
+ * the instance at once, so it is down needlessly if fencing fails. A stop is not deferred if that would delay other
+ * actions.
  */
 export function holdMoves(graph: ActionGraph, atEase: ReadonlySet<ResourceInstance>): ActionGraph {
   const { synapses } = graph;
@@ -48,14 +49,14 @@ export function holdMoves(graph: ActionGraph, atEase: ReadonlySet<ResourceInstan
   const ending = [...atEase].filter((each) => idsOf(each, 'stop').length > 0 && !isRearranged(each));
   if (ending.length === 0) return graph;
   const waits = new FencingWaits(synapses);
-  /** Actions that would end a copy before the fencing is done. */
+  /** Lists the stops and demotes of an instance that would run before fencing completes. */
   const endsOf = (each: ResourceInstance): readonly number[] =>
     idsOf(each, 'stop', 'demote').filter((id) => !waits.has(id));
   let held = new Set(ending.filter((each) => idsOf(each, 'start').some((id) => waits.has(id))));
   for (let before = -1; before !== held.size; ) {
     before = held.size;
     const idle = waits.canWait(new Set([...held].flatMap(endsOf)));
-    // Who restarts for something that is lost, has failed or is new is not there for balance.
+    // An instance that restarts because of a lost, failed or new resource is not merely being rebalanced.
     const late = waits.afterOthers(new Set([...held].flatMap((each) => idsOf(each, 'start', 'promote'))));
     const goesOn = (each: ResourceInstance): boolean => held.has(each) || endsOf(each).length === 0;
     held = new Set(
@@ -70,12 +71,15 @@ export function holdMoves(graph: ActionGraph, atEase: ReadonlySet<ResourceInstan
   return { ...graph, synapses: waits.hold(new Set([...held].flatMap(endsOf))) };
 }
 
-/** An instance that moves: how many a node may have could have changed, and clones stick to their nodes anyway. */
+/**
+ * Returns whether a clone or bundle instance moves. Such a move is not deferred, because the per-node limit may have
+ * changed and instances are sticky anyway.
+ */
 function isRearranged(resource: ResourceInstance): boolean {
   return resource.assignedTo !== resource.runningOn[0] && resource.top(true).isCollective;
 }
 
-/** True if a copy breaks no mandatory colocation where it is, as long as others go on there. */
+/** Returns whether an instance can stay on its node without violating a mandatory colocation. */
 function mayStay(resource: ResourceInstance, goesOn: (each: ResourceInstance) => boolean): boolean {
   const node = resource.runningOn[0] as NodeInstance;
   return ancestry(resource).every((part) =>

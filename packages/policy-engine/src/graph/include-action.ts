@@ -1,8 +1,8 @@
 import { type Action, ActionFlag } from '../state/index.ts';
 
 /**
- * True if an action belongs in the graph: it must be runnable, needed (or marked to stay), and on a node that can carry
- * it out. Unmanaged resources get nothing but probes, recurring operations, and the end of these.
+ * Returns whether an action belongs in the graph. It must be runnable, required or `alwaysInGraph`, and on a node that
+ * can execute it. Unmanaged resources get only probes, recurring operations and their cancellation.
  */
 export function belongsInGraph(action: Action): boolean {
   const { flags, node, resource, task } = action;
@@ -13,7 +13,7 @@ export function belongsInGraph(action: Action): boolean {
   if (flags & ActionFlag.pseudo || task === 'stonith' || task === 'do_shutdown') return true;
   if (node === undefined) return false;
   if (flags & ActionFlag.onLeader) return true;
-  // A guest's connection may still have to be started; its host answers for it.
+  // A guest node need not be online yet, because this transition may start its connection.
   if (node.isGuest && !node.remoteRequiresReset) return true;
   return node.online && !node.unclean;
 }

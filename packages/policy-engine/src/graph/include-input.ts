@@ -7,17 +7,14 @@ import {
   type ResourceInstance,
 } from '../state/index.ts';
 
-/** The flags of an ordering that let its first action make the second one impossible. */
+/** Ordering flags under which an unrunnable `first` action still counts as an input of `then`. */
 const BLOCKING =
   OrderFlag.unrunnableFirstBlocks | OrderFlag.thenImpliesFirst | OrderFlag.unmigratableThenBlocks;
 
-/** An ordering that only counts if a live migration turns out to be impossible. */
+/** Flags of an ordering that applies only if a live migration falls back to stop and start. */
 const FOR_FALLBACK = OrderFlag.unrunnableFirstBlocks | OrderFlag.ifThenExecuted;
 
-/**
- * True if an input has to be waited for. `inGraph` tells of any action whether it belongs in the graph; an input that
- * does not is waited for by nobody.
- */
+/** Returns whether an action must wait for an input. Inputs for which `inGraph` is false are ignored. */
 export function belongsAsInput(
   action: Action,
   input: Pick<Relation, 'first' | 'flags'>,
@@ -38,12 +35,12 @@ export function belongsAsInput(
   return inGraph(first);
 }
 
-/** True for the stop that is part of a live migration: resources that are merely kept apart need not wait for it. */
+/** Returns whether an action is the stop of a live migration, which optional orderings do not wait for. */
 function isStopOfMigration({ task, flags }: Action): boolean {
   return task === 'stop' && (flags & ActionFlag.migratable) !== 0;
 }
 
-/** A live migration counts as being where it leads. */
+/** Returns whether `first` runs on the action's node. For `migrate_to`, the target node counts. */
 function onSameNodeOrTarget(action: Action, first: Action): boolean {
   const place = action.task === 'migrate_to' ? action.resource?.assignedTo : action.node;
   return first.node !== undefined && first.node === place;
@@ -55,30 +52,30 @@ function requiredOnSameNode(action: Action, first: Action): boolean {
 }
 
 /**
- * True if an action happens in a guest and the other one to the guest's own resource, which cannot wait for it: a host
- * that stops takes everything in it along, and one that starts is what they wait for. An order that asks for it is
- * invalid. (The mark that the guest is gone is not in it.)
+ * Returns whether the second action runs in the guest node that the first action's resource provides. An ordering that
+ * makes the container wait for it is invalid: stopping the container stops everything inside, and everything inside
+ * waits for its start. The guest's fencing pseudo-action is exempt.
  */
 function isInsideGuestOf({ resource }: Action, { resource: inner, node }: Action): boolean {
   if (resource === undefined || inner === undefined) return false;
   return node !== undefined && node.connection?.launcher === resource;
 }
 
-/** The stop of a failed instance that nobody manages will never happen, so its clone does not wait for it. */
+/** Returns whether a clone's action would wait for the stop of a failed unmanaged instance, which never runs. */
 function isStopOfLostInstance(action: Action, first: Action): boolean {
   const { resource } = first;
   if (resource === undefined || resource === action.resource || first.task !== 'stop') return false;
   return resource.failed && !resource.managed && action.resource?.isCollective === true;
 }
 
-/** The resource an action is for, with all that it is part of. */
+/** Returns a resource followed by all its ancestors. */
 export function ancestry(resource: ResourceInstance | undefined): ResourceInstance[] {
   const result: ResourceInstance[] = [];
   for (let each = resource; each !== undefined; each = each.parent) result.push(each);
   return result;
 }
 
-/** The host a node lives on, for guests. */
+/** Returns a guest node's host: the container's assigned node, else its current node. */
 export function hostOf(node: NodeInstance): NodeInstance | undefined {
   const launcher = node.connection?.launcher;
   return launcher?.assignedTo ?? launcher?.runningOn[0];

@@ -1,9 +1,9 @@
 import type { ActionGraph, Synapse } from '@holdfast/model';
 
 /**
- * Resources whose live migration waits for its own end: for something to run that can start only once they have
- * stopped elsewhere. The reference makes such a graph when a member of a group before them has to restart, and calls
- * it invalid.
+ * Returns the resources whose live migration is part of a cycle: it waits for an action that can run only after the
+ * resource has stopped on the source. Pacemaker produces such a graph, and reports it as invalid, when an earlier group
+ * member has to restart.
  */
 export function loopedMigrations({ synapses }: ActionGraph): ReadonlySet<string> {
   const found = new Set<string>();
@@ -17,7 +17,7 @@ export function loopedMigrations({ synapses }: ActionGraph): ReadonlySet<string>
   return found;
 }
 
-/** Actions that would never run. */
+/** Returns the synapses that would never run, because they are in or behind a cycle. */
 function unreachable(
   synapses: readonly Synapse[],
   byAction: ReadonlyMap<number, Synapse>,

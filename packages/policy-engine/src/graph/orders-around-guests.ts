@@ -7,16 +7,17 @@ import {
 } from '../state/index.ts';
 import { belongsAsInput } from './include-input.ts';
 
-/** Operations that have to be over before a guest can be left. */
+/** Tasks that must complete inside a guest node before the guest stops. */
 const LEAVING: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
 
 /**
- * A clone that is to start before a virtual machine may have an instance in the guest that this machine is. The machine
- * cannot wait for it, nor the instance, when both stop, for the end of the machine: the reference makes such a graph,
- * and neither ever happens. So the order holds between the machine and all that is elsewhere.
+ * Breaks the cycle that arises when a clone is ordered before a virtual machine and has an instance in that machine's
+ * guest node. The machine cannot start after that instance, nor can the instance stop after the machine. Pacemaker
+ * produces such a graph, and neither action ever runs. The ordering is therefore applied only to the instances outside
+ * the guest.
  *
- * @param waits gets the ids that actions wait for instead
- * @returns for actions what they must not wait for
+ * @param waits receives the ids of the replacement inputs
+ * @returns for each action, the inputs to drop
  */
 export function replaceOrdersAroundGuests(
   { nodes }: ClusterState,
@@ -32,7 +33,7 @@ export function replaceOrdersAroundGuests(
   };
   for (const node of nodes) {
     const host = node.isGuest ? node.connection?.launcher : undefined;
-    // The parts of a bundle are in an order of their own.
+    // The parts of a bundle have their own internal orderings.
     if (host === undefined || host.replica !== undefined) continue;
     for (const start of host.actionsByTask.get('start') ?? []) {
       for (const { first } of start.before.filter((each) => belongsAsInput(start, each, inGraph))) {
@@ -42,7 +43,8 @@ export function replaceOrdersAroundGuests(
         const late = new Set(inside);
         for (const begin of outside) {
           const after = begin.before.filter((each) => late.has(each.first));
-          // An instance that merely has its turn after one in the guest goes before; a member that needs one cannot.
+          // An instance that is only sequenced after one in the guest can start first. A member that depends on one in
+          // the guest cannot.
           if (after.every(({ flags }) => flags === OrderFlag.ordered)) {
             for (const each of after) drop(begin, each.first);
             wait(start, begin);
@@ -62,7 +64,7 @@ export function replaceOrdersAroundGuests(
   return dropped;
 }
 
-/** Those in a guest, and those elsewhere. */
+/** Partitions actions into those that run in the guest node and those that run elsewhere. */
 function divide(actions: readonly Action[], guest: NodeInstance): readonly [Action[], Action[]] {
   const inside = actions.filter(({ node }) => node === guest);
   return [inside, actions.filter(({ node }) => node !== guest)];
@@ -70,13 +72,13 @@ function divide(actions: readonly Action[], guest: NodeInstance): readonly [Acti
 
 const BEGUN_BY: Readonly<Record<string, string>> = { running: 'start', promoted: 'promote' };
 
-/** The starts or promotions that the mark of a collection tells the end of. */
+/** Returns the starts or promotions whose completion a `running` or `promoted` pseudo-action represents. */
 function begins({ collection, task }: Action): readonly Action[] {
   const begun = BEGUN_BY[task];
   return collection === undefined || begun === undefined ? [] : actionsIn(collection, begun);
 }
 
-/** The operation itself, or those that the mark of a collection stands for. */
+/** Returns a stop, demote or `migrate_to` itself, or for a pseudo-action the actions that it represents. */
 function ends(action: Action): readonly Action[] {
   if (!LEAVING.has(action.task)) return [];
   return action.collection === undefined ? [action] : actionsIn(action.collection, action.task);

@@ -1,9 +1,9 @@
 import type { Action, NodeInstance } from '../state/index.ts';
 
-/** Tasks that use a moving connection where it was; all others use it where it will be. */
+/** Tasks that are routed through the old node of a moving connection. All others use the new node. */
 const BEFORE_MOVE = new Set(['cancel', 'stop', 'demote', 'migrate_from', 'migrate_to']);
 
-/** For an action on a remote or guest node: the cluster node whose connection carries it. */
+/** Returns the cluster node whose connection relays an action to a remote or guest node. */
 export function routerNode(action: Action): NodeInstance | undefined {
   const { node } = action;
   const connection = node?.connection;

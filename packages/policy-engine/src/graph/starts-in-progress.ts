@@ -1,14 +1,14 @@
 import { type Action, ActionFlag, type ClusterState } from '../state/index.ts';
 import { belongsAsInput } from './include-input.ts';
 
-/** Steps up: what a dependent start waits for may be told by the marks of collections between the two. */
+/** Tasks through which a dependency on a start propagates, including pseudo-actions of groups and clones. */
 const UPWARD: ReadonlySet<string> = new Set(['start', 'running', 'promote', 'promoted']);
 const BEGINNING: ReadonlySet<string> = new Set(['start', 'promote']);
 
 /**
- * Inputs that the reference does not have: a start that is in progress already (its command was given by an earlier
- * plan, perhaps of another leader) is optional, and so are the marks of its group or clone; an ordering through them is
- * lost, and what depends on it would start before it has ended. Here what is to start waits for it (S7).
+ * Returns extra inputs that make dependent starts wait for a pending start (S7). A start issued by an earlier
+ * transition, possibly of another leader, is optional, as are the pseudo-actions of its group or clone. In Pacemaker,
+ * orderings through them are lost, so dependents may start before it has finished.
  */
 export function waitsForStarts(
   state: ClusterState,
@@ -31,7 +31,7 @@ export function waitsForStarts(
   return waits;
 }
 
-/** Starts and promotions in the graph that are ordered after a start, directly or through what is not in the graph. */
+/** Returns the starts and promotions ordered after a start, directly or through actions not in the graph. */
 function dependentsOf(state: ClusterState, start: Action, inGraph: (action: Action) => boolean): Action[] {
   const walk = ++state.walk;
   const found: Action[] = [];
@@ -52,7 +52,7 @@ function isOrdered(first: Action, then: Action): boolean {
   return then.before.some((each) => each.first === first && belongsAsInput(then, each, () => true));
 }
 
-/** All that a start waits for in the graph: none of it can wait for the start. */
+/** Returns a start and its transitive inputs. Making any of them wait for the start would form a cycle. */
 function whatComesBefore(start: Action, inGraph: (action: Action) => boolean): ReadonlySet<Action> {
   const before = new Set<Action>([start]);
   for (const action of before) {

@@ -10,9 +10,9 @@ import { constrainClone } from './clone.ts';
 import { constrainPrimitive } from './primitive.ts';
 
 /**
- * The parts of a bundle: the marks of the bundle surround those of the resource inside and of the containers;
- * per replica the address comes before the container and on the same node; the connection follows the
- * container (see primitive).
+ * Adds a bundle's internal constraints. Its pseudo-actions surround the actions of the bundled resource and the
+ * containers. In each replica the IP address is colocated with the container and starts before it. `constrainPrimitive`
+ * ties the connection to the container.
  */
 export function constrainBundle(state: ClusterState, bundle: ResourceInstance): void {
   const child = bundle.bundle?.child;
@@ -35,7 +35,7 @@ export function constrainBundle(state: ClusterState, bundle: ResourceInstance): 
   for (const replica of bundle.bundle?.replicas ?? []) constrainReplica(state, bundle, replica);
 }
 
-/** Down before up, and no promotion before everything runs: as with any promotable clone. */
+/** Orders a bundle's pseudo-actions like a promotable clone's: demote, stop, start, promote. */
 function orderRoleChanges(state: ClusterState, bundle: ResourceInstance): void {
   const order = (first: string, then: string): void =>
     orderResources(state, bundle, first, bundle, then, OrderFlag.ordered);

@@ -7,9 +7,9 @@ import { constrainGroup } from './group.ts';
 import { constrainPrimitive } from './primitive.ts';
 
 /**
- * A clone's marks: stopped before started, start and stop around those of the instances; an instance of an
- * ordered clone starts after all earlier ones, whichever of them start, and stops before them; promotable clones
- * also demote before stop and start before promote.
+ * Adds a clone's internal orderings. It stops before it starts, and its pseudo-actions surround the actions of its
+ * instances. In an ordered clone, each instance starts after all earlier instances and stops before them. A promotable
+ * clone also demotes before it stops and starts before it promotes.
  */
 export function constrainClone(state: ClusterState, clone: ResourceInstance): void {
   orderResources(state, clone, 'stopped', clone, 'start', OrderFlag.ordered);
@@ -49,7 +49,7 @@ function constrainPromotable(state: ClusterState, clone: ResourceInstance): void
   orderResources(state, clone, 'stopped', clone, 'promote', OrderFlag.ordered);
   orderResources(state, clone, 'demoted', clone, 'start', OrderFlag.ordered);
   clone.children.forEach((instance, position) => {
-    // Promotion that starts anew: whatever the instance goes through in between, demotion is first.
+    // When an instance is promoted again, its demote comes first, whatever happens in between.
     orderResources(state, instance, 'demote', instance, 'promote', OrderFlag.ordered);
     orderResources(state, clone, 'promote', instance, 'promote', OrderFlag.thenImpliesFirstGraphed);
     orderResources(state, instance, 'promote', clone, 'promoted', OrderFlag.firstImpliesThenGraphed);

@@ -10,9 +10,9 @@ import { constrainPrimitive } from './primitive.ts';
 const UP = OrderFlag.unrunnableFirstBlocks | OrderFlag.firstImpliesThen | OrderFlag.firstImpliesThenGraphed;
 
 /**
- * A group is a list: each member is placed with the one before it, starts after it and stops before it, unless the
- * group (or the clone it is in) says `collocated=false` or `ordered=false`. The group's own start
- * and stop marks surround those of the members.
+ * Adds a group's internal constraints. Each member is colocated with the previous one, starts after it and stops before
+ * it, unless the group or its clone sets `collocated=false` or `ordered=false`. The group's pseudo-actions surround the
+ * actions of its members.
  */
 export function constrainGroup(state: ClusterState, group: ResourceInstance): void {
   orderResources(state, group, 'stop', group, 'stopped', OrderFlag.unrunnableFirstBlocks);
@@ -29,7 +29,7 @@ export function constrainGroup(state: ClusterState, group: ResourceInstance): vo
     orderWithGroup(state, group, member, { promotable, first: previous === undefined, ordered });
     if (previous !== undefined && ordered) orderMembers(state, previous, member, promotable);
     if (ordered && member.runningOn.length > 0) {
-      // A partly active group stops in sequence, too.
+      // A partly active group also stops in sequence, skipping its inactive members.
       if (previous !== undefined && previous.runningOn.length === 0 && lastActive !== undefined) {
         orderResources(state, member, 'stop', lastActive, 'stop', OrderFlag.ordered);
       }
@@ -63,7 +63,7 @@ function orderWithGroup(
   let afterDown: number = OrderFlag.firstImpliesThenGraphed;
   if (options.first) {
     down |= OrderFlag.ordered;
-    // The first member is the last to stop: then the group is stopped.
+    // The first member stops last, so its stop implies that the group is stopped.
     afterDown = OrderFlag.firstImpliesThen;
   }
   if (options.promotable) {
@@ -76,8 +76,9 @@ function orderWithGroup(
   orderResources(state, member, 'stop', group, 'stopped', afterDown);
   const afterGroup = (): void =>
     orderResources(state, group, 'start', member, 'start', OrderFlag.thenImpliesFirstGraphed);
-  // A member that stays down has a start only once something is to follow it. By that the stop of an unordered one
-  // waits for the probes of what the group follows, as with the reference.
+  // The sequence of these calls matters, because a member that stays stopped gets a start action only as the `first` of
+  // an ordering. As in Pacemaker, this makes the stop of an unordered member wait for the probes of the resources that
+  // the group is ordered after.
   if (options.ordered) afterGroup();
   orderResources(state, member, 'start', group, 'running', UP);
   if (!options.ordered) afterGroup();
@@ -92,7 +93,7 @@ function orderMembers(
   const up = OrderFlag.firstImpliesThen | OrderFlag.unrunnableFirstBlocks;
   orderResources(state, previous, 'start', member, 'start', up);
   orderResources(state, member, 'stop', previous, 'stop', OrderFlag.ordered | OrderFlag.intermediateStop);
-  // A member added before active ones starts only after those were stopped.
+  // A member inserted before active members starts only after they have stopped.
   if (member.runningOn.length > 0 && previous.runningOn.length === 0) {
     orderResources(
       state,

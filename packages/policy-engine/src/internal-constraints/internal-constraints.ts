@@ -5,7 +5,7 @@ import { constrainClone } from './clone.ts';
 import { constrainGroup } from './group.ts';
 import { constrainPrimitive } from './primitive.ts';
 
-/** Adds what follows from a resource's kind alone: the orderings and colocations of its parts. */
+/** Adds the implicit orderings and colocations that follow from each resource's kind. */
 export function createInternalConstraints(state: ClusterState): void {
   for (const resource of state.resources) constrain(state, resource);
 }

@@ -9,8 +9,8 @@ import { createFencing } from '../steps/fence-action.ts';
 import { orderByLoad } from './utilization.ts';
 
 /**
- * Orderings within one primitive: stop before start (a restart), demote before stop, start before promote;
- * and its ties to unfencing, capacity, and to the container it lives in.
+ * Adds a primitive's internal constraints: stop before start, demote before stop, start before promote, and those for
+ * unfencing, utilization and its container.
  */
 export function constrainPrimitive(state: ClusterState, resource: ResourceInstance): void {
   if (!resource.managed) return;
@@ -26,7 +26,7 @@ export function constrainPrimitive(state: ClusterState, resource: ResourceInstan
     orderResources(state, resource, 'demote', resource, 'stop', OrderFlag.promotedThenImpliesFirst);
     orderResources(state, resource, 'start', resource, 'promote', OrderFlag.unrunnableFirstBlocks);
   }
-  // A history must not be deleted while a probe on the same node writes it anew.
+  // A history must not be deleted while a probe on the same node rewrites it.
   orderResources(
     state,
     resource,
@@ -64,7 +64,7 @@ function orderAroundUnfencing(state: ClusterState, resource: ResourceInstance): 
   }
 }
 
-/** Connections and fence devices need a full member. */
+/** Bans a resource from remote and guest nodes. Connections and fence devices need a cluster node. */
 function avoidRemoteNodes(state: ClusterState, resource: ResourceInstance): void {
   for (const node of state.nodes) {
     if (node.connection !== undefined && resource.allowed.has(node.index)) {
@@ -104,7 +104,7 @@ function tieToContainer(state: ClusterState, resource: ResourceInstance, contain
     primary: container,
     dependentRole: Role.unknown,
     primaryRole: Role.unknown,
-    // A connection may be elsewhere if its container is on a remote node.
+    // The colocation is optional if the container may run on a remote node, where the connection cannot.
     score: resource.allowRemoteRemotes ? 10_000 : INFINITY_SCORE,
     nodeAttribute: undefined,
     influence: true,

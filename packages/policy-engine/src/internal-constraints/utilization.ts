@@ -7,8 +7,8 @@ import { addOrdering } from '../steps/add-ordering.ts';
 import { clusterPseudo } from '../steps/create-action.ts';
 
 /**
- * With capacities in play, what leaves a node must be gone before anything new comes: stops go before the
- * mark `load_stopped_NODE`, starts and migrations after it.
+ * Orders actions so that a node's capacity is freed before it is reused. Stops come before the pseudo-action
+ * `load_stopped_NODE`, and starts and migrations after it.
  */
 export function orderByLoad(state: ClusterState, resource: ResourceInstance): void {
   for (const node of resource.runningOn) {
@@ -34,7 +34,7 @@ export function orderByLoad(state: ClusterState, resource: ResourceInstance): vo
   }
 }
 
-/** The mark of a node stays in the graph even if nothing moves. */
+/** Returns a node's `load_stopped` pseudo-action, which stays in the graph even if nothing moves. */
 function loadStopped(state: ClusterState, node: NodeInstance): Action {
   const mark = clusterPseudo(state, `load_stopped_${node.name}`);
   mark.node ??= node;

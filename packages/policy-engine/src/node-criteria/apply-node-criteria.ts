@@ -9,9 +9,8 @@ import { failCount, hasFailures } from '../steps/fail-counts.ts';
 import { adjustScore, applyLocation } from '../steps/locations.ts';
 
 /**
- * Everything that makes a node better or worse for a resource by itself, before resources are looked at
- * together: locations, shutdown locks, failures beyond the migration threshold, exclusive discovery,
- * stickiness.
+ * Applies the scores that do not depend on other resources: locations, shutdown locks, migration thresholds, exclusive
+ * discovery and stickiness.
  */
 export function applyNodeCriteria(state: ClusterState): void {
   for (const location of state.locations) applyLocation(location.resource, location);
@@ -24,18 +23,18 @@ export function applyNodeCriteria(state: ClusterState): void {
   for (const resource of state.resources) applyStickiness(state, resource);
 }
 
-/** A resource is sticky if it is managed and active on exactly one node that it is still allowed on. */
+/** Adds stickiness if a resource is managed and active on exactly one node where it is still allowed. */
 function applyStickiness(state: ClusterState, resource: ResourceInstance): void {
   for (const child of resource.children) applyStickiness(state, child);
   if (resource.children.length > 0) return;
   if (!resource.managed || resource.stickiness < 1 || resource.runningOn.length !== 1) return;
   const node = resource.runningOn[0] as NodeInstance;
-  // In an opt-in cluster the resource may have lost its permission for the node.
+  // In an opt-in cluster the resource may no longer be allowed on its current node.
   if (!state.options.symmetric && !resource.allowed.has(node.index)) return;
   adjustScore(resource, node, resource.stickiness, 'stickiness');
 }
 
-/** Too many failures on a node ban the resource (or the whole anonymous clone) from it. */
+/** Bans a resource, or its whole anonymous clone, from nodes where it reached `migration-threshold`. */
 function banAfterFailures(
   state: ClusterState,
   resource: ResourceInstance,
@@ -44,7 +43,7 @@ function banAfterFailures(
   for (const child of resource.children) banAfterFailures(state, child, nodes);
   if (resource.children.length > 0) return;
   for (const node of nodes) {
-    // A fail count that is about to be cleared is no reason to leave.
+    // A fail count that is about to be cleared does not ban the resource.
     if (findAction(resource, { task: 'clear_failcount' }, node) !== undefined) continue;
     if (!isBeyondThreshold(state, resource, node)) continue;
     const target = resource.unique ? resource : resource.top();
@@ -52,7 +51,7 @@ function banAfterFailures(
   }
 }
 
-/** True if a resource failed on a node as often as its migration threshold says. */
+/** Returns whether a resource's fail count on a node has reached its `migration-threshold`. */
 export function isBeyondThreshold(
   state: ClusterState,
   resource: ResourceInstance,
@@ -72,7 +71,7 @@ function restrictDiscovery(resource: ResourceInstance, node: NodeInstance): void
   }
 }
 
-/** A resource whose node shuts down cleanly stays reserved for that node. */
+/** Applies `shutdown-lock`: a resource whose node shuts down cleanly stays locked to that node. */
 function lockToNode(state: ClusterState, resource: ResourceInstance): void {
   if (resource.isGroup) {
     for (const child of resource.children) lockToNode(state, child);

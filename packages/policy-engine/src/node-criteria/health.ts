@@ -3,7 +3,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import { addLocation } from '../steps/locations.ts';
 
-/** Node health (`#health*` attributes) as a score for every resource, by the chosen strategy. */
+/** Applies the `#health*` node attributes to every resource's scores, following `node-health-strategy`. */
 export function applyHealth(state: ClusterState): void {
   const { options } = state;
   if (options.healthStrategy === 'none') return;

@@ -8,14 +8,14 @@ import { Role } from '../state/role.ts';
 import { addLocation } from '../steps/locations.ts';
 import { isAvailable } from '../steps/node-available.ts';
 
-/** The meta attribute, and the source of the point that keeps a resource where it is while all else is equal. */
+/** Name of the meta attribute, and source of the score of 1 that keeps a resource in place on a tie. */
 const MOVE_BACK = 'move-back-after';
 const CLOCKS_APART_SECONDS = 60;
 
 /**
- * `move-back-after`: while a resource runs well elsewhere, what speaks for a node counts only once the node was well
- * for so long. Bans count at once, and so does a move by hand. Nothing is held back once the resource has to move
- * anyway. Called between the reading of constraints and their use.
+ * Implements `move-back-after`. While a resource is active elsewhere, a location's preference for a node counts only
+ * after the node has been up for that long. Bans and manual moves count at once, and nothing is delayed if the resource
+ * must move anyway. Must run after constraints are unpacked and before they are applied.
  */
 export function delayReturns(state: ClusterState): void {
   if (!state.allResources.some(({ meta }) => meta.has(MOVE_BACK))) return;
@@ -37,22 +37,22 @@ export function delayReturns(state: ClusterState): void {
   for (const resource of state.resources) stayAmongEquals(state, resource);
 }
 
-/** Without a preference the machine that is back has fewest resources, and would be given some. */
+/** Keeps a resource in place on a tie. A node that has just rejoined would win it, having fewest resources. */
 function stayAmongEquals(state: ClusterState, resource: ResourceInstance): void {
   const after = resource.isCollective ? undefined : delayOf(resource);
   const [here, ...others] = new Set(after === undefined ? [] : placesOf(resource, Role.unknown));
   if (after === undefined || here === undefined || others.length > 0 || !isAvailable(here)) return;
-  // In an opt-in cluster a location opens a node, and this one may not be open any more.
+  // In an opt-in cluster the added location would allow the current node, which may no longer be allowed.
   const isOpen = ({ nodes }: Location) => nodes.some(({ index }) => index === here.index);
   if (!state.options.symmetric && !resource.locations.some(isOpen)) return;
   const isEarly = (node: NodeInstance) =>
     node !== here && isAvailable(node) && returnTime(state, resource, node, after.seconds) !== undefined;
-  // Each is asked, so that the plan is made anew when the first of them has been well for long enough.
+  // Check every node, so that a recheck is scheduled for the earliest time at which a delay expires.
   if (state.nodes.filter(isEarly).length > 0)
     addLocation(state, { id: MOVE_BACK, resource, nodes: [{ node: here, score: 1 }] });
 }
 
-/** The longest delay of what is in it; a part has its parent's unless it says otherwise. */
+/** Returns the longest `move-back-after` of a resource and its children, which inherit it by default. */
 function delayOf(resource: ResourceInstance): { seconds: number; text: string } | undefined {
   let longest: { seconds: number; text: string } | undefined;
   for (const text of [resource, ...resource.children].map(({ meta }) => meta.get(MOVE_BACK))) {
@@ -62,13 +62,13 @@ function delayOf(resource: ResourceInstance): { seconds: number; text: string } 
   return longest;
 }
 
-/** Nodes where it is active, or where copies have a role. */
+/** Returns the nodes where a resource is active. For the promoted role, only promoted instances count. */
 function placesOf(resource: ResourceInstance, role: Role): NodeInstance[] {
   if (resource.children.length > 0) return resource.children.flatMap((child) => placesOf(child, role));
   return role !== Role.promoted || resource.role === Role.promoted ? resource.runningOn : [];
 }
 
-/** Epoch second from which on a node has been well for long enough; undefined when it has been. */
+/** Returns the epoch second at which the failback delay for a node expires, or undefined if it has expired. */
 function returnTime(
   state: ClusterState,
   resource: ResourceInstance,
@@ -80,20 +80,20 @@ function returnTime(
     ...neededBeside(resource).map((each) => startedAt(each, node)),
   );
   const atSeconds = sinceSeconds + delaySeconds;
-  // A time further ahead than any two clocks are apart was noted by one that was wrong.
+  // A time further in the future than any plausible clock skew came from a wrong clock and is ignored.
   const isWrong = sinceSeconds > state.nowSeconds + Math.max(delaySeconds, CLOCKS_APART_SECONDS);
   if (atSeconds <= state.nowSeconds || isWrong) return undefined;
   state.recheckBy(atSeconds);
   return atSeconds;
 }
 
-/** Epoch second at which a node joined; 0 when nobody noted it, or long ago. */
+/** Returns the epoch second at which a node joined, or 0 if that is unrecorded or long ago. */
 function joinedAt({ status }: NodeInstance): number {
   const times = [status?.inCcm, status?.crmd].map((text) => (/^\d+$/.test(text ?? '') ? Number(text) : 0));
   return Math.max(...times);
 }
 
-/** Resources without which it cannot be on a node, such as a check that runs where all is well. */
+/** Returns the primaries of a resource's mandatory colocations, such as a health check resource. */
 function neededBeside(resource: ResourceInstance): ResourceInstance[] {
   return resource.colocations
     .filter(
@@ -114,8 +114,8 @@ function startedAt(resource: ResourceInstance, node: NodeInstance): number {
 }
 
 /**
- * Says when a resource goes back to a node that it is kept from for now. Undefined when it would not go there anyway.
- * @param lead points by which the node where it is has the better score
+ * Describes when a resource will fail back to a node. Returns undefined if it would not move there anyway.
+ * @param lead margin by which the current node's score is higher
  */
 export function describeReturn(
   state: ClusterState,
@@ -134,7 +134,7 @@ export function describeReturn(
   );
 }
 
-/** Time of the day where the cluster is, to the next full minute; with the date when that is another day. */
+/** Formats a time in the cluster's time zone, rounded up to the minute, with the date if it is not today. */
 function clockText({ nowSeconds, input }: ClusterState, atSeconds: number): string {
   const offset = input.utcOffsetSeconds ?? 0;
   const now = calendarFromEpoch(nowSeconds + offset);

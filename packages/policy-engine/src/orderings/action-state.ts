@@ -6,7 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { findAction, findActionOn } from '../steps/create-action.ts';
 import { partCacheOf, partsWithTask } from './parts-with-task.ts';
 
-/** Operations behind the marks of collections. */
+/** Maps each completion pseudo-action of a group, clone or bundle to the operation that it completes. */
 const BASE_TASK: Readonly<Record<string, string>> = {
   running: 'start',
   started: 'start',
@@ -21,8 +21,9 @@ function baseTask(task: string): string {
 }
 
 /**
- * Flags of an action as an ordering sees them. Of a group: needed if any member's is, runnable if all are (the
- * way up). Of a clone: needed if any instance's is, runnable if any is - on the given node, if one is given.
+ * Returns an action's effective flags for orderings. A group's action is required if any member's is, and a start or
+ * promote is runnable only if all members' are. A clone's action is required or runnable if any instance's is. With
+ * `node`, only actions on that node count.
  */
 export function flagsFor(action: Action, node: NodeInstance | undefined): number {
   const { resource } = action;
@@ -40,8 +41,8 @@ export function flagsFor(action: Action, node: NodeInstance | undefined): number
 }
 
 /**
- * The flags that count for an ordering with something on a node. Only of a clone it matters what happens on that
- * node - but being runnable anywhere is enough.
+ * Returns an action's flags for an ordering with an action on `node`. The node matters only for a clone, and even then
+ * the action counts as runnable if it is runnable on any node.
  */
 export function orderingFlags(action: Action, node: NodeInstance | undefined): number {
   const anywhere = flagsFor(action, undefined);
@@ -97,7 +98,7 @@ function membersOn(
   return found;
 }
 
-/** Time of the last change of anything that an ordering reads of an action as its first, or as its then. */
+/** Returns the change clock time at which any state last changed that an ordering reads from this action. */
 export function changedAt(action: Action, asThen: boolean): number {
   const { collection } = action;
   if (collection === undefined) return action.changedAt;
@@ -117,7 +118,7 @@ function collectiveFlags(
   const task = markedTask(action);
   for (const newest of newestOfInstances(collective, task)) {
     const isPrimitive = newest.collection === undefined;
-    // Once needed and runnable, it stays so whatever the others do; only what is no primitive is brought up to date.
+    // The result stays required and runnable, so skip primitives. Groups are still visited to update their flags.
     if (isPrimitive && anyRunnable && (flags & ActionFlag.optional) === 0) continue;
     const own =
       isPrimitive && node !== undefined
@@ -138,7 +139,7 @@ function collectiveFlags(
   return flags;
 }
 
-/** Actions of the instances for a task of their clone or bundle, the newest of each. */
+/** Returns each instance's newest action for a task of its clone or bundle. */
 function newestOfInstances(collective: ResourceInstance, task: string): readonly Action[] {
   const { newestByTask } = partCacheOf(collective);
   let found = newestByTask.get(task);
@@ -156,15 +157,15 @@ function newestOfInstances(collective: ResourceInstance, task: string): readonly
 }
 
 /**
- * Task of an instance where its collective has an action: for the end of an operation an instance that is a group has a
- * mark of its own, a primitive has the operation.
+ * Returns the instance task that corresponds to an action of its clone or bundle. A group instance has its own
+ * completion pseudo-action, whereas a primitive has only the operation itself.
  */
 export function taskOfInstance(action: Action, instance: ResourceInstance): string {
   const task = markedTask(action);
   return instance.isPrimitive ? baseTask(task) : task;
 }
 
-/** The task of an action, or that which a notification is about. */
+/** Returns an action's task, or for a notification the task that it announces. */
 function markedTask(action: Action): string {
   if (!isNotification(action)) return action.task;
   return /_notify_([a-z_]+)_0$/.exec(action.key)?.[1] ?? action.task;
@@ -172,7 +173,10 @@ function markedTask(action: Action): string {
 
 const INSIDE = new Set(['notify', 'promote', 'demote']);
 
-/** A bundle's containers start and stop; promoting and notifying is for what is inside. */
+/**
+ * Returns the instances that perform a task: a bundle's containers start and stop, while its bundled instances promote,
+ * demote and notify.
+ */
 function actingInstances(collective: ResourceInstance, task: string): readonly ResourceInstance[] {
   const child = collective.bundle?.child;
   return child !== undefined && INSIDE.has(task) ? child.children : instancesOf(collective);

@@ -19,7 +19,7 @@ export function applyOrderings(state: ClusterState): void {
   for (let i = state.actions.length - 1; i >= 0; i--)
     blockDependents(resolver, state.actions[i] as Action, true);
   const stopMarks = orderProbes(state);
-  // They are relations of actions now; of large clusters they are a tenth of what is kept.
+  // Free the orderings, which have become relations. In a large cluster they take a tenth of the memory.
   state.orderings.length = 0;
   for (let i = state.actions.length - 1; i >= 0; i--) resolver.update(state.actions[i] as Action);
   // Pacemaker treats a failed, unmanaged resource as active and starts its dependents (S7).
@@ -29,8 +29,9 @@ export function applyOrderings(state: ClusterState): void {
 }
 
 /**
- * Marks of clones are looked at only when something waits for them; in the end they follow their instances. Those of
- * bundles do not: where only an ordering takes an instance down, the bundle's demotion has no beginning in the graph.
+ * Updates the pseudo-actions of clones from their instances, which otherwise happens only if an action waits for them.
+ * Bundles are skipped, so if only an ordering demotes an instance, the bundle's `demote` pseudo-action is not in the
+ * graph.
  */
 function judgeMarks(state: ClusterState): void {
   for (const resource of state.resources) {
@@ -49,11 +50,11 @@ function connect(state: ClusterState, order: Ordering): void {
   }
 }
 
-/** Actions of a resource with a key; if the key names another instance, those with the resource's own name. */
+/** Returns a resource's actions for a key. A key of another instance is translated to this resource's id. */
 function actionsFor(resource: ResourceInstance, key: string): readonly Action[] {
   const direct = resource.actionsByKey.get(key);
   if (direct !== undefined && direct.length > 0) return direct;
-  // Its own key: then there is no such action.
+  // The key already names this resource, so there is no such action.
   if (key.startsWith(resource.id) && isOperation(key, resource.id.length)) return [];
   const parts = /_([a-z-]+(?:_[a-z]+)*)_(\d+)$/.exec(key);
   if (parts === null) return [];
@@ -68,7 +69,7 @@ const TASKS_OF_TWO_WORDS: ReadonlySet<string> = new Set([
   'clear_failcount',
 ]);
 
-/** True if nothing but `_TASK_INTERVAL` follows. */
+/** Returns whether the rest of the key, starting at `from`, has the form `_TASK_INTERVAL`. */
 function isOperation(key: string, from: number): boolean {
   const interval = key.lastIndexOf('_');
   if (key[from] !== '_' || interval <= from) return false;
@@ -109,7 +110,7 @@ function connectFirst(state: ClusterState, order: Ordering, resource: ResourceIn
   }
 }
 
-/** An action that others wait for may not exist yet; it is created as optional, and not runnable anywhere. */
+/** Creates the missing `first` action of an ordering. It is optional and, having no node, unrunnable. */
 function createMissingFirst(
   state: ClusterState,
   resource: ResourceInstance,
@@ -119,7 +120,7 @@ function createMissingFirst(
   if (parsed === undefined) return undefined;
   const { task, intervalMs } = parsed;
   const role = currentRoleOf(resource);
-  // Already down: nothing to wait for.
+  // The resource is already stopped or demoted, so there is nothing to wait for.
   if (task === 'stop' && role === Role.stopped) return undefined;
   if (task === 'demote' && role === Role.unpromoted) return undefined;
   return createAction(state, {
@@ -136,7 +137,7 @@ function connectThen(first: Action | undefined, resource: ResourceInstance, orde
   const thens = order.thenAction ? [order.thenAction] : actionsFor(resource, order.thenKey ?? '');
   if (thens.length === 0) return;
   if (first?.resource === resource && first.is(ActionFlag.migrationAbort)) {
-    // The clean-up after a migration restarts nothing.
+    // The stop that cleans up a dangling migration must not cause a restart.
     flags &= ~OrderFlag.firstImpliesThen;
   }
   if (first === undefined && (flags & OrderFlag.firstImpliesThen) === 0) return;

@@ -6,18 +6,17 @@ import { Role } from '../state/role.ts';
 import { setReason } from './reasons.ts';
 import type { OrderingResolver } from './update-action.ts';
 
-/** An action that became impossible, and what is still to be blocked because of it. */
+/** An unrunnable action, with an iterator over the dependent actions that remain to be blocked. */
 interface Blocked {
   readonly action: Action;
   readonly dependents: Iterator<Action>;
 }
 
 /**
- * If a resource cannot start (or be promoted), what must be with it cannot either: dependents of mandatory
- * colocations are blocked, too, and so are theirs. Depth first, with a stack of its own, since chains of colocations
- * may be longer than that of the machine allows. Before probes are ordered (`early`) what waits for a blocked action is
- * not looked at yet, unless more than that changes: a probe in a guest that turns out to be out of reach keeps back no
- * instance elsewhere.
+ * Propagates an unrunnable start or promote to the dependents of mandatory colocations, transitively. The depth-first
+ * search uses an explicit stack, because a colocation chain could overflow the call stack. With `early` (before probes
+ * are ordered), successors of a blocked action are updated only if more than this changes, so that a probe in an
+ * unreachable guest does not block instances elsewhere.
  */
 export function blockDependents(resolver: OrderingResolver, action: Action, early = false): void {
   if ((action.flags & ActionFlag.runnable) !== 0 || !isWayUp(action)) return;
@@ -28,7 +27,7 @@ export function blockDependents(resolver: OrderingResolver, action: Action, earl
       path.pop();
       if (path.length > 0) {
         resolver.update(top.action);
-        // What nobody manages would not start in any case.
+        // An unmanaged resource would not have started anyway, so its successors are unaffected.
         if (!early && top.action.resource?.managed !== false) resolver.updateAfter(top.action);
       }
       continue;
@@ -45,8 +44,8 @@ function isWayUp({ task }: Action): boolean {
 }
 
 /**
- * Actions that are still runnable and must not be, since they need this one. Each is looked for only when the one
- * before has been dealt with.
+ * Yields the runnable actions of mandatory colocation dependents that this action blocks. Each is looked up lazily,
+ * after the previous one has been processed.
  */
 function* dependentActions({ task, resource }: Action): Generator<Action, undefined> {
   if (resource === undefined) return;
@@ -59,14 +58,14 @@ function* dependentActions({ task, resource }: Action): Generator<Action, undefi
   }
 }
 
-/** Colocations with a resource; one with a member of a group is one with the group. */
+/** Returns the colocations in which a resource is the primary, including those of a group's members. */
 function colocatedWith(subject: ResourceInstance): readonly Colocation[] {
   if (!subject.isGroup) return subject.colocatedWithThis;
   const withMembers = subject.children.flatMap(({ colocatedWithThis }) => colocatedWithThis);
   return [...subject.colocatedWithThis, ...withMembers.filter(({ internal }) => !internal)];
 }
 
-/** A part that has nothing to do for it may be where it should be already. */
+/** Returns whether a child can complete a task. Without such an action it may already be in that state. */
 function mayReach(part: ResourceInstance, task: string): boolean {
   const first = part.actionsByTask.get(task)?.[0];
   return first === undefined || (first.flags & ActionFlag.runnable) !== 0;

@@ -7,17 +7,17 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { orderActions } from '../steps/order-actions.ts';
 
-/** A mark of a collection's stop, which comes after the stop of a part of it, and so after the probes of that part. */
+/** An optional stop pseudo-action of a group or clone, with the probes that it must follow if it is required. */
 export interface StopMark {
   readonly probes: readonly Action[];
   readonly then: Action;
 }
 
 /**
- * Whatever waits for a resource's stop or start also waits for its probes: only they tell whether there is
- * something to stop, and whether a start is needed at all. Marks of stops that are optional so far are returned: they
- * need not wait unless they turn out to be needed (`orderNeededMarks`), and in a cluster that is started a quarter of all
- * orderings are with them.
+ * Orders actions that wait for a resource's stop or start after its probes too, because the probes determine whether a
+ * stop or start is needed at all. Stop pseudo-actions that are still optional are returned for `orderNeededMarks`
+ * instead: they need the ordering only if they become required, and at cluster startup they account for a quarter of
+ * all orderings.
  */
 export function orderProbes(state: ClusterState): readonly StopMark[] {
   const search = { leads: leadingToStops(state), left: MAX_STEPS };
@@ -32,7 +32,7 @@ export function orderProbes(state: ClusterState): readonly StopMark[] {
   return marks;
 }
 
-/** Lets marks wait for probes that were optional before and are to happen after all. */
+/** Orders the stop pseudo-actions that have become required after their probes. */
 export function orderNeededMarks(marks: readonly StopMark[]): void {
   for (const { probes, then } of marks) if (!isOptional(then)) orderAfter(probes, [then], OrderFlag.ordered);
 }
@@ -41,7 +41,10 @@ function isOptional({ flags }: Action): boolean {
   return (flags & (ActionFlag.optional | ActionFlag.alwaysInGraph)) === ActionFlag.optional;
 }
 
-/** Those of bundles do not count: nobody looks at them in the end, so each ordering has to bring them up to date. */
+/**
+ * Returns whether an action is an optional stop pseudo-action of a group or clone. Bundles are excluded, because their
+ * pseudo-actions get no final update and rely on each ordering to update them.
+ */
 function isOptionalStopMark(action: Action): boolean {
   const { collection, task } = action;
   if (collection === undefined || collection.isBundle) return false;
@@ -56,14 +59,14 @@ function orderAfter(probes: readonly Action[], thens: readonly Action[], flags: 
 }
 
 /**
- * Most actions that are looked at for the restarts that depend on any probe. No real configuration comes near; a chain
- * of thousands of active resources that are probed elsewhere would take the square of its length, in time and memory.
- * Beyond it only a sequence is lost: such a restart, if it is needed, may begin before the probe is done.
+ * Limit on the actions visited to find the restarts that depend on probes. No real configuration comes close, but a
+ * chain of thousands of active resources that are probed elsewhere would take quadratic time and memory. Beyond the
+ * limit, a required restart may begin before the probe has finished.
  */
 const MAX_STEPS = 1_000_000;
 
 interface Search {
-  /** Actions from which there is a way to a stop. */
+  /** Actions from which a stop is reachable. */
   readonly leads: ReadonlySet<Action>;
   left: number;
 }
@@ -88,7 +91,7 @@ function orderStartsAndRestarts(state: ClusterState, resource: ResourceInstance,
   }
 }
 
-/** If a probe cannot be made, instances of its clone that are not active must not start. */
+/** Blocks the starts of a clone's inactive instances if a probe of that clone is unrunnable. */
 function orderInstanceStarts(probe: Action, then: Action): void {
   const collective = then.resource;
   if (collective === undefined || !collective.isCollective || then.task !== 'start') return;
@@ -104,7 +107,7 @@ function orderInstanceStarts(probe: Action, then: Action): void {
   }
 }
 
-/** An action on the way of `orderRestarts`, and which of those that wait for it comes next. */
+/** A stack frame of `orderRestarts`: an action and the index of its next successor to visit. */
 interface Visit {
   readonly then: Action;
   next: number;
@@ -113,8 +116,8 @@ interface Visit {
 }
 
 /**
- * Follows what a start implies: another start may be a restart, and its stop waits for the probe. Depth first, with a
- * stack of its own, since chains of orderings may be longer than that of the machine allows.
+ * Follows the starts that a start implies. Each may be part of a restart, whose stop must wait for the probe. The
+ * depth-first search uses an explicit stack, because a chain of orderings could overflow the call stack.
  */
 function orderRestarts(state: ClusterState, probe: Action, start: Action, search: Search): void {
   if (!search.leads.has(start)) return;
@@ -133,12 +136,12 @@ function orderRestarts(state: ClusterState, probe: Action, start: Action, search
 }
 
 /**
- * From where `orderRestarts` can come to a stop at all, whatever the probe. Long chains of what is not active anywhere
- * have none, and would otherwise be walked for every probe again. Nothing that is added meanwhile makes a new way.
+ * Returns the actions from which `orderRestarts` can reach a stop, for any probe. This avoids walking long chains of
+ * inactive resources once per probe. Orderings added during the search create no new paths.
  */
 function leadingToStops(state: ClusterState): ReadonlySet<Action> {
   const found = new Set<Action>(state.actions.filter((action) => stopsOfRestart(action).length > 0));
-  // A set is visited in the order of insertion, also what is added on the way.
+  // Iterating over a `Set` also visits entries added during the loop, so this is a breadth-first search.
   for (const then of found) {
     for (const { first } of then.before) {
       const implies = ((first.flagsTo(then) ?? 0) & OrderFlag.firstImpliesThen) !== 0;
@@ -154,10 +157,10 @@ function isCollectionOf({ resource }: Action, { resource: child }: Action): bool
 
 const NO_ACTIONS: readonly Action[] = [];
 
-/** The way down that belongs to a way up if that is one of a restart. */
+/** Maps the second half of a restart or re-promotion to its first half. */
 const WAY_DOWN: Readonly<Record<string, string>> = { start: 'stop', promote: 'demote' };
 
-/** The stops that go with a start if it is that of a restart, or demotions; those implied by fencing are none. */
+/** Returns the stops or demotes that pair with a start or promote, excluding those implied by fencing. */
 function stopsOfRestart({ task, resource }: Action): readonly Action[] {
   const down = WAY_DOWN[task];
   if (down === undefined || !resource?.isPrimitive) return NO_ACTIONS;
@@ -183,36 +186,36 @@ function follows(probe: Action, { then, partner }: Visit, next: Action): boolean
   if (((then.flagsTo(next) ?? 0) & OrderFlag.firstImpliesThen) !== 0) return true;
   const { resource } = then;
   if (resource === undefined || resource.isPrimitive) return false;
-  // Nothing restarts for a probe of its own siblings. A member of a group that stays down has a start without a node.
+  // A probe does not restart its siblings, except for a group member that stays stopped, whose start has no node.
   if (probe.resource?.parent === resource && !restartsInside(resource, next)) return false;
   const child = next.resource;
   if (child === undefined || child.isCollective || child.parent !== resource) return false;
   return !(resource.isCollective && partner !== undefined && partner.instance !== child);
 }
 
-/** True for a member of a group that stays down; in a clone only where members need not come one after another. */
+/** Returns whether a start belongs to a group member that stays stopped. A cloned group must be unordered. */
 function restartsInside(group: ResourceInstance, start: Action): boolean {
   if (!group.isGroup || start.node !== undefined) return false;
   return group.parent === undefined || !booleanOr(group.meta.get('ordered'), true);
 }
 
-/** Orderings that only keep apart what happens anyway, under their own condition. */
+/** Ordering types that only sequence actions under a condition of their own, and never make one required. */
 const MERE_SEQUENCES: ReadonlySet<number> = new Set([
   OrderFlag.serialize,
   OrderFlag.ifOnSameNodeOrTarget,
   OrderFlag.ifRequiredOnSameNode,
 ]);
 
-/** Orderings after a stop hold after the probe, too, unless the order is of the probe's own resource. */
+/** Copies an ordering whose `first` is a stop to that resource's probes, unless `then` is the same resource. */
 function orderAfterProbesOfStopped(order: Ordering, marks: StopMark[]): void {
   const { firstResource, firstAction, thenResource, thenAction } = order;
   if (order.flags === 0 || firstResource === undefined || firstResource === thenResource) return;
   if (!isStop(firstAction, order.firstKey)) return;
-  // Shutting down needs no probe, and unfencing comes before it.
+  // A shutdown needs no probe, and unfencing must precede the probe.
   if (thenAction?.task === 'do_shutdown' || thenAction?.task === 'stonith') return;
   const thens = thenAction ? [thenAction] : thenResource?.actionsByKey.get(order.thenKey ?? '');
   if (thens === undefined) return;
-  // A probe inside a container that stops could be scheduled after its restart.
+  // Do not order a probe before the stop of its container, because it may be scheduled after the container's restart.
   const isContainer = thenResource !== undefined && firstResource.launcher === thenResource;
   if (isContainer && isStop(thenAction, order.thenKey)) return;
   let flags: number = OrderFlag.ordered;
@@ -226,7 +229,7 @@ function orderAfterProbesOfStopped(order: Ordering, marks: StopMark[]): void {
   else orderAfter(probes, thens, flags);
 }
 
-/** True if a side of an ordering is a stop: an action, or the key of what may come into being. */
+/** Returns whether one side of an ordering, given as an action or as an operation key, is a stop. */
 function isStop(action: Action | undefined, key: string | undefined): boolean {
   return action === undefined ? (key?.endsWith('_stop_0') ?? false) : action.task === 'stop';
 }

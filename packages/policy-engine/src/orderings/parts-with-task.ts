@@ -8,8 +8,8 @@ export function partCacheOf(collection: ResourceInstance): PartCache {
 }
 
 /**
- * Members of a group, or instances of a clone or bundle, that have a one-time action of this task. Kept until one of
- * them gets another action: large collections are asked for every ordering of each of their parts.
+ * Returns the members or instances that have a non-recurring action for a task. The result is cached until a child gets
+ * a new action, because it is needed for every ordering of every child.
  */
 export function partsWithTask(collection: ResourceInstance, task: string): readonly ResourceInstance[] {
   const { partsByTask } = partCacheOf(collection);

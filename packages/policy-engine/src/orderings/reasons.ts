@@ -1,15 +1,15 @@
 import { type Action, ActionFlag } from '../state/action.ts';
 
-/** Clears a flag because of another action and notes that as the reason; the first reason stays. */
+/** Clears a flag of an action and records the action `because` as the reason, unless it already has one. */
 export function clearBecause(action: Action, flag: number, because: Action): void {
   if ((action.flags & flag) === 0) return;
   action.flags &= ~flag;
-  // A restart of the resource itself is no reason; what made it start anew is.
+  // An action of the same resource is not recorded as the reason. The cause of the restart is.
   if (action.resource !== undefined && action.resource === because.resource) return;
   const change =
     flag === ActionFlag.optional ? 'required' : flag === ActionFlag.runnable ? 'unrunnable' : 'unmigrateable';
   if (because.resource !== undefined && because.resource === action.resource) {
-    // Within one resource the cause counts that made the other action necessary or impossible.
+    // Within one resource, inherit the reason that made the other action required or unrunnable.
     setReason(action, because.reason);
     return;
   }
@@ -17,7 +17,7 @@ export function clearBecause(action: Action, flag: number, because: Action): voi
   setReason(action, `${change}${name} ${because.task}`);
 }
 
-/** The first reason recorded counts. */
+/** Sets an action's reason, unless it already has one. */
 export function setReason(action: Action, reason: string | undefined): void {
   action.reason ??= reason;
 }

@@ -11,26 +11,26 @@ import { Changed } from './update-ordered.ts';
 import { updateForResource } from './update-resource.ts';
 
 /*
- * The fixpoint: an action's flags follow from its inputs. Whenever an action changes, what waits for it (and,
- * for changes of an input, what waits for that input) is looked at again. Changes spread depth first, because
- * the first reason recorded stays; beyond a depth that no real configuration reaches they go to a worklist.
+ * Recursion limit of the fixpoint computation that derives each action's flags from its inputs. When an action or an
+ * input changes, its successors are updated. Changes propagate depth first, because the first recorded reason wins.
+ * Beyond this depth, which no real configuration reaches, they go to a worklist.
  */
 const MAX_DEPTH = 400;
-/** Each of these is a restart, where an ordering asks it of something that is to run on. */
+/** Tasks that amount to a restart when an ordering requires them of a resource that should keep running. */
 const RESTARTING: ReadonlySet<string> = new Set(['start', 'stop', 'stopped']);
 
 export class OrderingResolver {
   readonly state: ClusterState;
   #depth = 0;
   readonly #pending: Action[] = [];
-  /** Time at which an assignment was withdrawn last, by the clock of changes: relations read where groups start. */
+  /** Change clock time of the last unassignment, which matters because relations read a group's start node. */
   #withdrawnAt = -1;
 
   constructor(state: ClusterState) {
     this.state = state;
   }
 
-  /** Brings an action, and everything that depends on the change, up to date with its inputs. */
+  /** Updates an action's flags from its inputs and propagates any change. */
   update(then: Action): void {
     if (this.#depth >= MAX_DEPTH) {
       this.#pending.push(then);
@@ -43,13 +43,13 @@ export class OrderingResolver {
     for (let next = this.#pending.pop(); next !== undefined; next = this.#pending.pop()) this.update(next);
   }
 
-  /** Looks again at everything that waits for an action. */
+  /** Updates every action that waits for the given one. */
   updateAfter(action: Action): void {
     const { after } = action;
     for (let i = after.length - 1; i >= 0; i--) this.update(after[i] as Action);
   }
 
-  /** To be called when a resource has no node any more that had one. */
+  /** Records that a resource has lost its assigned node, so that relations are applied again. */
   noteWithdrawal(): void {
     this.#withdrawnAt = this.state.changes.now;
   }
@@ -106,7 +106,7 @@ export class OrderingResolver {
       return changed;
     }
     if ((relation.flags & OrderFlag.thenCancelsFirst) !== 0 && (then.flags & ActionFlag.optional) === 0) {
-      // A needed stop makes a reload pointless. Nothing else follows from that.
+      // A required stop makes a reload pointless. Cancelling the reload needs no propagation.
       first.flags |= ActionFlag.optional;
       if (first.task === 'reload-agent' && first.resource !== undefined) first.resource.reload = false;
     }
@@ -209,14 +209,14 @@ export class OrderingResolver {
     return changed | this.#blockOnUnmanagedStop(first, then, kind);
   }
 
-  /** True for a restart with or after a stop that cannot be: it would be due again in each transition. */
+  /** Returns whether an unrunnable stop would force a restart, which would recur in every transition. */
   #isVain(first: Action, firstFlags: number, then: Action): boolean {
     // Pacemaker schedules such a restart; Holdfast does not.
     if (this.state.pacemakerCompatible || (firstFlags & ActionFlag.runnable) !== 0) return false;
     return RESTARTING.has(then.task) && (first.task === 'stop' || first.task === 'stopped');
   }
 
-  /** Marks of collections stay in the graph when what they surround does. */
+  /** Keeps the pseudo-actions of a group, clone or bundle in the graph if an action they surround is required. */
   #keepMarks(first: Action, then: Action, firstFlags: number, thenFlags: number, kind: number): void {
     const { optional, runnable, alwaysInGraph } = ActionFlag;
     if (
@@ -231,7 +231,7 @@ export class OrderingResolver {
     }
   }
 
-  /** Makes impossible what depends on the stop of a resource that is blocked and unmanaged. */
+  /** Makes `then` unrunnable if it depends on the stop of a blocked, unmanaged resource. */
   #blockOnUnmanagedStop(first: Action, then: Action, kind: number): number {
     const { resource } = first;
     const strong = OrderFlag.firstImpliesThen | OrderFlag.thenImpliesFirst | OrderFlag.intermediateStop;
@@ -244,8 +244,8 @@ export class OrderingResolver {
 }
 
 /**
- * Flags of an ordering that says what comes first if both happen, and when that counts: nothing else follows from it.
- * Of a large cluster most relations are such ones, of probes.
+ * Flags of orderings that only sequence two actions, possibly under a condition, and never change their flags. In a
+ * large cluster most relations are of this kind, because most involve probes.
  */
 const SEQUENCE =
   OrderFlag.ordered |
@@ -253,14 +253,14 @@ const SEQUENCE =
   OrderFlag.ifRequiredOnSameNode |
   OrderFlag.ifFirstUnmigratable;
 
-/** True if neither of two actions stands for others, as the mark of a collection does. */
+/** Returns whether neither action belongs to a group, clone or bundle. */
 function isBetweenSingles(then: Action, first: Action): boolean {
   return then.collection === undefined && first.collection === undefined;
 }
 
 /**
- * True if an ordering from which nothing else follows may reach parts of a collection: interleaved instances are
- * ordered one by one, and marks of groups among them brought up to date.
+ * Returns whether a sequence-only ordering can still affect the children of a clone or bundle. Interleaved instances
+ * are ordered pairwise, and the pseudo-actions of group instances are updated.
  */
 function mayOrderParts(first: Action, { collection }: Action): boolean {
   if (collection === undefined || collection.isGroup) return false;
@@ -270,8 +270,8 @@ function mayOrderParts(first: Action, { collection }: Action): boolean {
 }
 
 /**
- * True if a relation was put into effect already for all that it reads of its first (then has not changed since), and
- * so would change nothing. Inputs that are counted are counted each time; of clones the assignment may change as well.
+ * Returns whether applying a relation again would change nothing, given that `then` is unchanged. This never holds for
+ * `minRunnable` inputs, which are recounted each time, or between clones, whose assignment may change.
  */
 function hasSettled(then: Action, { first, flags, appliedAt }: Relation): boolean {
   if (first.changedAt > appliedAt || (flags & OrderFlag.minRunnable) !== 0) return false;
@@ -280,14 +280,14 @@ function hasSettled(then: Action, { first, flags, appliedAt }: Relation): boolea
   return !(first.collection.isCollective && then.collection?.isCollective);
 }
 
-/** True if a resource is part of a collection: it takes part in its operation, and so does not wait for its end. */
+/** Returns whether `inner` is `outer` or its descendant, and so must not wait for `outer` to complete. */
 function isWithin(inner: ResourceInstance, outer: ResourceInstance): boolean {
   for (let each: ResourceInstance | undefined = inner; each !== undefined; each = each.parent)
     if (each === outer) return true;
   return false;
 }
 
-/** The node where a group is going to start. */
+/** Returns the node where a group will start, if the action is a group's start. */
 function groupStartNode(action: Action): NodeInstance | undefined {
   const { resource } = action;
   return resource?.isGroup && action.task === 'start' ? homeOf(resource) : undefined;
@@ -302,8 +302,8 @@ const DONE: Readonly<Record<string, string>> = {
 };
 
 /**
- * The mark that others wait for: not the beginning of a collection's operation but its end - or, with notifications,
- * the point at which everybody was told.
+ * Returns the action that successors wait for. For a group, clone or bundle this is the completion pseudo-action, or
+ * with `notify=true` the confirmation of the post-notification.
  */
 function markOf(action: Action): Action {
   const { resource } = action;

@@ -9,8 +9,8 @@ export const Changed = { none: 0, first: 1, then: 2, disable: 4 } as const;
 const { optional, runnable, migratable, pseudo } = ActionFlag;
 
 /**
- * Puts one ordering into effect between two actions, with `flags` being those of first as the ordering sees
- * them and `filter` the flags that may be touched. Returns what changed.
+ * Applies one ordering to two actions and returns which of them changed. `flags` are the effective flags of `first`,
+ * and `filter` selects the flags that may be changed.
  */
 export function updateOrdered(
   first: Action,
@@ -27,7 +27,7 @@ export function updateOrdered(
     (thenBefore & optional) === 0 &&
     (filter & optional) !== 0
   ) {
-    // Only the mark of a collection is decided anew here, if a part of it is needed.
+    // This changes only a pseudo-action of a group or clone, which is required if a child's action is.
     if ((flags & optional) === 0) clearBecause(first, optional, then);
     if ((then.flags & migratable) === 0) clearBecause(first, migratable, then);
   }
@@ -75,7 +75,7 @@ export function updateOrdered(
   return (firstBefore !== first.flags ? Changed.first : 0) | (thenBefore !== then.flags ? Changed.then : 0);
 }
 
-/** True if `updateOrdered` could change anything, whatever the state of then; if not, a walk over members is saved. */
+/** Returns whether `updateOrdered` could change anything for any `then`. If not, members need no visit. */
 export function mayHaveEffect(pair: {
   readonly first: Action;
   readonly flags: number;
@@ -92,7 +92,7 @@ export function mayHaveEffect(pair: {
   return (relation & ~idle) !== 0;
 }
 
-/** Blocks then if first cannot run and then has not happened yet. */
+/** Applies an asymmetric ordering: blocks `then` if `first` is unrunnable and `then` has not happened yet. */
 function asymmetric(first: Action, then: Action): void {
   const resource = then.resource;
   if (resource === undefined) return;
@@ -106,7 +106,7 @@ function asymmetric(first: Action, then: Action): void {
     resource.runningOn.length === 1 &&
     resource.runningOn[0] === then.node
   ) {
-    // Already started there, and not restarting.
+    // The resource is already started on that node and is not restarting.
     return;
   }
   if ((first.flags & runnable) !== 0) return;
@@ -114,7 +114,7 @@ function asymmetric(first: Action, then: Action): void {
   clearBecause(then, runnable, first);
 }
 
-/** A stop in the middle of a restart is needed if what follows is, or if the resource cannot start again. */
+/** Makes the stop of a restart required if `then` is required, or if the resource cannot start again. */
 function restart(first: Action, then: Action, filter: number): void {
   const thenNeeded = (filter & optional) !== 0 && (then.flags & optional) === 0;
   const cannotStart =

@@ -23,9 +23,8 @@ export interface OrderedPair {
 }
 
 /**
- * Puts an ordering into effect for a resource of any kind: for a primitive the two actions, for a group also
- * the same action of each member, for a clone also that of each instance - or, interleaved, instance by
- * instance with the partner on the same node.
+ * Applies an ordering to a resource of any kind. For a primitive it affects the two actions. For a group or clone it
+ * also affects the same action of each member or instance. Interleaved instances are paired by node.
  */
 export function updateForResource(
   resolver: OrderingResolver,
@@ -44,8 +43,8 @@ export function updateForResource(
 }
 
 /**
- * Applies to the two actions themselves. What changes inside a collection is followed up at once, before the same
- * ordering reaches the next member: what that means for the members counts as the reason for them.
+ * Applies an ordering to the two actions themselves. A change to a child's action is propagated before the ordering
+ * reaches the next member, so that the propagated change is recorded as that member's reason.
  */
 function updatePair(resolver: OrderingResolver, pair: OrderedPair): number {
   const { first, next: then } = pair;
@@ -77,7 +76,7 @@ function updateCollective(resolver: OrderingResolver, pair: OrderedPair): number
   return changed;
 }
 
-/** True if the clone that matters (of the one going down, else of what follows) is interleaved. */
+/** Returns whether an ordering is interleaved. The `first` clone decides for a stop or demote, else `then`. */
 function interleaves(first: Action, then: Action): boolean {
   const a = first.resource;
   const b = then.resource;
@@ -98,8 +97,8 @@ function updateInstance(resolver: OrderingResolver, instance: ResourceInstance, 
 const ROLE_TASKS = new Set(['promote', 'promoted', 'demote', 'demoted']);
 
 /**
- * For bundles an instance is a container or what is inside. What comes first must have happened inside, unless it
- * is the stop; what follows happens to the container, unless it is a change of role.
+ * Returns the bundled resource for a container, else the instance itself. An ordering's `first` refers to the bundled
+ * resource unless it is a stop. Its `then` refers to the container unless it is a role change.
  */
 function insideOf(instance: ResourceInstance): ResourceInstance {
   const { replica } = instance;
@@ -120,7 +119,7 @@ function updateInterleaved(resolver: OrderingResolver, pair: OrderedPair): numbe
   const { first, next: then, node, relation } = pair;
   const firstCollective = first.resource as ResourceInstance;
   const thenCollective = then.resource as ResourceInstance;
-  // Instances go down where they are now, not where they will be.
+  // Instances stop and demote on their current nodes, not on their assigned ones.
   const current = first.key.endsWith('_stopped_0') || first.key.endsWith('_demoted_0');
   let changed = 0;
   for (const instance of instancesOf(thenCollective)) {

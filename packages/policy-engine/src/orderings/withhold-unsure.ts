@@ -7,23 +7,22 @@ import { clearBecause } from './reasons.ts';
 import type { OrderingResolver } from './update-action.ts';
 
 const { optional, runnable } = ActionFlag;
-/** Orderings that hold under a condition only. */
+/** Flags of orderings that apply only under a condition. */
 const CONDITIONAL =
   OrderFlag.minRunnable |
   OrderFlag.ifFirstUnmigratable |
   OrderFlag.ifOnSameNodeOrTarget |
   OrderFlag.ifRequiredOnSameNode |
   OrderFlag.ifThenExecuted;
-/** Steps up: between a start and what needs it there may be the marks of collections. */
+/** Tasks through which a dependency on a start propagates, including pseudo-actions of groups and clones. */
 const UPWARD: ReadonlySet<string> = new Set(['start', 'running', 'promote', 'promoted']);
 
 /**
- * To the reference a failed resource is active (a probe that ended with an error says so, too), and what is not managed
- * (in maintenance, or held by a lost member, rule 17) is not recovered: what needs it starts beside something of which
- * nobody knows whether it runs. Where this is asked for it does not start (S7): who is not sure that a resource is
- * active does not build on it. What runs well goes on beside it, where it is or elsewhere; what has failed itself is
- * only stopped. What needs something that cannot be is not started at all, nor again where it is stopped for it: a
- * group is treated like a single resource that may not start.
+ * Blocks starts that depend on a resource whose state is uncertain (S7). Pacemaker treats a failed resource as active,
+ * even after a failed probe, and does not recover an unmanaged one (in maintenance, or held by a lost node, rule 17).
+ * Its dependents would start although it may not be running. Here, healthy dependents keep running and may move, while
+ * failed ones are only stopped. A start or restart that depends on a required but unrunnable action is blocked too, so
+ * a group behaves like a single resource that cannot start.
  */
 export function withholdUnsure(state: ClusterState, resolver: OrderingResolver): void {
   for (const resource of state.allResources) {
@@ -45,7 +44,7 @@ function withhold(resolver: OrderingResolver, then: Action, because: Action): vo
   resolver.updateAfter(then);
 }
 
-/** An action that cannot be, and that another one needs directly or through the mark of its clone or group. */
+/** Returns an unrunnable action that this one depends on, directly or through a parent's pseudo-action. */
 function impossibleBefore({ before }: Action): Action | undefined {
   const direct = before.find(isImpossible);
   if (direct !== undefined) return direct.first;
@@ -59,8 +58,8 @@ function impossibleBefore({ before }: Action): Action | undefined {
 }
 
 /**
- * True if something is needed and cannot be: the mark of a group of which a member stays blocked, say. The reference
- * puts neither it nor a reason into its graph, and the start would wait for nothing.
+ * Returns whether an input is required but unrunnable, such as the pseudo-action of a group with a blocked member.
+ * Pacemaker omits such an input from the graph without a reason, so the start would not wait for it.
  */
 function isImpossible({ first, flags }: Relation): boolean {
   if ((flags & OrderFlag.unrunnableFirstBlocks) === 0 || (flags & CONDITIONAL) !== 0) return false;
@@ -71,7 +70,10 @@ function wayUp({ actionsByTask }: ResourceInstance): readonly Action[] {
   return ['start', 'promote'].flatMap((task) => actionsByTask.get(task) ?? []);
 }
 
-/** Planned starts and promotions of what does not run well that need an action, directly or through marks. */
+/**
+ * Returns the required starts and promotions of inactive or failed resources that depend on an action, directly or
+ * through pseudo-actions.
+ */
 function dependentsOf(state: ClusterState, first: Action): Action[] {
   const walk = ++state.walk;
   const found: Action[] = [];
@@ -89,7 +91,7 @@ function dependentsOf(state: ClusterState, first: Action): Action[] {
   return found;
 }
 
-/** True if a resource is sure to run. One that has failed is not: to recover it is to start it. */
+/** Returns whether a resource is active and not failed. Recovering a failed one counts as a new start. */
 function runsWell({ runningOn, failed }: ResourceInstance): boolean {
   return runningOn.length > 0 && !failed;
 }

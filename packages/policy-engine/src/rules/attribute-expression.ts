@@ -3,9 +3,9 @@ import { compareValues, type ValueType } from './compare-values.ts';
 import type { RuleContext } from './rule-context.ts';
 
 /**
- * Evaluates an expression on a node attribute (Pacemaker Explained, "Node Attribute Expressions"). An attribute
- * that is not set is `not_defined`, unequal (`ne`) to every value, and fails every other comparison. So is every one
- * where no node is looked at, as for meta attributes.
+ * Evaluates a node attribute expression (Pacemaker Explained, "Node Attribute Expressions"). An unset attribute is
+ * `not_defined`, unequal (`ne`) to every value, and fails every other comparison. All attributes are unset if the
+ * context has no node, as for meta attributes.
  */
 export function evaluateAttribute(expression: AttributeExpression, context: RuleContext): boolean {
   const name = expandSubmatches(expression.attribute, context.submatches);
@@ -36,13 +36,13 @@ export function evaluateAttribute(expression: AttributeExpression, context: Rule
   }
 }
 
-/** `%1` in an attribute name stands for the first sub-match of the location's resource pattern; `%0` for all. */
+/** Replaces `%1` to `%9` with the submatches of a location's resource pattern, and `%0` with the whole match. */
 export function expandSubmatches(text: string, submatches: readonly string[] | undefined): string {
   if (submatches === undefined || !text.includes('%')) return text;
   return text.replace(/%(\d)/g, (_whole, digit: string) => submatches[Number(digit)] ?? '');
 }
 
-/** The value to compare with; none where it is that of a resource and no resource is looked at. */
+/** Returns the value to compare with. Undefined if it must come from a resource and the context has none. */
 function referenceValue(expression: AttributeExpression, context: RuleContext): string | undefined {
   const { value, valueSource } = expression;
   if (value === undefined) return undefined;
@@ -56,7 +56,10 @@ function referenceValue(expression: AttributeExpression, context: RuleContext): 
   }
 }
 
-/** Without a type, `eq` and `ne` compare texts; the others integers, or numbers if either has a point. */
+/**
+ * Returns the comparison type. By default `eq` and `ne` compare strings, and the other operations compare integers, or
+ * numbers if either value has a decimal point.
+ */
 function valueType(
   expression: AttributeExpression,
   operation: string,

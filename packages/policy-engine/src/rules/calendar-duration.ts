@@ -1,6 +1,6 @@
 import { addUnits } from './calendar.ts';
 
-/** Duration of calendar units, whose length depends on when it begins. */
+/** A duration in calendar units, whose length depends on its start time. */
 export interface CalendarDuration {
   readonly years: number;
   readonly months: number;
@@ -9,8 +9,8 @@ export interface CalendarDuration {
 }
 
 /**
- * Reads an ISO 8601 duration (`P1Y2M3DT4H5M6S`, `P2W`) as the reference's `iso8601 -D` does: a unit may be negative, and
- * hours and seconds may stand without the `T`. Undefined when the text is none.
+ * Parses an ISO 8601 duration (`P1Y2M3DT4H5M6S`, `P2W`) like Pacemaker's `iso8601 -D`: values may be negative, and
+ * hours and seconds may appear without the `T`. Returns undefined for invalid input.
  */
 export function parseCalendarDuration(text: string): CalendarDuration | undefined {
   const match = /^P((?:-?\d{1,9}[YMWDHS])*)(?:T((?:-?\d{1,9}[HMSD])*))?$/.exec(text);
@@ -34,7 +34,10 @@ export function parseCalendarDuration(text: string): CalendarDuration | undefine
   };
 }
 
-/** A time later by a duration, or with the sign -1 earlier. @param epochSeconds in the zone whose calendar counts */
+/**
+ * Adds a duration to a time, or subtracts it if `sign` is -1. @param epochSeconds shifted to the time zone whose
+ * calendar applies
+ */
 export function addDuration(epochSeconds: number, duration: CalendarDuration, sign: 1 | -1 = 1): number {
   const units = ['years', 'months', 'days', 'seconds'] as const;
   return units.reduce((time, unit) => addUnits(time, unit, sign * duration[unit]), epochSeconds);

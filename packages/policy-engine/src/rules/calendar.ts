@@ -1,4 +1,4 @@
-/** A time in UTC, by its parts. */
+/** A UTC time broken down into calendar fields. */
 export interface CalendarTime {
   readonly year: number;
   /** 1-12 */
@@ -18,12 +18,12 @@ export interface CalendarTime {
 }
 
 const DAY_SECONDS = 86_400;
-/** Days that `Date` can tell apart before and after 1970, less a week: 273,000 years. */
+/** The range of `Date` in days before and after 1970, less a week: about 273,000 years. */
 const MAX_DAYS = 1e8 - 7;
 
-/** Days from 1970-01-01 to a date; what lies beyond all dates counts as the last of them. */
+/** Returns the days from 1970-01-01 to a date, clamped to the range of `Date`. */
 export function dayFromDate(year: number, month: number, day: number): number {
-  // `Date.UTC` takes a year below 100 for one of the 20th century.
+  // `Date.UTC` is avoided because it maps years below 100 to the 20th century.
   const days = new Date(0).setUTCFullYear(year, month - 1, day) / (DAY_SECONDS * 1000);
   return Number.isNaN(days) ? Math.sign(year) * MAX_DAYS : days;
 }
@@ -36,23 +36,23 @@ export function daysInYear(year: number): number {
   return dayFromDate(year + 1, 1, 1) - dayFromDate(year, 1, 1);
 }
 
-/** Monday is 1; 1970-01-01 was a Thursday. */
+/** Returns the day of the week, with Monday as 1. Day 0 (1970-01-01) was a Thursday. */
 function weekDayOf(day: number): number {
   return ((((day + 3) % 7) + 7) % 7) + 1;
 }
 
-/** Days from 1970-01-01 to the day given by ISO 8601 week date. */
+/** Returns the days from 1970-01-01 to an ISO 8601 week date. */
 export function dayFromWeek(weekYear: number, week: number, weekDay: number): number {
   const fourth = dayFromDate(weekYear, 1, 4);
   return fourth - weekDayOf(fourth) + 1 + (week - 1) * 7 + weekDay - 1;
 }
 
-/** The number of ISO 8601 weeks in a year. */
+/** Returns the number of ISO 8601 weeks in a year. */
 export function weeksInYear(year: number): number {
   return (dayFromWeek(year + 1, 1, 1) - dayFromWeek(year, 1, 1)) / 7;
 }
 
-/** The parts of a time; what lies beyond all dates counts as the last of them. */
+/** Breaks a time down into calendar fields, clamped to the range of `Date`. */
 export function calendarFromEpoch(epochSeconds: number): CalendarTime {
   const last = MAX_DAYS * DAY_SECONDS;
   const seconds = Math.max(-last, Math.min(last, epochSeconds));
@@ -79,7 +79,7 @@ export function calendarFromEpoch(epochSeconds: number): CalendarTime {
 
 const two = (value: number): string => String(value).padStart(2, '0');
 
-/** `2031-01-02 03:04:05Z` */
+/** Formats a time as `2031-01-02 03:04:05Z`. */
 export function formatUtc(epochSeconds: number): string {
   const { year, month, day, hour, minute, second } = calendarFromEpoch(epochSeconds);
   const date = `${String(year).padStart(4, '0')}-${two(month)}-${two(day)}`;
@@ -89,7 +89,7 @@ export function formatUtc(epochSeconds: number): string {
 const WEEK_DAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-/** `Thu Jan  2 03:04:05 2031`, in UTC whatever the zone of the machine: outputs depend on their input alone. */
+/** Formats a time as `Thu Jan  2 03:04:05 2031`, always in UTC so that output does not depend on the host. */
 export function formatDateText(epochSeconds: number): string {
   const time = calendarFromEpoch(epochSeconds);
   const clock = `${two(time.hour)}:${two(time.minute)}:${two(time.second)}`;
@@ -97,7 +97,7 @@ export function formatDateText(epochSeconds: number): string {
   return `${WEEK_DAYS[time.weekDay - 1]} ${MONTHS[time.month - 1]} ${day} ${clock} ${time.year}`;
 }
 
-/** Units of a duration, as attribute names of the CIB. */
+/** The units of a duration, named as in the CIB. */
 export type DurationUnit = 'years' | 'months' | 'weeks' | 'days' | 'hours' | 'minutes' | 'seconds';
 
 const UNIT_SECONDS = {

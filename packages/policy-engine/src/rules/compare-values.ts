@@ -2,8 +2,8 @@
 export type ValueType = 'string' | 'integer' | 'number' | 'version';
 
 /**
- * Compares two attribute values: below 0, 0 or above 0. Values that are not of a numeric type asked for are
- * compared as texts. Texts compare without regard to ASCII case, and never by locale.
+ * Compares two attribute values and returns a negative number, 0 or a positive number. Values that do not parse as the
+ * requested numeric type are compared as strings, ignoring ASCII case and the locale.
  */
 export function compareValues(a: string, b: string, type: ValueType): number {
   if (type === 'version') return compareVersions(a, b);
@@ -16,14 +16,14 @@ export function compareValues(a: string, b: string, type: ValueType): number {
   return compareTexts(a, b);
 }
 
-/** Numbers that do not fit into 64 bits are texts. */
+/** Parses a leading integer. Returns undefined beyond 64 bits, so such values compare as strings. */
 function readInteger(text: string): bigint | undefined {
   const match = /^\s*([+-]?\d+)/.exec(text)?.[1]?.replace('+', '');
   const number = match === undefined ? undefined : BigInt(match);
   return number === undefined || BigInt.asIntN(64, number) !== number ? undefined : number;
 }
 
-/** Also hexadecimal, infinite, and no number, which is equal to all. */
+/** Parses a leading number, including hexadecimal, `inf` and `nan`. NaN compares equal to everything. */
 function readNumber(text: string): number | undefined {
   const [, sign, hexadecimal, word, decimal] = NUMBER.exec(text) ?? [];
   const size = hexadecimal ?? (word && (word.toLowerCase() === 'nan' ? NaN : Infinity)) ?? decimal;
@@ -42,7 +42,7 @@ function lowerAscii(text: string): string {
   return text.replace(/[A-Z]/g, (char) => String.fromCharCode(char.charCodeAt(0) + 32));
 }
 
-/** Compares dotted versions number by number; a missing part counts as 0, but none at all is less than any. */
+/** Compares dotted versions part by part. A missing part counts as 0, and an empty string sorts first. */
 export function compareVersions(a: string, b: string): number {
   if (a === '' || b === '') return Number(a !== '') - Number(b !== '');
   const left = versionParts(a);
@@ -54,7 +54,10 @@ export function compareVersions(a: string, b: string): number {
   return 0;
 }
 
-/** A sign begins a part, too, and each is a number of 32 bits: `1.2-3` is 1, 2 and -3, and addresses may be below 0. */
+/**
+ * Splits a version into signed 32-bit integers, so very large parts may wrap to negative values. A sign also starts a
+ * new part: `1.2-3` is 1, 2 and -3.
+ */
 function versionParts(text: string): number[] {
   return text
     .split('.')

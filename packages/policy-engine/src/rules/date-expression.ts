@@ -3,13 +3,13 @@ import { addUnits, type DurationUnit } from './calendar.ts';
 import { dateSpecParts, parseTime, writtenOffset } from './parse-time.ts';
 import type { RuleContext } from './rule-context.ts';
 
-/** Place of a time as a date expression sees it; `unclear` where the expression cannot be read. */
+/** The position of the current time relative to a date expression, or `unclear` if it is invalid. */
 export type DatePosition = 'before' | 'within' | 'after' | 'unclear';
 
 /**
- * Evaluates a date expression (Pacemaker Explained, "Date/Time Expressions"). `in_range` includes both ends;
- * `gt` and `lt` exclude the time itself. The next change is told for start and end times. A `date_spec` tells none: the
- * reference notices those only at its periodic recheck, and the graph's `recheck-by` says the same.
+ * Evaluates a date expression (Pacemaker Explained, "Date/Time Expressions"). `in_range` includes both ends, while `gt`
+ * and `lt` are strict. Start and end times are reported to `nextChange`. A `date_spec` is not, because Pacemaker
+ * notices it only at its periodic recheck and the graph's `recheck-by` must match.
  */
 export function datePosition(expression: DateExpression, context: RuleContext): DatePosition {
   const now = context.nowSeconds;
@@ -50,7 +50,7 @@ function rangeEnd(
   if (expression.end !== undefined || expression.duration === undefined || start === undefined) {
     return readTime(expression.end, context);
   }
-  // A month is one of the calendar in which the start is written.
+  // Months and years are added in the time zone in which the start is written.
   const offset = writtenOffset(expression.start ?? '', context.utcOffsetSeconds);
   let end = start + offset;
   for (const unit of UNITS) {
@@ -74,8 +74,8 @@ function inRange(start: number | undefined, end: number | undefined, context: Ru
 }
 
 /**
- * Each field names a number (`9`) or a range (`9-17`, `9-`, `-17`); all fields must match, in local time. Of several that
- * do not, the largest unit says on which side the time is.
+ * Evaluates a `date_spec` in local time. Each field is a number (`9`) or a range (`9-17`, `9-`, `-17`), and all must
+ * match. If several do not, the largest unit decides between `before` and `after`.
  */
 function dateSpecPosition(spec: Readonly<Record<string, string>>, context: RuleContext): DatePosition {
   const parts = dateSpecParts(context.nowSeconds + (context.utcOffsetSeconds ?? 0));

@@ -8,13 +8,13 @@ export interface EvaluateBlocksOptions {
   readonly references?: ReferenceIndex | undefined;
   /** Id of a block that comes first whatever its score (`cib-bootstrap-options`). */
   readonly firstId?: string;
-  /** Values to add to; a name that is there already keeps its value. */
+  /** A map to add the values to. Existing entries are not overwritten. */
   readonly into?: Map<string, string>;
 }
 
 /**
- * The values that a list of attribute blocks gives. Blocks whose rules hold are taken by score, highest first
- * and the later one first among equals; the first value found for a name counts.
+ * Evaluates attribute blocks to name/value pairs. Blocks whose rules pass are processed by descending score, with later
+ * blocks first on a tie. The first value found for a name wins.
  */
 export function evaluateBlocks(
   blocks: readonly AttributeBlock[],
@@ -27,7 +27,7 @@ export function evaluateBlocks(
     for (const listed of block.pairs) {
       const pair = references === undefined ? listed : references.pair(listed);
       if (pair?.name === undefined || pair.value === undefined) continue;
-      // An old way to say: leave the agent's or cluster's own default in place, whatever better blocks said.
+      // The legacy value `#default` restores the agent's or cluster's default, even over higher-scored blocks.
       if (pair.value === '#default') into.delete(pair.name);
       else if (!into.has(pair.name)) into.set(pair.name, pair.value);
     }
@@ -49,7 +49,7 @@ function sortBlocks(
 ): readonly AttributeBlock[] {
   if (blocks.length < 2) return blocks;
   const reversed = [...blocks].reverse();
-  // Mostly none has a score, and their order is all there is.
+  // Fast path: usually no block has a score, so only their order matters.
   if (firstId === undefined && reversed.every(({ score }) => score === undefined)) return reversed;
   const rank = (block: AttributeBlock): number =>
     firstId !== undefined && block.id === firstId

@@ -10,16 +10,16 @@ import { datePosition } from './date-expression.ts';
 import type { RuleContext } from './rule-context.ts';
 
 /**
- * True if the rule holds in the context. An `and` without conditions holds, an `or` without conditions does
- * not. Every condition is looked at even when the outcome is settled, so that `nextChange` hears of all times.
+ * Returns whether a rule passes in a context. An empty `and` passes and an empty `or` does not. Evaluation does not
+ * short-circuit, so that every date expression reports to `nextChange`.
  */
 export function evaluateRule(rule: Rule, context: RuleContext): boolean {
   return evaluate(rule, context, 0, { left: MAX_EVALUATIONS });
 }
 
-/** Rules may refer to each other by id; a chain longer than this is a loop. */
+/** Limit on nested rules and `id-ref` references. A deeper chain is treated as a loop. */
 const MAX_DEPTH = 64;
-/** Rules that refer to each other several times could otherwise take for ever; the rest does not hold. */
+/** Limit on evaluations, which repeated references could make exponential. Rules beyond it are false. */
 const MAX_EVALUATIONS = 10_000;
 
 interface Budget {

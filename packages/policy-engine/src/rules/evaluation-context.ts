@@ -1,7 +1,7 @@
 import type { ReferenceIndex } from './reference-index.ts';
 import type { RuleContext } from './rule-context.ts';
 
-/** With what the blocks and rules of one configuration are evaluated. */
+/** The context for evaluating the attribute blocks and rules of one configuration. */
 export interface EvaluationContext {
   readonly references: ReferenceIndex;
   readonly baseRule: RuleContext;

@@ -8,13 +8,14 @@ import {
 } from './calendar.ts';
 
 /**
- * Reads an ISO 8601 time as the CIB writes them: calendar (`2005-01-20`), ordinal (`2005-020`) and week dates
- * (`2005-W03-4`), with or without dashes, then optionally `T` or a space, a time (`12:30`, `123000`) and an
- * offset (`Z`, `+02:00`). A time alone means today; without an offset a time is local, `localOffset` seconds ahead
- * of UTC. A date alone is midnight in UTC, as the reference's `iso8601 -d` tells. Returns epoch seconds, or undefined if the text is no time.
+ * Parses an ISO 8601 time as used in the CIB: a calendar (`2005-01-20`), ordinal (`2005-020`) or week date
+ * (`2005-W03-4`), with or without dashes, optionally followed by `T` or a space, a time (`12:30`, `123000`) and an
+ * offset (`Z`, `+02:00`). A time alone means today. A time without an offset is local, `localOffset` seconds ahead of
+ * UTC. A date alone is midnight UTC, as in Pacemaker's `iso8601 -d`. Returns epoch seconds, or undefined for invalid
+ * input.
  */
 export function parseTime(text: string, nowSeconds = 0, localOffset = 0): number | undefined {
-  // A time alone may begin with the letter that parts it from a date.
+  // A time without a date may still start with the `T` separator.
   const trimmed = text.trim().replace(/^T(?=\d)/, '');
   if (trimmed === '') return undefined;
   if (/^epoch$/i.test(trimmed)) return 0;
@@ -32,7 +33,7 @@ export function parseTime(text: string, nowSeconds = 0, localOffset = 0): number
   return time === undefined ? undefined : day * 86_400 + time;
 }
 
-/** The offset from UTC, in seconds, of the zone in which a time is written. */
+/** Returns the UTC offset, in seconds, of the time zone in which a time is written. */
 export function writtenOffset(text: string, localOffset = 0): number {
   const trimmed = text.trim().replace(/^T(?=\d)/, '');
   const clock = /^\d{1,2}:/.test(trimmed) ? trimmed : /[T ]+(.+)$/i.exec(trimmed)?.[1];
@@ -61,7 +62,7 @@ function parseDay(text: string): number | undefined {
   return undefined;
 }
 
-/** Seconds of the day, the offset already taken off. */
+/** Parses a time of day and returns it as seconds since midnight UTC. */
 function parseClock(text: string, localOffset: number): number | undefined {
   const match =
     /^(\d{1,2})(?::(\d{1,2})(?::(\d{1,2})(?:[.,]\d+)?)?)?\s*(Z|[+-]\d{1,2}(?::?\d{2})?)?$/i.exec(text) ??
@@ -81,7 +82,7 @@ function offsetSeconds(text: string | undefined, localOffset: number): number {
   return match[1] === '-' ? -seconds : seconds;
 }
 
-/** The parts of a time that a `date_spec` names, in the order in which the reference compares them. */
+/** Returns the `date_spec` fields of a time, in the order in which Pacemaker compares them. */
 export function dateSpecParts(epochSeconds: number): Readonly<Record<string, number>> {
   const time = calendarFromEpoch(epochSeconds);
   return {

@@ -10,7 +10,7 @@ import type {
   Template,
 } from '@holdfast/model';
 
-/** Finds the targets of `id-ref`: everything in a configuration that may be referred to by id. */
+/** An index of all configuration elements that an `id-ref` can refer to. */
 export class ReferenceIndex {
   readonly #blocks = new Map<string, AttributeBlock>();
   readonly #pairs = new Map<string, NameValue>();
@@ -25,7 +25,7 @@ export class ReferenceIndex {
     this.#configuration = configuration;
   }
 
-  /** Most configurations refer to nothing, so the index is made when the first reference is looked up. */
+  /** Builds the index on the first lookup, because most configurations contain no references. */
   #build(): void {
     if (this.#built) return;
     this.#built = true;
@@ -40,14 +40,14 @@ export class ReferenceIndex {
     }
   }
 
-  /** The block itself, or the one it refers to; undefined if there is none. */
+  /** Resolves a block that may be a reference. Returns undefined if the reference is dangling. */
   block(block: AttributeBlock): AttributeBlock | undefined {
     if (block.idRef === undefined) return block;
     this.#build();
     return this.#blocks.get(block.idRef);
   }
 
-  /** The pair itself, or the one it refers to, under its own name if it gives one. */
+  /** Resolves a pair that may be a reference. A name on the reference overrides that of its target. */
   pair(pair: NameValue): NameValue | undefined {
     if (pair.idRef === undefined) return pair;
     this.#build();
@@ -66,7 +66,7 @@ export class ReferenceIndex {
     return this.#sets.get(set.idRef);
   }
 
-  /** The operations of a primitive or template, references resolved; dangling ones are left out. */
+  /** Returns the operations of a primitive or template with references resolved, omitting dangling ones. */
   operations(definition: Primitive | Template): readonly OperationDefinition[] {
     const container = definition.operationsContainer?.idRef;
     if (container === undefined && definition.operations.every(({ idRef }) => idRef === undefined)) {

@@ -1,9 +1,8 @@
 import type { Rule } from '@holdfast/model';
 
 /**
- * Facts that a rule is evaluated against. `src/rules` exports `evaluateRule(rule, context): boolean`; an absent field
- * makes expressions that need it false. `context.nextChange(seconds)` is told when the outcome of a date expression
- * will change.
+ * The facts that `evaluateRule` evaluates a rule against. An expression that needs an absent field is false.
+ * `nextChange` is called with each time at which the result of a date expression will change.
  */
 export interface RuleContext {
   readonly nowSeconds: number;
@@ -12,16 +11,16 @@ export interface RuleContext {
   readonly nodeAttributes?: ReadonlyMap<string, string>;
   /** Role name in the current spelling (`Promoted`), for rules of location constraints. */
   readonly role?: string;
-  /** For `value-source` param and meta. */
+  /** Resource parameters and meta attributes, for `value-source`. */
   readonly params?: ReadonlyMap<string, string>;
   readonly meta?: ReadonlyMap<string, string>;
-  /** For `resource` expressions. */
+  /** The resource's agent, for `resource` expressions. */
   readonly resource?: {
     readonly standard: string;
     readonly provider?: string | undefined;
     readonly agent: string;
   };
-  /** For `operation` expressions. */
+  /** The operation, for `operation` expressions. */
   readonly operation?: { readonly name: string; readonly intervalMs: number };
   /** Sub-matches of a location's resource pattern; `%0` is the whole match. */
   readonly submatches?: readonly string[];

@@ -2,36 +2,36 @@ import type { NodeInstance } from './node-instance.ts';
 import type { OperationConfig } from './operation-config.ts';
 import type { ResourceInstance } from './resource-instance.ts';
 
-/** State of an action; several bits may be set. */
+/** Bit flags for the state of an action. */
 export const ActionFlag = {
-  /** Nothing is executed; a mark others wait for. */
+  /** A pseudo-action: nothing is executed, but other actions can be ordered around it. */
   pseudo: 1 << 0,
-  /** Everything it needs is possible. */
+  /** All prerequisites of the action can be met. */
   runnable: 1 << 1,
-  /** Not needed. */
+  /** The action is not required in this transition. */
   optional: 1 << 2,
-  /** Stays in the graph even when optional. */
+  /** The action stays in the graph even if it is optional. */
   alwaysInGraph: 1 << 3,
   /** The stop or start may be replaced by a live migration. */
   migratable: 1 << 4,
-  /** Stop that cleans up after a finished or broken live migration. */
+  /** A stop that cleans up after a dangling or aborted live migration. */
   migrationAbort: 1 << 5,
-  /** Runnable only if enough of its inputs are (clone-min, require-all=false). */
+  /** The action is runnable only if enough of its inputs are (`clone-min`, `require-all=false`). */
   minRunnable: 1 << 6,
-  /** Executed by the leader instead of the node. */
+  /** The leader executes the action instead of the action's node. */
   onLeader: 1 << 7,
-  /** The operation is to be run again by the next transition. */
+  /** The recurring operation must be scheduled again although it is already active. */
   reschedule: 1 << 8,
-  /** Inputs were made unique. */
+  /** The action's inputs have been deduplicated. */
   inputsUnique: 1 << 9,
-  /** Added to the graph already. */
+  /** The action has been added to the graph. */
   inGraph: 1 << 10,
 } as const;
 
 /** Condition that the cluster must meet before an action may run. */
 export type Needs = 'nothing' | 'quorum' | 'fencing';
 
-/** Reaction to a failed operation. Severity order: see unpack/failures. */
+/** The response to a failed operation (`on-fail`). See `failure-strategy.ts` for the order of severity. */
 export type OnFail =
   | 'ignore'
   | 'restart'
@@ -46,14 +46,14 @@ export type OnFail =
 
 const NO_META: ReadonlyMap<string, string> = new Map();
 
-/** Up to this many entries looking through a list is faster than an index. */
+/** List length up to which a linear search is faster than an index. */
 const FEW = 12;
 
 const NOTHING: never[] = [];
 
 /**
- * A list with one more entry. Most actions have one or two relations, and there are 100,000s of actions; a list that
- * grows by `push` at once makes room for 17.
+ * Appends an entry to a list. Short lists are reallocated at their exact size, because `push` reserves 17 slots and
+ * there may be hundreds of thousands of actions with only one or two relations.
  */
 function appended<T>(list: readonly T[], entry: T): T[] {
   switch (list.length) {
@@ -71,7 +71,7 @@ function appended<T>(list: readonly T[], entry: T): T[] {
 
 const LONE_FLAGS = new Map<number, readonly number[]>();
 
-/** A list of one set of flags. Flags come in few combinations, and nobody changes a list of one. */
+/** Returns an interned one-element list of flags. Few combinations occur, and such lists are never mutated. */
 function loneFlags(flags: number): readonly number[] {
   let list = LONE_FLAGS.get(flags);
   if (list === undefined) {
@@ -81,11 +81,11 @@ function loneFlags(flags: number): readonly number[] {
   return list;
 }
 
-/** One input of an action: the action that comes first and how strong the ordering is. */
+/** One input of an action: the `first` action and the ordering flags. */
 export class Relation {
   readonly first: Action;
   flags: number;
-  /** Time, by the clock of changes, at which it was last put into effect; whatever changed later counts anew. */
+  /** Change clock time at which the relation was last applied. Later changes require applying it again. */
   appliedAt = -1;
   constructor(first: Action, flags: number) {
     this.first = first;
@@ -93,55 +93,55 @@ export class Relation {
   }
 }
 
-/** Counts changes of actions' flags, so that what depends on them is looked at again only if there was one. */
+/** A logical clock that counts changes to action flags, so that unchanged state is not evaluated again. */
 export interface ChangeClock {
   now: number;
 }
 
-/** One step the cluster may take. Actions are created generously; only needed, runnable ones reach the graph. */
+/** One step that the cluster may take. Many are created, but only required, runnable ones enter the graph. */
 export class Action {
   readonly id: number;
   readonly resource: ResourceInstance | undefined;
-  /** Its resource, if that is a group, clone or bundle. */
+  /** The action's resource if it is a group, clone or bundle, else undefined. */
   readonly collection: ResourceInstance | undefined;
   node: NodeInstance | undefined;
-  /** `start`, `stop`, `monitor`, ... or the name of a pseudo task (`running`, `load_stopped_n1`). */
+  /** `start`, `stop`, `monitor`, ... or the name of a pseudo-action (`running`, `load_stopped_n1`). */
   task: string;
   /** Operation key: `RSC_TASK_INTERVALMS`; for cluster actions any unique name. */
   key: string;
   #ownFlags: number;
   readonly #clock: ChangeClock;
-  /** Time at which its flags changed last, by the clock of changes. */
+  /** Change clock time at which the flags last changed. */
   changedAt = 0;
   intervalMs = 0;
-  /** Why it is wanted or impossible; the first recorded reason wins. */
+  /** Why the action is required or unrunnable. The first recorded reason wins. */
   reason: string | undefined = undefined;
-  /** Most actions are never needed; what only needed ones have is made on first use. */
+  /** Allocated on first use, because most actions stay optional and never need meta attributes. */
   #ownMeta: ReadonlyMap<string, string> | undefined = undefined;
   #metaShared = false;
   #ownExtra: Map<string, string> | undefined = undefined;
   needs: Needs = 'nothing';
-  /** Added to the graph's synapse priority. */
+  /** Minimum priority of the action's synapse in the graph. */
   priority = 0;
-  /** For notifications: the lists every notified action receives, by name. */
+  /** The `notify_*` variables passed to the agent, for clones with `notify=true`. */
   notification: Map<string, string> | undefined = undefined;
   config: OperationConfig | undefined = undefined;
-  /** Inputs: actions that come first. In creation order. */
+  /** The action's inputs, in creation order. */
   before: readonly Relation[] = NOTHING;
   /** Actions that wait for this one, in creation order. */
   after: readonly Action[] = NOTHING;
-  /** Flags of the relations in `after`, in its order; all of them at the first place of an action. */
+  /** Ordering flags, parallel to `after`. If an action occurs several times, its first entry holds all flags. */
   #afterFlags: readonly number[] = NOTHING;
-  /** First place of each action in `after`, once there are too many to look through. */
+  /** Index of each action's first entry in `after`. Built once the list is too long for a linear search. */
   #afterPlaces: Map<Action, number> | undefined = undefined;
-  /** For `minRunnable`: inputs needed and found runnable. */
+  /** For `minRunnable`: the number of runnable inputs required, and the number found. */
   requiredRunnableBefore = 0;
   runnableBefore = 0;
-  /** Operation whose recurring form a cancel action cancels. */
+  /** For a cancel action, the name of the recurring operation to cancel. */
   cancelTask: string | undefined = undefined;
-  /** The list of this action alone, shared by all actions that wait for nothing else. */
+  /** The list `[this]`, shared as `after` by all actions whose only successor is this one. */
   #alone: readonly Action[] | undefined = undefined;
-  /** Last walk that visited this action; compared with the walk's own number. */
+  /** Number of the last graph traversal (`ClusterState.walk`) that visited this action. */
   mark = 0;
 
   constructor(init: {
@@ -177,14 +177,14 @@ export class Action {
     this.resource?.parent?.partCache?.tallies.get(this.task)?.update(this, before, now);
   }
 
-  /** Meta attributes of the operation, to be written. */
+  /** The writable meta attributes of the operation. A shared map is copied first. */
   get meta(): Map<string, string> {
     if (this.#metaShared || this.#ownMeta === undefined) this.#ownMeta = new Map(this.#ownMeta);
     this.#metaShared = false;
     return this.#ownMeta as Map<string, string>;
   }
 
-  /** Meta attributes of the operation, to be read only: reading does not make a map of its own. */
+  /** The meta attributes of the operation, read-only. Unlike `meta`, this never allocates a map. */
   get metaNow(): ReadonlyMap<string, string> {
     return this.#ownMeta ?? NO_META;
   }
@@ -203,13 +203,13 @@ export class Action {
     return this.#ownExtra !== undefined;
   }
 
-  /** Takes over meta attributes that other actions have, too. */
+  /** Uses a map of meta attributes that is shared with other actions, copying it on write. */
   shareMeta(meta: ReadonlyMap<string, string>): void {
     this.#ownMeta = meta;
     this.#metaShared = true;
   }
 
-  /** Flags of all relations to an action that waits for this one; undefined if it does not. */
+  /** Returns the combined flags of all orderings from this action to `then`, or undefined if there are none. */
   flagsTo(then: Action): number | undefined {
     const place = this.#placeOf(then);
     return place < 0 ? undefined : this.#afterFlags[place];

@@ -1,7 +1,7 @@
 import type { NodeInstance } from './node-instance.ts';
 import type { ResourceInstance } from './resource-instance.ts';
 
-/** One replica of a bundle: address, container, the resource inside and the connection to it. */
+/** One replica of a bundle: its IP address, container, bundled resource and remote connection. */
 export interface ReplicaState {
   readonly offset: number;
   readonly bundle: ResourceInstance;
@@ -10,17 +10,17 @@ export interface ReplicaState {
   container: ResourceInstance | undefined;
   remote: ResourceInstance | undefined;
   child: ResourceInstance | undefined;
-  /** The guest node the replica is. */
+  /** The guest node that represents the replica. */
   node: NodeInstance | undefined;
 }
 
-/** A bundle: its replicas and the clone of the resource inside. */
+/** The replicas of a bundle and the clone of its bundled resource. */
 export interface BundleState {
   readonly runtime: 'docker' | 'podman' | 'rkt';
   replicas: ReplicaState[];
   replicasPerHost: number;
   promotedMax: number;
-  /** Implicit clone that holds the resource inside. */
+  /** The implicit clone of the bundled resource. */
   child: ResourceInstance | undefined;
   image: string | undefined;
   controlPort: string | undefined;

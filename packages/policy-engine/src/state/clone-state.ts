@@ -1,6 +1,6 @@
 import type { Action } from './action.ts';
 
-/** The marks around one operation of a clone's instances, for notifications. */
+/** The notification pseudo-actions around one operation of a clone. */
 export interface Notification {
   readonly task: 'start' | 'stop' | 'promote' | 'demote';
   pre: Action | undefined;
@@ -9,25 +9,25 @@ export interface Notification {
   postDone: Action | undefined;
 }
 
-/** Options of a clone and counters kept while its instances are placed. */
+/** The options of a clone, and counters used while its instances are assigned. */
 export interface CloneState {
   max: number;
   nodeMax: number;
-  /** Instances that must be running before dependents may run; 0: any. */
+  /** `clone-min`: the number of instances that must be running before dependents may run, or 0 if unset. */
   min: number;
   promotedMax: number;
   promotedNodeMax: number;
   ordered: boolean;
-  /** Instances promoted by the current computation. */
+  /** Number of instances chosen for promotion so far. */
   promotedCount: number;
   /** Next instance number to create. */
   nextNumber: number;
-  /** Its instances have their nodes; what matters now is who is promoted. */
+  /** Whether the instances are assigned and their roles are being chosen. */
   choosingRoles: boolean;
-  /** Promotion scores were merged already. */
+  /** Whether the promotion scores have been added to the node scores. */
   colocationsMerged: boolean;
-  /** Marks for notifications, with `notify=true`. */
+  /** The notification pseudo-actions, if `notify=true`. */
   readonly notifications: Notification[];
-  /** The instance whose members have names of their own although those of the others have not. */
+  /** For a cloned group of mixed agent classes, the one instance whose members stay globally unique. */
   readonly apart: 'first' | 'last' | undefined;
 }

@@ -2,9 +2,9 @@ export type NoQuorumPolicy = 'stop' | 'freeze' | 'ignore' | 'demote' | 'fence';
 type HealthStrategy = 'none' | 'migrate-on-red' | 'only-green' | 'progressive' | 'custom';
 type PlacementStrategy = 'default' | 'utilization' | 'balanced' | 'minimal';
 
-/** Cluster options as read, defaults applied. */
+/** The parsed cluster options, with defaults applied. */
 export interface ClusterOptions {
-  /** Everything set, by current name, for rules and the graph header. */
+  /** All configured options under their current names, for rules and the graph header. */
   readonly raw: ReadonlyMap<string, string>;
   readonly symmetric: boolean;
   readonly noQuorumPolicy: NoQuorumPolicy;

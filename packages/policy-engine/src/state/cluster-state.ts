@@ -12,27 +12,27 @@ export interface ScoreLine {
   /** `pcmk__primitive_assign`, ...; `promotion` for promotion scores. */
   readonly phase: string;
   readonly resource: string;
-  /** Absent: `(inactive)`. */
+  /** The node name. Undefined is printed as `(inactive)`. */
   readonly node: string | undefined;
   readonly score: number;
 }
 
-/** Capacities that a resource takes of the node it was assigned to. */
+/** The capacity that a resource consumes on its assigned node. */
 export interface UtilizationLine {
   readonly resource: string;
   readonly node: string;
   readonly amounts: ReadonlyMap<string, number>;
 }
 
-/** Scores of one resource on all its nodes at one point of the placement. */
+/** A snapshot of one resource's scores on all its allowed nodes during assignment. */
 export interface ScoreTable {
   readonly phase: string;
   readonly resource: string;
   readonly scores: readonly number[];
   readonly present: readonly number[];
-  /** Promotion scores have no table but one node (or none) and a score. */
+  /** For a promotion score, the node (if any) and score that replace the table. */
   readonly single?: { readonly node: string | undefined; readonly score: number };
-  /** Not scores, but what was taken by the assignment that followed. */
+  /** For a utilization entry, the capacity consumed by the assignment. Such an entry has no scores. */
   readonly taken?: UtilizationLine;
 }
 
@@ -42,28 +42,28 @@ export interface FailedOperation {
   readonly record: OperationRecord;
 }
 
-/** Everything known and decided about the cluster in one computation. */
+/** The working state of one scheduler run: the unpacked input and all decisions. */
 export class ClusterState {
   readonly input: ClusterInformation;
   readonly options: ClusterOptions;
-  /** Epoch seconds. */
+  /** The current time in epoch seconds. */
   readonly nowSeconds: number;
   readonly quorate: boolean;
-  /** Made while the input is read. */
+  /** The context for evaluating rules. Set by `unpackCluster`. */
   context!: EvaluationContext;
   readonly nodes: NodeInstance[] = [];
   readonly nodesById = new Map<string, NodeInstance>();
   readonly nodesByName = new Map<string, NodeInstance>();
   dc: NodeInstance | undefined = undefined;
-  /** Top-level resources in the order of the configuration, removed ones at the end. */
+  /** Top-level resources by priority, then in configuration order. Orphans come last. */
   readonly resources: ResourceInstance[] = [];
-  /** Every instance that exists, by its id and history id. */
+  /** All resources, including members and instances, in creation order. */
   readonly allResources: ResourceInstance[] = [];
   readonly tags = new Map<string, Tag>();
   readonly templates = new Map<string, string[]>();
   readonly tickets = new Map<string, Ticket>();
   readonly locations: Location[] = [];
-  /** Preferences that do not count yet (`move-back-after`). */
+  /** Node preferences that `move-back-after` currently suspends. */
   readonly laterReturns: LaterReturn[] = [];
   readonly colocations: Colocation[] = [];
   readonly orderings: Ordering[] = [];
@@ -71,46 +71,46 @@ export class ClusterState {
   readonly actions: Action[] = [];
   /** Cluster-wide actions (no resource) by key. */
   readonly clusterActions = new Map<string, Action[]>();
-  /** Resources of fence devices exist. */
+  /** Whether a fence device or a watchdog is configured. */
   haveFenceDevice = false;
   haveUnfencing = false;
   haveRemoteNodes = false;
   haveBundleNodes = false;
-  /** Problems of the input, in the order found. */
+  /** Problems found in the input, in order of discovery. */
   readonly warnings: string[] = [];
-  /** True if the parts of each score are noted. */
+  /** Whether the contributions to each score are recorded. */
   readonly explained: boolean;
-  /** True if scores are kept for output. */
+  /** Whether scores are recorded for output. */
   recordScores = true;
   /** See `ComputeOptions.pacemakerCompatible`. */
   readonly pacemakerCompatible: boolean;
-  /** Operations of fencing that are done without being among the decisions. */
+  /** Unfencing actions that are executed but omitted from the transition summary. */
   readonly quietFencing = new Set<Action>();
   readonly scoreTables: ScoreTable[] = [];
   /** Failures found in the histories, in the order read. */
   readonly failedOperations: FailedOperation[] = [];
-  /** Recorded operations to be compared with the configuration after the placement. */
+  /** Recorded operations whose comparison with the configuration is deferred until after assignment. */
   readonly deferredChecks: FailedOperation[] = [];
-  /** Last failures of connections into replicas, forgotten if they turn out to have had other parameters. */
+  /** Last failures of bundle connections, to be cleared after assignment if their parameters have changed. */
   readonly deferredFailures: FailedOperation[] = [];
-  /** Results of recurring operations that failed and are forgotten by now: the operations are to run again. */
+  /** Expired failures of recurring operations, which must be rescheduled. */
   readonly expiredRecurring = new Set<OperationRecord>();
-  /** Earliest epoch second at which a rule, timeout or lock changes the outcome; 0: none. */
+  /** Earliest epoch second at which a rule, timeout or lock changes the outcome, or 0 if none does. */
   recheckBySeconds = 0;
   blockedResources = 0;
   disabledResources = 0;
-  /** Fencing is impossible or pointless now; set while reading the status. */
+  /** Whether fencing is currently impossible or pointless. */
   fencingPending = false;
-  /** Colocations being followed while scores are merged, and how many were since that began. */
+  /** Recursion depth of the current merge of colocation scores, and the number of merges it has made. */
   mergeDepth = 0;
   merges = 0;
-  /** Colocations looked at while scores were merged since the computation began. */
+  /** Total number of colocations followed while merging scores. */
   colocationsFollowed = 0;
-  /** Changes of the flags of actions so far. */
+  /** The clock that counts changes to action flags. */
   readonly changes: ChangeClock = { now: 0 };
-  /** Orderings put into effect, and parts of collections looked at for that: how much work resolving them was. */
+  /** Work counter for resolving orderings: relations applied plus children visited. */
   orderingSteps = 0;
-  /** Resources and pairs related by constraints so far; bounded. */
+  /** Number of resources and resource pairs that constraints have expanded to. See `countPairs`. */
   constrainedPairs = 0;
   orderId = 1;
   actionId = 1;
@@ -132,7 +132,7 @@ export class ClusterState {
     this.pacemakerCompatible = init.pacemakerCompatible ?? false;
   }
 
-  /** Notes the epoch second at which something changes by time alone. */
+  /** Records an epoch second at which the outcome changes through the passage of time alone. */
   recheckBy(seconds: number): void {
     if (seconds > this.nowSeconds && (this.recheckBySeconds === 0 || seconds < this.recheckBySeconds)) {
       this.recheckBySeconds = seconds;

@@ -1,4 +1,4 @@
-/** Orders names as people count: runs of digits by value, letters without regard to ASCII case. */
+/** Compares names in natural order: runs of digits by value, letters ignoring ASCII case. */
 export function compareNames(a: string, b: string): number {
   const left = split(a);
   const right = split(b);

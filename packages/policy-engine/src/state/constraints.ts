@@ -3,29 +3,29 @@ import type { Discovery } from './node-table.ts';
 import type { ResourceInstance } from './resource-instance.ts';
 import type { Role } from './role.ts';
 
-/** One location constraint, resolved: a score for each node it names. */
+/** A resolved location constraint, with a score for each node that it applies to. */
 export interface Location {
   readonly id: string;
   readonly resource: ResourceInstance;
-  /** Only for this role; `Role.unknown` means any. */
+  /** The role that the constraint applies to. `Role.unknown` means any. */
   readonly role: Role;
   readonly discovery: Discovery;
-  /** Node index and score, in the order of the nodes; without scores that do not count yet. */
+  /** Node indexes and scores, in node order. Scores suspended by `move-back-after` are 0. */
   nodes: readonly { readonly index: number; readonly score: number }[];
 }
 
-/** A preference for a node that does not count yet (`move-back-after`). */
+/** A node preference that `move-back-after` currently suspends. */
 export interface LaterReturn {
   readonly resource: ResourceInstance;
   readonly node: NodeInstance;
   readonly score: number;
-  /** Epoch seconds from which on it counts. */
+  /** Epoch second at which the preference takes effect. */
   readonly atSeconds: number;
-  /** The delay as it was written. */
+  /** The delay as written in the configuration. */
   readonly after: string;
 }
 
-/** `dependent` shall be placed with (score > 0) or away from (score < 0) `primary`. */
+/** A colocation that places `dependent` with (score > 0) or away from (score < 0) `primary`. */
 export interface Colocation {
   readonly id: string;
   readonly dependent: ResourceInstance;
@@ -33,11 +33,11 @@ export interface Colocation {
   readonly dependentRole: Role;
   readonly primaryRole: Role;
   readonly score: number;
-  /** Nodes with the same value of this attribute count as one place; undefined: the node itself. */
+  /** The attribute whose value must match between nodes. If undefined, the nodes must be identical. */
   readonly nodeAttribute: string | undefined;
-  /** True if the dependent's preferences may move an active primary. */
+  /** Whether the dependent's preferences may move an active primary. */
   readonly influence: boolean;
-  /** Made by the engine itself (group members, bundles), not by the operator. */
+  /** Whether the colocation is implicit (group members, bundles) instead of configured. */
   readonly internal: boolean;
 }
 
@@ -53,7 +53,7 @@ export interface TicketDependency {
 
 export interface Ticket {
   readonly id: string;
-  /** The cluster has a state for it: it was granted or revoked at some time. */
+  /** Whether the ticket appears in the status, because it has been granted or revoked before. */
   known: boolean;
   granted: boolean;
   standby: boolean;

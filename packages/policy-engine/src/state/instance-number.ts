@@ -2,7 +2,7 @@ import type { ResourceInstance } from './resource-instance.ts';
 
 const ZERO = 48;
 
-/** The number in an instance's name. Read often, while instances are sorted. */
+/** Returns the number in an instance's id. Parsed by hand, because sorting calls this often. */
 export function instanceNumber(instance: ResourceInstance): number {
   if (instance.replica !== undefined) return instance.replica.offset;
   const { id } = instance;

@@ -2,15 +2,15 @@ import { type Action, ActionFlag } from './action.ts';
 import type { ResourceInstance } from './resource-instance.ts';
 
 /**
- * Number of members of a group that need to do something, and of those that cannot: kept up to date with every change,
- * since the marks of large groups are looked at again whenever one of the members changes.
+ * Counts the members of a group whose action for a task is required or unrunnable. The counts are updated
+ * incrementally, because a group's pseudo-actions are evaluated again whenever one member changes.
  */
 export class MemberTally {
-  /** Members that have no such action. */
+  /** Number of members without an action for the task. */
   readonly missing: number;
   #needed = 0;
   #impossible = 0;
-  /** Time at which "any needed" or "any impossible" changed last, by the clock of changes. */
+  /** Change clock time at which `anyNeeded` or `anyImpossible` last changed. */
   changedAt = 0;
 
   constructor(group: ResourceInstance, task: string) {
@@ -31,7 +31,7 @@ export class MemberTally {
     return this.#impossible > 0;
   }
 
-  /** To be called when flags of a member's action changed. */
+  /** Updates the counts after the flags of a member's action have changed. */
   update(action: Action, flagsBefore: number, now: number): void {
     const { resource } = action;
     if (resource === undefined || newestAction(resource, action.task) !== action) return;

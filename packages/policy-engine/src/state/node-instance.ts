@@ -2,76 +2,79 @@ import type { ConfiguredNode, NodeState, ResourceHistory } from '@holdfast/model
 import type { Action } from './action.ts';
 import type { ResourceInstance } from './resource-instance.ts';
 
-/** `cluster`: a full member; `remote`: reached through a connection resource (guests included). */
+/** `cluster` for a full cluster node, `remote` for a remote or guest node behind a connection resource. */
 export type NodeKind = 'cluster' | 'remote';
 
-/** One node as the computation sees it. */
+/** The state of one node during a scheduler run. */
 export class NodeInstance {
   readonly index: number;
   readonly id: string;
   readonly name: string;
   readonly kind: NodeKind;
   readonly configured: ConfiguredNode | undefined;
-  /** Known by the history of a removed connection only, so not there until that is read. */
+  /** Whether the node is known only from an orphaned connection whose history is not unpacked yet. */
   late: boolean;
-  /** The `node_state` it was read from. */
+  /** The node's `node_state` entry in the status. */
   status: NodeState | undefined = undefined;
-  /** Its histories without those that only say that something configured does not run here; undefined: not read. */
+  /**
+   * The histories to compare with the configuration, omitting those that only record a configured resource as not
+   * running here. Undefined until the node's histories are unpacked.
+   */
   compared: ResourceHistory[] | undefined = undefined;
-  /** Permanent and transient attributes, transient ones winning. */
+  /** Permanent and transient node attributes. Transient values take precedence. */
   readonly attributes = new Map<string, string>();
-  /** Names among them that tell of failures, and of how many attributes they were taken; see unpack/fail-counts. */
+  /** Cache of failure attribute names by resource, and the attribute count it is valid for (`fail-counts.ts`). */
   failureNames: ReadonlyMap<string, readonly string[]> | undefined = undefined;
   failureNamesOf = 0;
-  /** Operations that its histories say have failed, by the name of the resource; see steps/lasting-failure. */
+  /** Cache of the operations recorded as failed, by history id. See `hasLastingFailure`. */
   readonly keptFailures = new Map<string, ReadonlySet<string>>();
   readonly utilization = new Map<string, number>();
-  /** Capacity not yet taken by resources assigned so far. */
+  /** Capacity not yet consumed by assigned resources. */
   readonly capacityLeft = new Map<string, number>();
 
   online = false;
   unclean = false;
-  /** Never seen by the cluster (no `node_state`). */
+  /** Whether the cluster has never seen the node, so that it has no `node_state`. */
   unseen = true;
   pending = false;
   standby = false;
-  /** Standby because an operation with on-fail=standby failed. */
+  /** Whether the node is in standby because an operation with `on-fail=standby` failed. */
   standbyOnFail = false;
   maintenance = false;
-  /** Offline, but the resources in its history keep running, as on a node in maintenance. */
+  /** Whether the node is offline while its resources keep running, as on a node in maintenance. */
   unattended = false;
   shutdown = false;
   expectedUp = false;
   isDc = false;
-  /** The status section of a remote node has been processed. */
+  /** Whether the node's status section has been unpacked. */
   unpacked = false;
   remoteRequiresReset = false;
   remoteWasFenced = false;
   remoteMaintenance = false;
-  /** Nothing may be discovered (probed) here. */
+  /** Whether resources may be probed on the node. */
   discoveryEnabled = true;
-  /** Score of the node for everything by the health strategy; 0 when healthy. */
+  /** The score that `node-health-strategy` gives the node, or 0 if it is healthy. */
   health = 0;
-  /** The place it is to colocations that name no attribute. */
+  /** The value by which colocations without `node-attribute` compare this node: its name, once known. */
   place: string | undefined = undefined;
-  /** Replica of a bundle: only the resource inside runs here. */
+  /** Whether the node is a bundle replica, where only the bundled resource runs. */
   bundleNode = false;
-  /** Its replica has been read, so nothing else takes it for a place to run. */
+  /** Whether the node's replica has been unpacked. Resources unpacked later are not allowed on it. */
   replicaRead = false;
-  /** Added to every resource's score here (`node score=`). */
+  /** The node's own score (`node score=`), which is added to every resource's score here. */
   baseScore = 0;
-  /** Fencing priority: sum of the priorities of what runs here. */
+  /** Fencing priority: the sum of the priorities of the resources active here. */
   priority = 0;
 
   /** Connection resource of a remote or guest node. */
   connection: ResourceInstance | undefined = undefined;
-  /** Everything known active here, in the order of the histories. */
+  /** Primitives active on the node, in history order. */
   readonly running: ResourceInstance[] = [];
-  /** Everything assigned here, newest first. */
+  /** Primitives assigned to the node, newest first. */
   assigned: ResourceInstance[] = [];
-  /** Number of primitives assigned here (the tie-break "fewest"). */
+  /** Number of primitives assigned here. On a tie, the node with fewer wins. */
   assignedCount = 0;
-  /** Fencing operation, once one is wanted. */
+  /** The node's fencing action, once fencing has been scheduled. */
   fenceAction: Action | undefined = undefined;
   fenceReason: string | undefined = undefined;
 
@@ -95,12 +98,12 @@ export class NodeInstance {
     return this.kind === 'remote';
   }
 
-  /** A guest node lives in a container or virtual machine that the cluster runs itself. */
+  /** Whether this is a guest node, which runs in a container or virtual machine that the cluster manages. */
   get isGuest(): boolean {
     return this.kind === 'remote' && this.connection?.launcher !== undefined;
   }
 
-  /** A remote node that is no guest. */
+  /** Whether this is a remote node other than a guest node. */
   get isRemote(): boolean {
     return this.kind === 'remote' && this.connection?.launcher === undefined;
   }

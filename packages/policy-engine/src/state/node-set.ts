@@ -1,4 +1,4 @@
-/** A set of nodes, by their index. */
+/** A set of nodes, identified by index. */
 export class NodeSet {
   readonly #members: Uint8Array;
   #size = 0;

@@ -1,31 +1,31 @@
 import { addScores, INFINITY_SCORE } from '@holdfast/model';
 import { ScoreJournal, sum } from './score-journal.ts';
 
-/** Permission to probe a node for a resource: `resource-discovery` of its location constraints. */
+/** The `resource-discovery` modes of location constraints, which control where a resource is probed. */
 export const Discovery = { always: 0, never: 1, exclusive: 2 } as const;
 export type Discovery = (typeof Discovery)[keyof typeof Discovery];
 
-/** Source of scores for which none is named. */
+/** The score source that is recorded when the caller names none. */
 const UNNAMED_SOURCE = '#placement';
 
 let zeros: readonly number[] = [];
 
-/** A list of zeros. A copy of one that is there already is made several times as fast as a typed array. */
+/** Returns an array of zeros. Slicing a cached array is several times faster than allocating a typed array. */
 function zerosFor(size: number): number[] {
   if (zeros.length !== size) zeros = Array.from({ length: size }, () => 0);
   return zeros.slice();
 }
 
-/** The nodes a resource knows of, each with score, discovery mode and (clones) number of instances there. */
+/** A resource's allowed nodes, each with its score, discovery mode and, for clones, instance count. */
 export class NodeTable {
-  /** Whole numbers by the nodes' index, as the other lists; to be changed from outside only one by one. */
+  /** Integer scores by node index. Callers may change elements but must not replace the array. */
   scores: number[];
-  /** 1 for a node that it knows of, else 0. */
+  /** By node index, 1 if the node is in the table and 0 otherwise. */
   present: number[];
   discovery: number[];
-  /** Only clones and bundles count instances, and there are many tables. */
+  /** Allocated lazily, because there are many tables and only clones and bundles count instances. */
   #counts: Int32Array | undefined = undefined;
-  /** Notes what made up the scores, if they are to be explained. */
+  /** The contributions to each score, recorded only if an explanation was requested. */
   journal: ScoreJournal | undefined = undefined;
 
   constructor(size: number, from?: NodeTable, sharesNodes = false) {
@@ -39,7 +39,7 @@ export class NodeTable {
     this.discovery = from === undefined ? zerosFor(size) : from.discovery.slice();
   }
 
-  /** Instances of a clone, or containers of a bundle, on each node. */
+  /** Number of clone instances or bundle containers on each node. */
   get counts(): Int32Array {
     this.#counts ??= new Int32Array(this.size);
     return this.#counts;
@@ -57,21 +57,21 @@ export class NodeTable {
     return this.scores[index] as number;
   }
 
-  /** Sets a node's score; `source` says why, for explanations. */
+  /** Sets a node's score and adds the node if absent. `source` is recorded for explanations. */
   set(index: number, score: number, source = UNNAMED_SOURCE): void {
     this.present[index] = 1;
-    // Without a negative zero the list stays one of small integers.
+    // `| 0` avoids negative zero, so that V8 keeps storing the array as small integers.
     this.scores[index] = score | 0;
     this.journal?.became(index, score, source);
   }
 
-  /** Adds to a node's score; the node must be present. `source` says why, for explanations. */
+  /** Adds to the score of a node that is already present. `source` is recorded for explanations. */
   add(index: number, delta: number, source = UNNAMED_SOURCE): void {
     this.scores[index] = addScores(this.scores[index] as number, delta);
     this.journal?.added(index, delta, source);
   }
 
-  /** Bans every node, known or not. */
+  /** Bans every node, including those not yet in the table. */
   banAll(source: string): void {
     for (let index = 0; index < this.size; index++) this.set(index, -INFINITY_SCORE, source);
   }
@@ -92,8 +92,8 @@ export class NodeTable {
   }
 
   /**
-   * A copy with scores of its own, to work them out; its nodes are this table's, and not to be changed. It notes no
-   * reasons: whoever takes the scores over names one.
+   * Returns a scratch copy with its own scores. It shares this table's nodes, which must not be changed. It has no
+   * journal, so the caller names the source when it adopts the scores.
    */
   draft(): NodeTable {
     return new NodeTable(this.size, this, true);
@@ -106,7 +106,7 @@ export class NodeTable {
     return result;
   }
 
-  /** Takes over another table: one that was worked out for a reason, or a copy from before. */
+  /** Replaces the contents with those of another table: a modified copy, or an earlier one to restore. */
   assign(other: NodeTable, source = UNNAMED_SOURCE): void {
     if (this.journal) this.#noteDifferences(this.journal, other, source);
     this.takeScores(other);
@@ -116,13 +116,13 @@ export class NodeTable {
     else this.#counts?.fill(0);
   }
 
-  /** Takes over the scores of a draft, which nobody uses any more. */
+  /** Takes ownership of a draft's scores. The draft must not be used afterwards. */
   adopt(draft: NodeTable, source: string): void {
     if (this.journal) this.#noteDifferences(this.journal, draft, source);
     this.scores = draft.scores;
   }
 
-  /** Takes over the scores alone, and no reasons. */
+  /** Copies only the scores of another table, without updating the journal. */
   takeScores(other: NodeTable): void {
     this.scores = other.scores.slice();
   }

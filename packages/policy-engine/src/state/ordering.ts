@@ -1,52 +1,52 @@
 import type { Action } from './action.ts';
 import type { ResourceInstance } from './resource-instance.ts';
 
-/** Effects that `first` and `then` of an ordering have on each other. Bits combine. */
+/** Bit flags for the effects that the `first` and `then` actions of an ordering have on each other. */
 export const OrderFlag = {
   none: 0,
-  /** Order only if both happen anyway. */
+  /** The ordering applies only if both actions are scheduled anyway. */
   ordered: 1 << 0,
-  /** If then is needed, first becomes needed. */
+  /** If `then` is required, `first` becomes required. */
   thenImpliesFirst: 1 << 1,
-  /** If first is needed, then becomes needed. */
+  /** If `first` is required, `then` becomes required. */
   firstImpliesThen: 1 << 2,
-  /** As thenImpliesFirst, but only if then belongs to a promoted instance. */
+  /** Like `thenImpliesFirst`, but only if `then` belongs to a promoted instance. */
   promotedThenImpliesFirst: 1 << 3,
-  /** first can run only if then can run and migrate. */
+  /** `first` is runnable only if `then` is runnable and migratable. */
   unmigratableThenBlocks: 1 << 4,
-  /** then is runnable (and migratable) only if first is runnable. */
+  /** `then` is runnable and migratable only if `first` is runnable. */
   unrunnableFirstBlocks: 1 << 5,
-  /** If first cannot run, then must really be executed instead of being a mark. */
+  /** If `first` is unrunnable, `then` changes from a pseudo-action to a real action. */
   firstElseThen: 1 << 6,
-  /** As firstImpliesThen, but only for instances of then on the node of first. */
+  /** Like `firstImpliesThen`, but only for instances of `then` on the node of `first`. */
   firstImpliesSameNodeThen: 1 << 7,
-  /** A probe inside a remote node: ignored while the connection is about to stop. */
+  /** Orders a connection's probe after its container's start, which blocks it only if the container is inactive. */
   nestedRemoteProbe: 1 << 8,
-  /** Ignored unless both are on the same node. */
+  /** The ordering applies only if both actions are on the same node. */
   ifOnSameNode: 1 << 9,
-  /** Ignored unless both are on the same node, or then migrates to that node. */
+  /** The ordering applies only if `then` runs on, or migrates to, the node of `first`. */
   ifOnSameNodeOrTarget: 1 << 10,
-  /** Ignored unless both are needed and on the same node. */
+  /** The ordering applies only if both actions are required and on the same node. */
   ifRequiredOnSameNode: 1 << 11,
-  /** Ignored if first is a step of a live migration. */
+  /** The ordering is ignored if `first` is part of a live migration. */
   ifFirstUnmigratable: 1 << 12,
-  /** Applies although it looks pointless for a guest node (its start is ordered). */
+  /** The ordering applies even if `first` runs in the guest node that the resource of `then` provides. */
   guestAllowed: 1 << 13,
-  /** Affects then only if then has not happened yet. */
+  /** The ordering affects `then` only if `then` has not happened yet. */
   asymmetric: 1 << 14,
-  /** If then is needed or impossible, first (a stop) becomes needed: a restart. */
+  /** If `then` is required or unrunnable, `first` (the stop of a restart) becomes required. */
   intermediateStop: 1 << 15,
-  /** Never both at the same time; whichever is first. */
+  /** The two actions never run concurrently, but neither depends on the other. */
   serialize: 1 << 16,
-  /** then needs `requiredRunnableBefore` runnable ones of its firsts. */
+  /** `then` is runnable only if at least `requiredRunnableBefore` of its `first` actions are. */
   minRunnable: 1 << 17,
-  /** If first is needed, then stays in the graph. */
+  /** If `first` is required, `then` stays in the graph. */
   firstImpliesThenGraphed: 1 << 18,
-  /** If then is needed, first stays in the graph. */
+  /** If `then` is required, `first` stays in the graph. */
   thenImpliesFirstGraphed: 1 << 19,
-  /** If then is needed, first is not. */
+  /** If `then` is required, `first` becomes optional. */
   thenCancelsFirst: 1 << 20,
-  /** Ignored as long as then is only a mark: the start that belongs to a live migration. */
+  /** The ordering is ignored while `then` is a pseudo-action, such as the start of a live migration. */
   ifThenExecuted: 1 << 21,
 } as const;
 

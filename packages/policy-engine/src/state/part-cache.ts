@@ -3,7 +3,7 @@ import type { MemberTally } from './member-tally.ts';
 import type { NodeInstance } from './node-instance.ts';
 import type { ResourceInstance } from './resource-instance.ts';
 
-/** Flags of a collection's action for an ordering with something on a node, and when they were found. */
+/** The cached effective flags of a pseudo-action for one node, with the change clock time they are valid for. */
 export interface FlagJudgement {
   readonly node: NodeInstance | undefined;
   readonly flags: number;
@@ -11,15 +11,15 @@ export interface FlagJudgement {
 }
 
 /**
- * Answers that orderings ask of a group, clone or bundle again and again: each of its parts may have thousands of
- * orderings with its marks. Holds until one of the parts gets another action.
+ * Caches lookups over the children of a group, clone or bundle, each of which may have thousands of orderings with the
+ * parent's pseudo-actions. The cache is discarded when a child gets a new action.
  */
 export class PartCache {
-  /** Parts that have a one-time action of a task. */
+  /** By task, the children that have a non-recurring action for it. */
   readonly partsByTask = new Map<string, readonly ResourceInstance[]>();
-  /** Of a clone or bundle: the newest action of each instance for a task of the whole. */
+  /** For a clone or bundle: by task, the newest action of each instance. */
   readonly newestByTask = new Map<string, readonly Action[]>();
-  /** Of a group: what members do, by task. */
+  /** For a group: by task, the counts of required and unrunnable member actions. */
   readonly tallies = new Map<string, MemberTally>();
   readonly judgements = new Map<Action, FlagJudgement>();
 }

@@ -13,42 +13,42 @@ import { Role } from './role.ts';
 export type ResourceKind = 'primitive' | 'group' | 'clone' | 'bundle';
 export type MultipleActive = 'stop_start' | 'stop_only' | 'block' | 'stop_unexpected';
 
-/** A resource of any kind, or one instance of a cloned one. See role.ts for the conventions. */
+/** A resource of any kind, or one instance of a cloned resource. See `role.ts` for the conventions. */
 export class ResourceInstance {
   readonly index: number;
   readonly kind: ResourceKind;
-  /** Instance name (`web:1`); equal to the configured id outside clones. May be renumbered while histories are read. */
+  /** Instance id (`web:1`), or the configured id outside clones. May be renumbered while histories are unpacked. */
   id: string;
-  /** Name in histories and operation keys of anonymous instances (`web`). */
+  /** The id used in histories and operation keys (`web` for an anonymous instance). */
   historyId: string;
-  /** A history of an anonymous instance was found, so `historyId` is the name nodes know it by. */
+  /** Whether a history was matched to this anonymous instance, so that nodes know it as `historyId`. */
   historyKnown = false;
   readonly configured: Resource;
   readonly parent: ResourceInstance | undefined;
   children: ResourceInstance[] = [];
 
-  /** Agent: class, provider, type; empty for collections. */
+  /** The agent's class, provider and type. Empty for groups, clones and bundles. */
   standard = '';
   provider: string | undefined = undefined;
   agent = '';
 
   clone: CloneState | undefined = undefined;
   bundle: BundleState | undefined = undefined;
-  /** Set on the implicit resources of a bundle: the replica they belong to. */
+  /** For an implicit resource of a bundle, the replica that it belongs to. */
   replica: ReplicaState | undefined = undefined;
 
-  // ---- what the configuration says
+  // ---- from the configuration
   /** Meta attributes after rules, defaults and inheritance. */
   meta = new Map<string, string>();
   operations: OperationConfig[] = [];
-  /** Meta attributes of its operations, as far as they were asked for. */
+  /** Cache of the evaluated meta attributes of the resource's operations. */
   readonly operationMetas: {
     readonly task: string;
     readonly intervalMs: number;
     readonly config: OperationConfig | undefined;
     readonly meta: Map<string, string>;
   }[] = [];
-  /** The last such meta attributes together with what an action had of its own. */
+  /** Cache of the last merge of an operation's meta attributes with an action's own. */
   joinedMeta:
     | {
         readonly meta: ReadonlyMap<string, string>;
@@ -57,13 +57,13 @@ export class ResourceInstance {
       }
     | undefined = undefined;
   readonly utilization = new Map<string, number>();
-  /** Parameters by node index (-1: no node, or they are the same on all), evaluated on first use. */
+  /** Cache of evaluated parameters by node index. The key is -1 if they do not depend on a node. */
   readonly parameters = new Map<number, Map<string, string>>();
-  /** Rules decide about its parameters, so that they may differ from node to node; undefined: not known yet. */
+  /** Whether rules may make the parameters differ between nodes. Undefined until first checked. */
   parametersVary: boolean | undefined = undefined;
   priority = 0;
   stickiness = 0;
-  /** INFINITY: never; 0: off. */
+  /** Number of failures that bans the resource from a node. 0 disables the check. */
   migrationThreshold = 1_000_000;
   failureTimeoutMs = 0;
   /** Delay before reconnecting to a remote node after a failure. */
@@ -73,44 +73,44 @@ export class ResourceInstance {
   maintenance = false;
   critical = true;
   notify = false;
-  /** Instances differ from one another (globally-unique). */
+  /** Whether instances are distinguishable from one another (`globally-unique`). */
   unique = false;
   promotable = false;
-  /** An instance goes with, and waits for, only the instance of another clone or bundle on its node. */
+  /** Whether constraints with another clone or bundle apply only between instances on the same node. */
   interleave = false;
   allowMigrate = false;
-  /** False for a group of which each member has a place of its own and nobody counts the first one's as the group's. */
+  /** False for a group with `collocated=false` whose first member's node does not count as the group's. */
   hasPlace = true;
   /** Copy of `ClusterState.pacemakerCompatible` for the colocation lists, which have no access to the state. */
   pacemakerCompatible = false;
   fenceDevice = false;
   needs: 'nothing' | 'quorum' | 'fencing' | 'unfencing' = 'nothing';
-  /** Not in the configuration any more, known by its history only. */
+  /** Whether the resource is an orphan: no longer configured, and known only from its history. */
   removed = false;
-  /** A leftover container filler of a removed bundle or guest. */
+  /** Whether the resource is an orphan that ran inside a container or guest. */
   removedFiller = false;
-  /** Connection to a remote or guest node: the node. */
+  /** For a connection resource, its remote or guest node. */
   remoteNode: NodeInstance | undefined = undefined;
   isRemoteConnection = false;
-  /** The container, VM or host resource this one lives in. */
+  /** The container or virtual machine resource that this resource runs in. */
   launcher: ResourceInstance | undefined = undefined;
-  /** Resources that live in this one. */
+  /** The resources that run inside this one. */
   launched: ResourceInstance[] = [];
-  /** Started although its container has not been probed (connection inside a bundle). */
+  /** Whether this is a bundle's connection, whose container may run on a remote node. */
   allowRemoteRemotes = false;
 
-  // ---- what the history says
+  // ---- from the operation history
   role: Role = Role.stopped;
   readonly runningOn: NodeInstance[] = [];
-  /** Nodes whose history says what state it is in there. */
+  /** Nodes on which the resource's state is known from the history. */
   readonly knownOn: NodeSet;
   failed = false;
-  /** The last monitor found it working, but not well (exit code 190 or 191). */
+  /** Whether the last monitor reported a degraded state (exit code 190 or 191). */
   degraded = false;
   blocked = false;
-  /** Failures are ignored (on-fail=ignore). */
+  /** Whether a failure is being ignored (`on-fail=ignore`). */
   ignoreFailure = false;
-  /** To be stopped by a failure (on-fail=stop). */
+  /** Whether recovery from a failure requires a stop. */
   stopByFailure = false;
   /** Name of the operation in progress, for the status display. */
   pendingTask: string | undefined = undefined;
@@ -119,18 +119,18 @@ export class ResourceInstance {
   danglingMigrations: NodeInstance[] = [];
   partialMigrationSource: NodeInstance | undefined = undefined;
   partialMigrationTarget: NodeInstance | undefined = undefined;
-  /** Locked to this node while it is down for maintenance. */
+  /** The node that `shutdown-lock` reserves the resource for while that node is down. */
   lockNode: NodeInstance | undefined = undefined;
   lockTimeSeconds = 0;
-  /** multiple-active=stop_unexpected and it is active more than once. */
+  /** Whether the resource is multiply active with `multiple-active=stop_unexpected`. */
   stopUnexpected = false;
-  /** Active on more than one node and to be stopped everywhere. */
+  /** Whether the resource is active on more than one node and must be stopped on all of them. */
   multiplyActive = false;
 
   // ---- constraints
   readonly allowed: NodeTable;
   readonly locations: Location[] = [];
-  /** Colocations in which this is the dependent, or the primary. */
+  /** Colocations in which this resource is the dependent. In `colocatedWithThis` it is the primary. */
   readonly colocations: Colocation[] = [];
   readonly colocatedWithThis: Colocation[] = [];
   readonly tickets: TicketDependency[] = [];
@@ -143,26 +143,25 @@ export class ResourceInstance {
   assigning = false;
   merging = false;
   assignedTo: NodeInstance | undefined = undefined;
-  /** Score of that node when it was chosen; 0 where there was no choice. */
+  /** The assigned node's score at the time of assignment, or 0 if the assignment was forced. */
   assignedScore = 0;
-  /** A restart is under way for this resource (used while updating orderings). */
+  /** Set while `scheduleRestart` creates the resource's actions. */
   restarting = false;
-  /** Role to bring it to by demoting on failure. */
   promotionScore = -1;
   restartByDefinition = false;
   reload = false;
   sortIndex = 0;
-  /** Time at which flags of an action of this resource, or of one in it, changed last. */
+  /** Change clock time at which the flags of an action of this resource or a descendant last changed. */
   changedAt = 0;
-  /** Of a collection: see there. */
+  /** For a group, clone or bundle, cached lookups over its children. */
   partCache: PartCache | undefined = undefined;
-  /** Nodes for which it has a probe. */
+  /** Nodes on which a probe of the resource is scheduled. */
   readonly probedOn: NodeSet;
   /** All actions of this resource, in creation order. */
   readonly actions: Action[] = [];
   readonly actionsByKey = new Map<string, Action[]>();
   readonly actionsByTask = new Map<string, Action[]>();
-  /** Keys made so far, and the id they were made of. */
+  /** Cache of operation keys by task, and the resource id that they were built from. */
   readonly #keys = new Map<string, string>();
   #keysId = '';
 
@@ -186,7 +185,7 @@ export class ResourceInstance {
     this.probedOn = new NodeSet(init.nodeCount);
   }
 
-  /** `RSC_TASK_0`: the key of an operation that does not recur. There is one string of it, however many ask. */
+  /** Returns `RSC_TASK_0`, the key of a non-recurring operation. The string is cached and shared. */
   key(task: string): string {
     if (this.#keysId !== this.id) {
       this.#keys.clear();
@@ -200,7 +199,6 @@ export class ResourceInstance {
     return key;
   }
 
-  /** Primitive without children. */
   get isPrimitive(): boolean {
     return this.kind === 'primitive';
   }
@@ -209,7 +207,7 @@ export class ResourceInstance {
     return this.kind === 'group';
   }
 
-  /** A group whose members follow its first one; with `collocated=false` each has a place of its own. */
+  /** Whether this is a group whose members follow the first one, that is, without `collocated=false`. */
   get isCollocated(): boolean {
     return this.kind === 'group' && booleanOr(this.meta.get('collocated'), true);
   }
@@ -222,12 +220,12 @@ export class ResourceInstance {
     return this.kind === 'bundle';
   }
 
-  /** Clone or bundle: a set of instances. */
+  /** Whether this is a clone or bundle, that is, a set of instances. */
   get isCollective(): boolean {
     return this.kind === 'clone' || this.kind === 'bundle';
   }
 
-  /** The outermost resource this one is part of; a bundle counts only with `includeBundle`. */
+  /** Returns the outermost ancestor, or this resource. A bundle counts only with `includeBundle`. */
   top(includeBundle = false): ResourceInstance {
     let result: ResourceInstance = this;
     while (result.parent !== undefined && (includeBundle || result.parent.kind !== 'bundle')) {

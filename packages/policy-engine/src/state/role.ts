@@ -1,22 +1,22 @@
 /**
- * Roles, in the order in which a resource climbs through them. Comparing numbers compares roles.
+ * Resource roles, from lowest to highest. Roles can be compared numerically.
  *
  * Conventions of src/state (read this first)
- * - Everything here is the working state of ONE computation. `unpackCluster` builds it, the stages
- *   (node-criteria, internal-constraints, assign, actions, orderings, graph) change it in place, the
- *   printers read it. Nothing outlives the computation and nothing is shared between two of them.
- * - Nodes have a dense `index`; everything "per node" is an array by that index (see NodeTable).
- *   Nodes are complete after unpacking the resources: guest and remote nodes included.
- * - Scores are integers within +-1,000,000 (INFINITY_SCORE). Being *absent* from a NodeTable is not the
- *   same as -INFINITY: opt-in clusters and members of groups depend on the difference.
- * - A resource of any kind is a ResourceInstance. `kind` tells which of `clone`, `bundle` is set. `children`
- *   are group members, clone instances, or (bundle) the implicit resources replica by replica.
- * - `id` names the instance (`web:1`), `historyId` the name used in operation histories (`web`).
- * - Actions and orderings use bit flags (ActionFlag, OrderFlag), since they are compared before and after.
- * - Reading the state twice: `unpackCluster` alone is what a status display needs ("Current cluster
- *   status"); after `computeTransition` the same objects also hold the decisions (`assignedTo`,
- *   `nextRole`, `actions`).
- * - Creation order is meaning: lists keep it, ids count it. No iteration depends on hash or locale order.
+ * - These types are the working state of one scheduler run. `unpackCluster` builds it, the stages
+ *   (node-criteria, internal-constraints, assign, actions, orderings, graph) mutate it, and the
+ *   formatters read it. No state outlives a run or is shared between runs.
+ * - Nodes have a dense `index`, and all per-node data is an array by that index (see `NodeTable`).
+ *   The node list, including guest and remote nodes, is complete once resources are unpacked.
+ * - Scores are integers within +-1,000,000 (`INFINITY_SCORE`). A node absent from a `NodeTable` differs
+ *   from one at -INFINITY. Opt-in clusters and group members rely on the difference.
+ * - Every resource is a `ResourceInstance`. `kind` determines whether `clone` or `bundle` is set.
+ *   `children` are group members, clone instances, or a bundle's implicit resources by replica.
+ * - `id` names the instance (`web:1`), and `historyId` is its name in operation histories (`web`).
+ * - Actions and orderings use bit flags (`ActionFlag`, `OrderFlag`), so changes are cheap to detect.
+ * - A status display ("Current cluster status") needs only `unpackCluster`. After
+ *   `computeTransition` the same objects also hold the decisions (`assignedTo`, `nextRole`,
+ *   `actions`).
+ * - Creation order matters: lists and ids preserve it. No iteration depends on hash or locale order.
  */
 export const Role = { unknown: 0, stopped: 1, started: 2, unpromoted: 3, promoted: 4 } as const;
 
@@ -26,12 +26,12 @@ const NAMES = ['Unknown', 'Stopped', 'Started', 'Unpromoted', 'Promoted'] as con
 
 export type RoleName = (typeof NAMES)[number];
 
-/** The name printed in status and summaries: `Started`, `Promoted`, ... */
+/** Returns the role name printed in status and summaries: `Started`, `Promoted`, ... */
 export function roleName(role: Role): RoleName {
   return NAMES[role];
 }
 
-/** Reads a role; `Master` and `Slave` are the old names. Unknown texts give `Role.unknown`. */
+/** Parses a role, accepting the legacy names `Master` and `Slave`. Invalid input gives `Role.unknown`. */
 export function parseRole(text: string | undefined): Role {
   switch (text?.toLowerCase()) {
     case 'stopped':

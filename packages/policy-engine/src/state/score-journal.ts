@@ -1,52 +1,52 @@
 import { addScores, INFINITY_SCORE } from '@holdfast/model';
 
-/** One thing that made up the score of a resource on a node. */
+/** One contribution to the score of a resource on a node. */
 export interface ScoreChange {
-  /** Id of the constraint, or what else of the cluster it comes from (`stickiness`). */
+  /** The id of a constraint, or the name of a built-in source such as `stickiness`. */
   readonly source: string;
   readonly score: number;
 }
 
-/** The source of bans from nodes that have no room left. */
+/** The score source for bans due to insufficient capacity. */
 export const CAPACITY_SOURCE = '#capacity';
 
 /**
- * Journal of what made up the scores of one resource, node by node, for explanations. The changes noted for a node
- * always add up to its score: what a tentative placement did is forgotten when that is taken back.
+ * Records the contributions to one resource's score on each node, for explanations. The entries for a node always add
+ * up to its score, because those of a tentative assignment are dropped when it is reverted.
  */
 export class ScoreJournal {
   readonly #root: ScoreJournal;
   #changes: ScoreChange[][] = [];
-  /** The changes as they were when a node was last chosen, and what the nodes had no room for then. */
+  /** Snapshot of the changes when a node was last chosen, plus the capacity bans made during that choice. */
   #settled: ScoreChange[][] | undefined = undefined;
 
-  /** An empty one, or the journal of a copy of the original's table. */
+  /** Creates an empty journal, or a copy of `original` for a copy of its table. */
   constructor(original?: ScoreJournal) {
     this.#root = original === undefined ? this : original.#root;
     if (original !== undefined) this.#changes = original.#changes.map((list) => [...list]);
   }
 
-  /** The changes of one node, in the order in which they happened. */
+  /** Returns the changes for one node in chronological order. */
   changes(index: number): readonly ScoreChange[] {
     return this.#changes[index] ?? [];
   }
 
-  /** A node is about to be chosen: later changes are for other reasons, or take the choice back. */
+  /** Takes a snapshot just before a node is chosen. Later changes do not explain that choice. */
   settle(): void {
     this.#settled = this.#changes.map((list) => [...list]);
   }
 
-  /** The changes that counted when a node was last chosen. */
+  /** Returns the changes that applied when a node was last chosen. */
   placing(index: number): readonly ScoreChange[] {
     return this.#settled === undefined ? this.changes(index) : (this.#settled[index] ?? []);
   }
 
-  /** A score was added. A ban of what is banned already counts too, as it would do alone. */
+  /** Records an added score. A ban is recorded even on a banned node, because it would suffice on its own. */
   added(index: number, score: number, source: string): void {
     if (score !== 0) this.#list(index).push({ source, score });
   }
 
-  /** A score was set. */
+  /** Records that a score was set to a new value. */
   became(index: number, after: number, source: string): void {
     const before = sum(this.changes(index));
     const isBan = after <= -INFINITY_SCORE;
@@ -58,7 +58,7 @@ export class ScoreJournal {
       }
     } else if (Math.abs(before) < INFINITY_SCORE && after < INFINITY_SCORE)
       this.#list(index).push({ source, score: after - before });
-    // Nothing can be added to an infinite score: what was before does not count any more.
+    // A change from or to an infinite score has no finite difference, so it replaces the earlier entries.
     else this.#changes[index] = after === 0 ? [] : [{ source, score: after }];
   }
 
@@ -66,7 +66,7 @@ export class ScoreJournal {
     this.#changes[index] = [];
   }
 
-  /** Takes over what a copy of the same table noted, or noted when it was made. */
+  /** Replaces the entries with those of the journal of a copy of the same table. */
   adopt(copy: ScoreJournal): void {
     if (copy.#root === this.#root) this.#changes = copy.#changes.map((list) => [...list]);
   }
@@ -80,7 +80,7 @@ export class ScoreJournal {
   }
 }
 
-/** Adds up changes as scores do: -INFINITY wins, then INFINITY. */
+/** Adds up changes with score arithmetic: -INFINITY takes precedence, then INFINITY. */
 export function sum(changes: readonly ScoreChange[]): number {
   return changes.reduce((total, { score }) => addScores(total, score), 0);
 }

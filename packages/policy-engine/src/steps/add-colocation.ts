@@ -2,7 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { Colocation } from '../state/constraints.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
-/** Registers a colocation with both resources. A score of 0 means nothing and is dropped. */
+/** Registers a colocation with both resources. A colocation with a score of 0 is ignored. */
 export function addColocation(state: ClusterState, init: Colocation): void {
   if (init.score === 0) return;
   const nodeAttribute = init.nodeAttribute === '#uname' ? undefined : init.nodeAttribute;
@@ -12,7 +12,7 @@ export function addColocation(state: ClusterState, init: Colocation): void {
   insertSorted(init.primary.colocatedWithThis, colocation, compareByDependent);
 }
 
-/** Among equals, which are of the same two resources, the one given last comes first, as in the reference. */
+/** Inserts in sort order. Of colocations between the same resources the newest comes first, as in Pacemaker. */
 function insertSorted(
   list: Colocation[],
   item: Colocation,
@@ -23,12 +23,15 @@ function insertSorted(
   list.splice(at, 0, item);
 }
 
-/** Important primaries first, clones before groups and primitives, promotable clones first of all; then by name. */
+/**
+ * Compares colocations by primary: by priority, then bundles, clones (promotable first), groups and primitives, then by
+ * id.
+ */
 export function compareByPrimary(a: Colocation, b: Colocation): number {
   return compareResources(a.primary, b.primary) || compareIds(a.primary.id, b.primary.id);
 }
 
-/** The same order by the dependents. */
+/** Compares colocations by dependent, with the same criteria as `compareByPrimary`. */
 export function compareByDependent(a: Colocation, b: Colocation): number {
   return compareResources(a.dependent, b.dependent) || compareIds(a.dependent.id, b.dependent.id);
 }

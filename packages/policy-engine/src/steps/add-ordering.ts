@@ -3,7 +3,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { OrderFlag, type Ordering } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
-/** One side of an ordering: an action, or a resource and an operation key that may come into being later. */
+/** One side of an ordering: an action, or the resource and key of an action that may be created later. */
 export interface OrderingSide {
   readonly action?: Action;
   readonly resource?: ResourceInstance;
@@ -33,8 +33,8 @@ export function addOrdering(
 }
 
 /**
- * An ordering between starts and stops of two resources also holds for their live migrations: a migration
- * comes after what its start would come after, and likewise for its stop.
+ * Extends an ordering between the starts or stops of two resources to their live migrations. A migration is ordered
+ * after the same actions as the start and the stop that it replaces.
  */
 function orderMigrations(state: ClusterState, order: Ordering): void {
   const { firstResource: a, thenResource: b } = order;

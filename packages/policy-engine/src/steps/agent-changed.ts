@@ -1,7 +1,7 @@
 import type { ResourceHistory } from '@holdfast/model';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
-/** True if a history is of another agent than the one configured now. */
+/** Returns whether a history was recorded with a different agent than the one currently configured. */
 export function agentChanged(resource: ResourceInstance, history: ResourceHistory): boolean {
   return (
     history.class !== resource.standard ||

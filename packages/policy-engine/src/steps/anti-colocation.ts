@@ -7,8 +7,8 @@ import { Role } from '../state/role.ts';
 import { orderResources } from './add-ordering.ts';
 
 /**
- * Lets resources that must never be on the same node change places in turn: whatever takes the one out of the role in
- * question there comes before whatever brings the other into its role.
+ * Orders the actions of resources with a mandatory anti-colocation, so that one leaves the relevant role on a node
+ * before the other enters its role there.
  */
 export function orderAntiColocated(state: ClusterState, colocation: Colocation): void {
   const { score, dependent, primary, dependentRole, primaryRole } = colocation;

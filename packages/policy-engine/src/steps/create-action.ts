@@ -9,25 +9,24 @@ import { fenceNode } from './fence-node.ts';
 import type { WantedAction } from './new-action.ts';
 import { newAction } from './new-action.ts';
 
-/** `RSC_TASK_INTERVALMS`, the key every operation is known by. */
+/** Returns the key that identifies an operation: `RSC_TASK_INTERVALMS`. */
 export function operationKey(id: string, task: string, intervalMs: number): string {
   return `${id}_${task}_${intervalMs}`;
 }
 
-/** Key of a notification: `RSC_TYPE_notify_TASK_0`. */
+/** Returns the key of a notification: `RSC_TYPE_notify_TASK_0`. */
 export function notifyKey(id: string, type: string, task: string): string {
   return `${id}_${type}_notify_${task}_0`;
 }
 
 /**
- * The action with this key for this resource and node, created if it does not exist yet. Asking for it as
- * needed makes an existing one needed; asking as optional never makes it optional again. Whether it is
- * runnable is judged anew each time.
+ * Finds or creates the action with this key for a resource and node. `optional: false` makes an existing action
+ * required, but `optional: true` never makes it optional again. Each call recomputes whether it is runnable.
  */
 export function createAction(
   state: ClusterState,
   init: WantedAction & {
-    /** Nothing of that key is on that node, nor without a node: so none is looked for. */
+    /** Skips the lookup. The caller guarantees that no action with this key is on this node or without a node. */
     isNew?: boolean;
   },
 ): Action {
@@ -35,7 +34,7 @@ export function createAction(
   const known = isNew ? undefined : findExisting(state, resource, key, node);
   const action = known ?? newAction(state, init);
   if (resource !== undefined) {
-    // Unmanaged resources get no one-time operations, whatever is asked for. What is a mark does nothing to them.
+    // Non-recurring operations of unmanaged resources are always optional. Pseudo-actions are harmless and exempt.
     const isOnce = action.intervalMs === 0 && !action.is(ActionFlag.pseudo);
     if (action.node !== undefined && !resource.managed && isOnce) {
       action.flags |= ActionFlag.optional;
@@ -49,7 +48,7 @@ export function createAction(
   return action;
 }
 
-/** A mark of a resource or of the cluster: nothing is executed. */
+/** Finds or creates a pseudo-action of a resource or of the cluster. */
 export function createPseudo(
   state: ClusterState,
   init: {
@@ -66,7 +65,7 @@ export function createPseudo(
   return action;
 }
 
-/** A mark without resource, by its name (`all_stopped`, `load_stopped_n1`). */
+/** Finds or creates a cluster-wide pseudo-action by name (`all_stopped`, `load_stopped_n1`). */
 export function clusterPseudo(state: ClusterState, name: string): Action {
   const existing = state.clusterActions.get(name)?.[0];
   if (existing) return existing;
@@ -101,11 +100,11 @@ function judgeRunnable(state: ClusterState, action: Action, resource: ResourceIn
     return;
   }
   const byLeader = (action.flags & ActionFlag.onLeader) !== 0;
-  // What runs on an unattended node satisfies its dependents. The graph has no actions on offline nodes.
+  // A resource running on an unattended node satisfies its dependents. Actions on offline nodes never enter the graph.
   const keepsRunning = node.unattended && resource.runningOn.includes(node);
   if (!byLeader && !node.online && !keepsRunning && (!node.isGuest || node.remoteRequiresReset)) {
     action.flags &= ~ActionFlag.runnable;
-    // An unattended node has left cleanly. A stop there waits for its daemon.
+    // An unattended node left cleanly and is not fenced. A stop there waits for its daemon to return.
     if (resource.managed && action.task === 'stop' && !node.unclean && !node.unattended) {
       fenceNode({ state }, node, 'resource actions are unrunnable', false);
     }
@@ -116,10 +115,10 @@ function judgeRunnable(state: ClusterState, action: Action, resource: ResourceIn
     return;
   }
   if (action.needs === 'nothing') {
-    // An action that needs nothing may still be impossible on a guest whose host cannot be fenced.
+    // Even an action without prerequisites is unrunnable on a guest node whose host cannot be fenced.
     if (node.isGuest && !canFence(state, node)) action.flags &= ~ActionFlag.runnable;
     else {
-      // A reason recorded before this judgement holds no more.
+      // The action is runnable, so any reason recorded earlier is stale.
       action.flags |= ActionFlag.runnable;
       action.reason = undefined;
     }
@@ -128,7 +127,10 @@ function judgeRunnable(state: ClusterState, action: Action, resource: ResourceIn
   judgeByQuorum(state, action, resource);
 }
 
-/** Without quorum, "demote" keeps promotable instances running unpromoted and stops everything else. */
+/**
+ * Returns the `no-quorum-policy` that applies to a resource. Without quorum, `demote` keeps promotable instances
+ * running unpromoted and stops all other resources.
+ */
 function effectivePolicy(state: ClusterState, resource: ResourceInstance): NoQuorumPolicy {
   if (state.quorate) return 'ignore';
   const policy = state.options.noQuorumPolicy;
@@ -149,17 +151,17 @@ function judgeByQuorum(state: ClusterState, action: Action, resource: ResourceIn
   } else if (policy !== 'freeze') {
     action.flags |= ActionFlag.runnable;
   } else if (!isActive(resource, true) || resource.nextRole > resource.role) {
-    // An active resource may go on as it is; that makes nothing possible that was not.
+    // `freeze` blocks new starts and promotions. Other actions of an active resource keep their current flag.
     action.flags &= ~ActionFlag.runnable;
     action.reason = 'quorum freeze';
   }
 }
 
-/** True if a resource is active; for collections: all of it, or any part. */
+/** Returns whether a resource is active. With `all`, every child must be active; otherwise one suffices. */
 export function isActive(resource: ResourceInstance, all: boolean): boolean {
   if (resource.isPrimitive) {
     for (const node of resource.runningOn) {
-      // A remote or lost node's resources count as long as nobody knows better.
+      // A managed resource on an offline node counts as active only while that node is unclean.
       if (!node.online && resource.managed) {
         if (!node.unclean) continue;
         return true;
@@ -178,8 +180,8 @@ export function isActive(resource: ResourceInstance, all: boolean): boolean {
 }
 
 /**
- * Newest action of a resource with this key, or with this task, on this node (any node if undefined); if there is none,
- * one without a node.
+ * Returns a resource's newest action with a key or task on a node (any node if undefined). Falls back to an action
+ * without a node.
  */
 export function findAction(
   resource: ResourceInstance,
@@ -198,7 +200,7 @@ export function findAction(
   return unplaced;
 }
 
-/** Newest action of a resource with this key on this very node. One without a node is on none. */
+/** Returns a resource's newest action with a key on exactly this node, ignoring actions without a node. */
 export function findActionOn(
   resource: ResourceInstance,
   key: string,

@@ -8,10 +8,10 @@ import { findOperation, operationTimeout } from './operation-meta.ts';
 import { isParameter, keptDigest, keptRecurringDigest, parameterDigest } from './parameter-digest.ts';
 import { readParameters } from './read-parameters.ts';
 
-/** Verdict of comparing recorded parameter digests with the current parameters. */
+/** The result of comparing recorded parameter digests with the current parameters. */
 export type DigestVerdict =
   | 'match'
-  /** Parameters that can be reloaded changed. */
+  /** Only reloadable parameters changed. */
   | 'changed'
   /** Parameters that need a restart changed. */
   | 'restart'
@@ -19,8 +19,8 @@ export type DigestVerdict =
   | 'unknown';
 
 /**
- * Digest of the parameters an action of a graph runs with, as its result records it; a recurring operation is
- * also defined by its timeout.
+ * Returns the parameter digest to record with the result of a graph action. For a recurring operation the digest
+ * includes the timeout.
  */
 export function actionDigest(attributes: Readonly<Record<string, string>>, intervalMs: number): string {
   const parameters = new Map<string, string>();
@@ -50,7 +50,7 @@ function operationParameters(
   return parameters;
 }
 
-/** Parameters of a resource as evaluated for a node; remembered, since many actions need them. */
+/** Returns a resource's parameters as evaluated for a node. Cached, because many actions need them. */
 export function resourceParameters(
   state: ClusterState,
   resource: ResourceInstance,
@@ -66,7 +66,7 @@ export function resourceParameters(
   if (needsHostAddress(resource)) {
     const container = resource.launcher;
     const host = container?.assignedTo ?? container?.runningOn[0];
-    // Not remembered: the host is known for good only after the placement.
+    // The result is not cached, because the host is final only after assignment.
     if (host !== undefined && parameters.get('addr') === '#uname') parameters.set('addr', host.name);
     return parameters;
   }
@@ -74,14 +74,14 @@ export function resourceParameters(
   return parameters;
 }
 
-/** For blocks without rules. */
+/** A minimal rule context for evaluating blocks that contain no rules. */
 const NO_RULES = { nowSeconds: 0 };
 
 const plainSets = new WeakMap<readonly AttributeBlock[], ReadonlyMap<string, string>>();
 
 /**
- * The parameters where they are what one list of blocks says, whatever else a configuration holds: read once for all
- * plans, and with them their digests. Undefined where a parent has parameters too, or something is referred to.
+ * Returns parameters that depend only on the resource's own blocks. They are cached across transitions, and so are
+ * their digests. Returns undefined if an ancestor has parameters too, or if a pair is an `id-ref`.
  */
 function plainParameters(resource: ResourceInstance): ReadonlyMap<string, string> | undefined {
   for (let r = resource.parent; r !== undefined; r = r.parent)
@@ -96,7 +96,7 @@ function plainParameters(resource: ResourceInstance): ReadonlyMap<string, string
   return known;
 }
 
-/** Only rules make parameters differ from node to node; what a block refers to may have some. */
+/** Returns whether parameters may differ between nodes: a block has rules, or is a reference that may. */
 function parametersVary(resource: ResourceInstance): boolean {
   for (let r: ResourceInstance | undefined = resource; r !== undefined; r = r.parent) {
     if (r.configured.params.some(({ rules, idRef }) => rules.length > 0 || idRef !== undefined)) return true;
@@ -104,14 +104,14 @@ function parametersVary(resource: ResourceInstance): boolean {
   return false;
 }
 
-/** The connection into a container without address of its own goes to the container's host. */
+/** Returns whether this is a bundle connection that uses the host's address, as its replica has no IP address. */
 export function needsHostAddress(resource: ResourceInstance): boolean {
   return (
     resource.isRemoteConnection && resource.replica !== undefined && resource.replica.ipAddress === undefined
   );
 }
 
-/** Compares the digests recorded with an operation to what they would be now. */
+/** Compares the digests recorded with an operation to those of the current parameters. */
 export function compareDigests(
   state: ClusterState,
   resource: ResourceInstance,
@@ -128,7 +128,7 @@ export function compareDigests(
   };
   if (record.opRestartDigest !== undefined && record.intervalMs === 0) {
     const restart = restartParameters(parameters, record);
-    // Only of a set that is kept it pays to remember the digest.
+    // Caching the digest is worthwhile only if the parameter map itself is cached.
     const digest = restart === parameters ? keptDigest(restart) : parameterDigest(restart);
     if (digest !== record.opRestartDigest && !isHarmless()) {
       return 'restart';
@@ -141,12 +141,15 @@ export function compareDigests(
   }
   const digest = timeout === undefined ? keptDigest(parameters) : keptRecurringDigest(parameters, timeout);
   if (digest === record.opDigest || isHarmless()) return 'match';
-  // No reload can give an operation the parameters that it has of its own.
+  // A reload cannot apply operation-specific parameters, so an operation that has any needs a restart.
   const own = findOperation(resource, task, record.intervalMs, true)?.definition.params ?? [];
   return record.opRestartDigest !== undefined && own.length === 0 ? 'changed' : 'restart';
 }
 
-/** An input kept for a replay has no secrets. If the record has no digest without them, nobody can tell a change. */
+/**
+ * Returns whether masked secrets make a parameter change undetectable. Inputs saved for replay have their secrets
+ * masked, so they can only be compared with a recorded digest that omits those secrets.
+ */
 function isUntold(parameters: ReadonlyMap<string, string>, record: OperationRecord): boolean {
   const untold = [...parameters].filter(([, value]) => value === HIDDEN_VALUE).map(([name]) => name);
   if (untold.length === 0) return false;
@@ -154,7 +157,7 @@ function isUntold(parameters: ReadonlyMap<string, string>, record: OperationReco
   return !untold.every((name) => named.has(name)) || onlyPrivateDiffers(parameters, record);
 }
 
-/** Private parameters (passwords) may be masked in the input; the secure digest leaves them out. */
+/** Returns whether the secure digest matches. It omits private parameters, which the input may mask. */
 function onlyPrivateDiffers(parameters: ReadonlyMap<string, string>, record: OperationRecord): boolean {
   if (record.opSecureDigest === undefined || record.opSecureParams === undefined) return false;
   const hidden = new Set(record.opSecureParams.split(/\s+/));
@@ -163,8 +166,8 @@ function onlyPrivateDiffers(parameters: ReadonlyMap<string, string>, record: Ope
 }
 
 /**
- * The parameters that the secure digest is of, and those that are private. Older versions left out the ones that an
- * operation has of its own, and those of a fence device that are for the cluster and not for the agent.
+ * Returns the parameters that the secure digest covers, plus the private ones. Older versions omitted
+ * operation-specific parameters, and fence device parameters that are meant for the cluster instead of the agent.
  */
 function securedParameters(
   parameters: ReadonlyMap<string, string>,
@@ -177,7 +180,7 @@ function securedParameters(
   return fenceDevice ? new Map([...own].filter(([name]) => !isForCluster(name))) : own;
 }
 
-/** Parameters of a fence device that are for the cluster. */
+/** Returns whether a fence device parameter is interpreted by the cluster instead of the agent. */
 function isForCluster(name: string): boolean {
   if (name === 'provides' || name === 'stonith-timeout') return true;
   return (
@@ -187,7 +190,7 @@ function isForCluster(name: string): boolean {
 
 const OF_ACTION = /^pcmk_[^_]*_(action|timeout|retries)$/;
 
-/** The parameters whose change needs a restart; the record names them. */
+/** Returns the parameters whose change requires a restart, as listed in the record. */
 function restartParameters(
   parameters: ReadonlyMap<string, string>,
   record: OperationRecord,
@@ -198,7 +201,7 @@ function restartParameters(
   return new Map([...parameters].filter(([name]) => names.has(name)));
 }
 
-/** Digests of a fence device's parameters for unfencing, compared with those a node was unfenced with. */
+/** Returns a fence device's parameter digests and whether they differ from those a node was unfenced with. */
 export function compareFenceDigest(
   state: ClusterState,
   device: ResourceInstance,
@@ -218,10 +221,10 @@ export function compareFenceDigest(
 
 const SECRETS: ReadonlySet<string> = new Set(['passwd', 'password', 'user']);
 
-/** First version that knew the parameters of a fence device that are for the cluster and not for the agent. */
+/** First feature set whose secure digests include the fence device parameters meant for the cluster. */
 const CLUSTER_PARAMETERS_SINCE = '3.16.0';
 
-/** Parameters that the secure digest covers; controllers of old versions left the cluster's own ones out, too. */
+/** Returns the parameters that a fence device's secure digest covers. Old versions also omitted `pcmk_*`. */
 function withoutSecrets(
   parameters: ReadonlyMap<string, string>,
   version: string | undefined,

@@ -12,15 +12,15 @@ export interface FailCount {
 
 const NONE: FailCount = { count: 0, lastFailure: 0 };
 
-/** True if a node has an attribute that tells of any failure. Asked first: mostly it has none. */
+/** Returns whether a node has any failure attributes. This is a fast check, as most nodes have none. */
 export function hasFailures(node: NodeInstance): boolean {
   return failureNames(node).size > 0;
 }
 
 /**
- * Failures of a resource on a node, summed over its operations (`fail-count-RSC#OP_INTERVAL` attributes).
- * With `effective`, failures older than the failure timeout count as forgotten - all at once. One that blocks the
- * resource ends that timeout; with a `record`, if it is that one.
+ * Returns a resource's fail count on a node, summed over its `fail-count-RSC#OP_INTERVAL` attributes. With `effective`,
+ * the whole count expires once the last failure is older than `failure-timeout`. A failure with `on-fail=block`
+ * disables that timeout; see `hasLastingFailure` for the role of `record`.
  */
 export function failCount(
   state: ClusterState,
@@ -29,7 +29,7 @@ export function failCount(
   options: { effective: boolean; fillers?: boolean; record?: OperationRecord },
 ): FailCount {
   if (!hasFailures(node)) return NONE;
-  // Instances that cannot be told apart share their counts, whatever number a node knows one by.
+  // Anonymous instances share their fail counts, whatever instance number a node recorded them under.
   const { historyId } = resource;
   const shared = historyId.includes(':') ? historyId.replace(/:\d+$/, '') : historyId;
   const id = resource.unique ? resource.id : `${shared}${ANY_INSTANCE}`;
@@ -42,7 +42,6 @@ export function failCount(
   }
   if (count > 0 && resource.failureTimeoutMs > 0 && hasLastingFailure(state, resource, node, options.record))
     resource.failureTimeoutMs = 0;
-  // Failure of a start counts as INFINITY only if the agent said so; see the attribute itself.
   if (options.effective && lastFailure > 0 && resource.failureTimeoutMs > 0) {
     if (state.nowSeconds > lastFailure + Math.trunc(resource.failureTimeoutMs / 1000)) count = 0;
     else if (count > 0) state.recheckBy(lastFailure + Math.trunc(resource.failureTimeoutMs / 1000) + 1);
@@ -60,12 +59,12 @@ export function failCount(
 
 const COUNT = 'fail-count-';
 const LAST = 'last-failure-';
-/** After the name of a resource: whatever number a node knows an instance by. */
+/** Suffix for a resource id that matches any instance number. */
 const ANY_INSTANCE = ':';
-/** Resource, operation and interval. Without the last two an attribute is none that tells of failures. */
+/** Matches `RSC#OP_INTERVAL`. An attribute without operation and interval is not a failure attribute. */
 const COUNTED = /^(.+)#.+_\d+$/;
 
-/** The attributes of a node that tell of failures, by the resource: asked for again with every resource. */
+/** Returns a node's failure attribute names by resource id. Cached, because every resource looks them up. */
 function failureNames(node: NodeInstance): ReadonlyMap<string, readonly string[]> {
   const { attributes } = node;
   if (node.failureNames !== undefined && node.failureNamesOf === attributes.size) return node.failureNames;

@@ -5,8 +5,8 @@ import { newAction } from './new-action.ts';
 import { addUnfencingDigests } from './unfencing.ts';
 
 /**
- * True if the cluster is able and allowed to fence a node (any node, if undefined): fencing is on, there is a device,
- * and there is quorum, or the node is one of our own partition. A guest is fenced through the hosts of its container.
+ * Returns whether the cluster can fence a node (any node if undefined). Fencing must be enabled, a device must exist,
+ * and the partition must have quorum or contain the node. A guest node is fenced through its container's hosts.
  */
 export function canFence(
   state: ClusterState,
@@ -14,9 +14,9 @@ export function canFence(
   guests: readonly NodeInstance[] = [],
 ): boolean {
   if (node?.isGuest) {
-    // A history may claim that containers run inside one another; that is under nobody's control.
+    // A history may claim that containers run inside each other. Such a cycle cannot be fenced.
     if (guests.includes(node)) return false;
-    // A guest is fenced by stopping its container; that needs every host of the container under control.
+    // A guest is fenced by stopping its container, so each of the container's hosts must be online or fenceable.
     for (const host of node.connection?.launcher?.runningOn ?? []) {
       if (!host.online && !canFence(state, host, [...guests, node])) return false;
     }
@@ -30,7 +30,7 @@ export function canFence(
   return node.online;
 }
 
-/** Finds or creates the fencing operation of a node. It is needed only if `optional` is false and it is possible. */
+/** Finds or creates a node's fencing action. It becomes required if `optional` is false and fencing is possible. */
 export function createFencing(
   state: ClusterState,
   node: NodeInstance,
@@ -64,8 +64,9 @@ export function createFencing(
 }
 
 /**
- * Seconds by which fencing of a node is delayed. Of two equal sides the one with the more important resources is to
- * shoot first, so nodes of top priority are fenced late, unless a majority is online or all nodes weigh the same.
+ * Returns the `priority-fencing-delay` for a target, in seconds. In an even split the side with the more important
+ * resources should fence first, so fencing of the highest-priority nodes is delayed. There is no delay if a majority is
+ * online or all nodes have the same priority.
  */
 function priorityDelaySeconds(state: ClusterState, node: NodeInstance): number {
   const delay = Math.trunc(state.options.priorityFencingDelayMs / 1000);
@@ -81,21 +82,21 @@ function priorityDelaySeconds(state: ClusterState, node: NodeInstance): number {
     top = Math.max(top, other.priority);
     lowest = Math.min(lowest, other.priority);
   }
-  // With a majority of members the other side cannot be more important.
+  // A partition with a majority of the nodes needs no delay, whatever the other side's priority.
   if (online > members / 2) return 0;
   if (lowest === top) return 0;
   return node.priority < top ? 0 : delay;
 }
 
-/** True if a node is up and stays, so that unfencing makes sense. */
+/** Returns whether a node is online, clean and not shutting down, so that it can be unfenced. */
 export function canBeUnfenced(node: NodeInstance): boolean {
   return node.online && !node.unclean && !node.shutdown;
 }
 
-/** Makes unfencing of a node needed, if the node is up. */
+/** Schedules the unfencing of a node, if the node is up. */
 export function unfenceNode(state: ClusterState, node: NodeInstance, reason: string): void {
   if (!state.haveUnfencing || !canBeUnfenced(node)) return;
-  // A guest could be "fenced" without any device, but where fencing is off there is nothing to undo.
+  // `canFence` is true for a guest even without a device, but with fencing disabled there is nothing to undo.
   const optional = !state.options.fencingEnabled;
   createFencing(state, node, { operation: 'on', optional, reason, priorityDelay: false });
 }

@@ -3,9 +3,9 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import { createFencing } from './fence-action.ts';
 
 /**
- * Marks a node as one whose state nobody can trust, so that it will be fenced. A guest node is "fenced" by
- * recovering its container. Where nobody manages the connection to a remote node, what fails on the node has it fenced,
- * but a failure of the connection has not: that is forgotten when the node's status is read.
+ * Marks a node as unclean so that it will be fenced. A guest node is fenced by recovering its container. If a remote
+ * node's connection is unmanaged, a resource failure on the node still causes fencing, but a connection failure does
+ * not, because the flag is cleared when the node's status is unpacked.
  */
 export function fenceNode(
   context: { readonly state: ClusterState },
@@ -39,7 +39,7 @@ export function fenceNode(
   createFencing(state, node, { reason, optional: true, priorityDelay });
 }
 
-/** A guest node whose container is gone from the configuration. */
+/** Returns whether a node is a guest node whose container has been removed from the configuration. */
 function isDanglingGuest(node: NodeInstance): boolean {
   const connection = node.connection;
   return (

@@ -1,8 +1,8 @@
 import { parseTime } from '../rules/parse-time.ts';
 
 /**
- * Milliseconds until the next multiple of the interval counted from `origin`, so that a recurring operation
- * falls on fixed times of day whatever its start.
+ * Returns the milliseconds until the next multiple of the interval after `origin` (`interval-origin`), so that a
+ * recurring operation runs at fixed times regardless of when it was started.
  */
 export function startDelayFromOrigin(
   origin: string,

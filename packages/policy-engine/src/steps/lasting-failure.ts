@@ -26,7 +26,7 @@ export function hasLastingFailure(
   return blocking.some(({ name, intervalMs }) => failed.has(`${name} ${intervalMs}`));
 }
 
-/** Asked for with every operation of a history, of which there may be very many. */
+/** Returns the failed operations in a history. Cached, because this is called for each of its many records. */
 function keptFailures(node: NodeInstance, historyId: string): ReadonlySet<string> {
   let kept = node.keptFailures.get(historyId);
   if (kept === undefined) {
@@ -41,7 +41,7 @@ function keptOf(records: readonly OperationRecord[]): ReadonlySet<string> {
   return new Set(kept.map(({ operation, intervalMs }) => `${operation} ${intervalMs}`));
 }
 
-/** True for the record that is kept of a failure beside that of the last result; a recurring operation has one only. */
+/** Returns whether a record is a failure: the `last_failure` entry, or a recurring operation's only entry. */
 function isKeptFailure(record: OperationRecord): boolean {
   if (record.id.endsWith('_last_failure_0')) return true;
   return record.id === record.operationKey && record.rcCode !== expectedRc(record);

@@ -5,7 +5,7 @@ import { Discovery } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 
-/** Registers a location constraint. A node's own score is no part of it: resources have that from the beginning. */
+/** Registers a location constraint. It excludes the node's own score, which resources start out with. */
 export function addLocation(
   state: ClusterState,
   init: {
@@ -28,22 +28,22 @@ export function addLocation(
       )
       .map(({ node, score }) => ({ index: node.index, score })),
   };
-  // Also if its rule holds on no node: then the resource may be nowhere.
+  // Discovery is exclusive even if the rule matches no node. The resource then cannot run anywhere.
   if (location.discovery === Discovery.exclusive) init.resource.exclusiveDiscovery = true;
   state.locations.push(location);
   init.resource.locations.push(location);
   return location;
 }
 
-/** True for what is inside of bundles. A bundle as such is its containers; by a role what is inside is meant. */
+/** Returns whether a location targets a bundle's contents: one of its children, or the bundle with a role. */
 function isInside(resource: ResourceInstance, role: Role = Role.unknown): boolean {
   const top = resource.top(true);
   return top.isBundle && (top !== resource || role >= Role.unpromoted);
 }
 
 /**
- * Adds to a resource's score on one node at once (not as a constraint): failures, stickiness, unmanaged
- * resources, defaults. Everything inside the resource gets the same.
+ * Adds to the score of a resource and its children on one node directly, without a constraint. Used for failures,
+ * stickiness, unmanaged resources and defaults.
  */
 export function adjustScore(
   resource: ResourceInstance,
@@ -58,7 +58,7 @@ export function adjustScore(
   allowed.add(index, score, source);
 }
 
-/** The same adjustment on every node. */
+/** Adds to the score of a resource and its children on every node. */
 export function adjustScoreEverywhere(
   state: ClusterState,
   resource: ResourceInstance,
@@ -69,9 +69,9 @@ export function adjustScoreEverywhere(
 }
 
 /**
- * Applies a location to a resource. Rule: scores add up; a node that was not known yet is added. The location
- * of a group is its first member's, the others, which follow that one, only learn the nodes; of a group that is not
- * collocated it is every member's, and of a clone every instance's.
+ * Applies a location to a resource, adding its scores and any nodes that are not yet allowed. In a collocated group
+ * only the first member gets the scores, and the others get the nodes with a score of 0. Otherwise every member or
+ * instance gets the scores.
  */
 export function applyLocation(resource: ResourceInstance, location: Location): void {
   applyTo(resource, location, location.nodes);
@@ -100,7 +100,7 @@ function applyTo(resource: ResourceInstance, location: Location, nodes: Location
   }
 }
 
-/** A bundle's location is its containers'; one with a role is meant for the resource inside. */
+/** Applies a bundle's location to its containers and, for the promoted role, to the bundled resource. */
 function applyToBundle(bundle: ResourceInstance, location: Location, nodes: Location['nodes']): void {
   applyHere(bundle, location, nodes);
   for (const replica of bundle.bundle?.replicas ?? []) {
@@ -115,9 +115,9 @@ function applyToBundle(bundle: ResourceInstance, location: Location, nodes: Loca
 }
 
 function applyHere(resource: ResourceInstance, location: Location, nodes: Location['nodes']): void {
-  // At this stage next roles are only known from target-role, so role locations wait for promotion.
+  // At this stage only `target-role` has set next roles. Role-specific locations are applied during promotion.
   if (location.role > Role.unknown && location.role !== resource.nextRole) return;
-  // What is inside a bundle is exclusive only if it has nodes by that; the bundle itself is in any case.
+  // A child of a bundle becomes exclusive only if the location has nodes. The bundle itself always does.
   if (location.discovery === Discovery.exclusive && nodes.length > 0) resource.exclusiveDiscovery = true;
   const table = resource.allowed;
   for (const { index, score } of nodes) {

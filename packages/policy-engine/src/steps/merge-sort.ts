@@ -1,7 +1,7 @@
 /**
- * A stable sort whose result is defined for any comparison, also for one that goes in circles: of instances, active
- * ones come before inactive ones, those before one on a node it is banned from, and that before one that is active
- * twice. The halves are sorted and merged, the first half being the smaller one, as the reference does.
+ * Sorts stably with a defined result even for an intransitive comparator, such as the one for clone instances: active
+ * instances precede inactive ones, which precede one on a banned node, which precedes one that is active twice. As in
+ * Pacemaker, the first half of each split is the smaller one.
  */
 export function mergeSort<T>(list: readonly T[], compare: (a: T, b: T) => number): T[] {
   if (list.length < 2) return [...list];

@@ -45,7 +45,7 @@ function push(map: Map<string, Action[]>, key: string, action: Action): void {
   else list.push(action);
 }
 
-/** Only starts and promotions have to wait for fencing or quorum. */
+/** Returns an action's prerequisite. Only starts and promotions have to wait for fencing or quorum. */
 function needsOf(resource: ResourceInstance, task: string): Needs {
   if (task !== 'start' && task !== 'promote') return 'nothing';
   switch (resource.needs) {
@@ -53,7 +53,7 @@ function needsOf(resource: ResourceInstance, task: string): Needs {
     case 'unfencing':
       return 'fencing';
     case 'quorum':
-      // What asks for fencing is not held back by one that cannot be, also where fencing is off.
+      // With `requires=fencing`, an unrunnable fencing action does not block the start, even if fencing is disabled.
       return resource.meta.get('requires')?.toLowerCase() === 'fencing' ? 'fencing' : 'quorum';
     default:
       return 'nothing';

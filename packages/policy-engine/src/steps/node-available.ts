@@ -3,25 +3,25 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { NodeTable } from '../state/node-table.ts';
 
-/** A node that can take resources: up, clean, not leaving, neither standby nor in maintenance. */
+/** Returns whether a node can run resources: online, clean, and not in shutdown, standby or maintenance. */
 export function isAvailable(node: NodeInstance): boolean {
   return node.online && !node.shutdown && !node.unclean && !node.standby && !node.maintenance;
 }
 
-/** True if a node is to be shut down: it says so itself, by an attribute. */
+/** Returns whether a node has requested shutdown through its `shutdown` attribute. */
 export function isAskedToLeave({ attributes }: NodeInstance): boolean {
   const since = attributes.get('shutdown');
   return since !== undefined && since !== '0';
 }
 
-/** A guest node counts only if its container is going to run somewhere. */
+/** Returns false for a guest node whose container is not assigned to any node. */
 export function isGuestHosted(node: NodeInstance): boolean {
   if (!node.isGuest) return true;
   const container = node.connection?.launcher;
   return container === undefined || container.assignedTo !== undefined;
 }
 
-/** True if any node of the table is available with a score of at least 0. */
+/** Returns whether any node in the table is available and has a score of at least 0. */
 export function anyAvailable(state: ClusterState, table: NodeTable): boolean {
   const { nodes } = state;
   for (let i = 0; i < nodes.length; i++) {
@@ -32,14 +32,14 @@ export function anyAvailable(state: ClusterState, table: NodeTable): boolean {
   return false;
 }
 
-/** The score that counts for choosing: an unavailable node is out. */
+/** Returns a node's score for assignment, which is -INFINITY if the node is unavailable. */
 export function effectiveScore(node: NodeInstance, table: NodeTable): number {
   return isAvailable(node) ? table.score(node.index) : -INFINITY_SCORE;
 }
 
 /**
- * A node's own score, as the configuration gives it. A member that is down or shuts down is worth nothing; a remote or
- * guest node may be connected again.
+ * Returns a node's own configured score, or -INFINITY for a cluster node that is offline or shutting down. Remote and
+ * guest nodes keep their score, because they may be reconnected.
  */
 export function standing({ online, unattended, shutdown, baseScore, isRemoteKind }: NodeInstance): number {
   return isRemoteKind || unattended || (online && !shutdown) ? baseScore : -INFINITY_SCORE;

@@ -10,7 +10,7 @@ import { startDelayFromOrigin } from './interval-origin.ts';
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** The configured operation with this name and interval; disabled ones only if asked for. */
+/** Returns the configured operation with this name and interval. Disabled ones need `includeDisabled`. */
 export function findOperation(
   resource: ResourceInstance,
   name: string,
@@ -28,9 +28,9 @@ export function findOperation(
 }
 
 /**
- * Meta attributes of an operation: attributes of the `op` element win over its meta attributes, those over
- * the cluster's operation defaults. The timeout is normalised to milliseconds; a probe without own definition
- * takes the timeout of the monitor with the shortest interval.
+ * Returns an operation's meta attributes. Attributes of the `op` element override its meta attribute blocks, which
+ * override the operation defaults. The timeout is normalised to milliseconds. A probe without its own timeout uses that
+ * of the monitor with the shortest interval.
  */
 export function operationMeta(
   state: ClusterState,
@@ -43,7 +43,7 @@ export function operationMeta(
   },
 ): Map<string, string> {
   const { task, intervalMs, config } = init;
-  // Nothing in it depends on the node, so all probes of a resource, say, have the same.
+  // The result does not depend on the node, so all probes of a resource, for example, can share it.
   for (const known of resource.operationMetas) {
     if (known.task === task && known.intervalMs === intervalMs && known.config === config) return known.meta;
   }
@@ -53,8 +53,8 @@ export function operationMeta(
 }
 
 /**
- * The timeout among these meta attributes. Mostly an operation says it itself; then the others are not needed, unless
- * they have rules: those may tell when the outcome changes.
+ * Returns an operation's timeout. If the `op` element sets it, the other meta attributes are evaluated only if they
+ * have rules, which may schedule a recheck.
  */
 export function operationTimeout(
   state: ClusterState,
@@ -70,7 +70,7 @@ export function operationTimeout(
   return String(parseDurationMs(written) ?? DEFAULT_TIMEOUT_MS);
 }
 
-/** True for a block without rules. A reference counts as having some: nobody has looked at what it refers to. */
+/** Returns whether a block has no rules. A reference is not resolved, so it is assumed to have some. */
 function hasNoRules({ rules, idRef }: AttributeBlock): boolean {
   return rules.length === 0 && idRef === undefined;
 }
@@ -107,8 +107,8 @@ function computeMeta(
 }
 
 /**
- * A demotion without `on-fail` follows the monitor of the promoted role by what is written there. A default for
- * monitors is none for demotions.
+ * Gives a demote without `on-fail` the value written on the monitor of the promoted role. Operation defaults for
+ * monitors are not inherited.
  */
 function followPromotedMonitor(resource: ResourceInstance, meta: Map<string, string>): void {
   for (const { name, intervalMs, enabled, definition } of resource.operations) {
@@ -121,8 +121,8 @@ function followPromotedMonitor(resource: ResourceInstance, meta: Map<string, str
 }
 
 /**
- * Reactions that make no sense for an operation count as not configured: after a failed stop only fencing,
- * blocking and ignoring are possible, and only what concerns the promoted role can be answered by a demotion.
+ * Returns whether `on-fail` is valid for an operation. A failed stop cannot use `standby`, `stop` or `demote`. `demote`
+ * is valid only for a promote or a recurring monitor of the promoted role.
  */
 function allowsOnFail(meta: ReadonlyMap<string, string>, task: string, intervalMs: number): boolean {
   const onFail = meta.get('on-fail')?.toLowerCase();
@@ -159,7 +159,7 @@ function normalise(
   if (intervalMs > 0) meta.set('interval', String(intervalMs));
   else meta.delete('interval');
   let timeout = parseDurationMs(meta.get('timeout') ?? '') ?? DEFAULT_TIMEOUT_MS;
-  // A fence agent's own monitor timeout replaces the configured one.
+  // A fence device's `pcmk_monitor_timeout` overrides the operation's timeout.
   if (resource.fenceDevice && (task === 'monitor' || task === 'start')) {
     const own = fenceMonitorTimeout(state, resource);
     if (own !== undefined) timeout = own;

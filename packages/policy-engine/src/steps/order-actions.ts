@@ -1,8 +1,8 @@
 import type { Action } from '../state/action.ts';
 
 /**
- * Orders one action before another. An ordering of a kind that exists already between the two is not added
- * again. True if something was added.
+ * Orders one action before another, unless an ordering with any of these flags already exists between them. Returns
+ * whether an ordering was added.
  */
 export function orderActions(first: Action, then: Action, flags: number): boolean {
   if (flags === 0 || first === then) return false;

@@ -1,20 +1,18 @@
 import { md5 } from '@noble/hashes/legacy.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 
-/** Tells what is inside a container by which address others reach it. */
+/** The attribute that gives a bundled resource the external IP address of its container. */
 export const EXTERNAL_ADDRESS = 'pcmk_external_ip';
 
 /** Attributes of actions that the cluster adds to the configured parameters. */
 const CONTEXT: ReadonlySet<string> = new Set(['crm_feature_set', EXTERNAL_ADDRESS]);
 
-/** True if an action's attribute of this name is a parameter of its resource or operation. */
+/** Returns whether an action attribute is a parameter of the resource or operation. */
 export function isParameter(name: string): boolean {
   return !name.startsWith('CRM_meta_') && !CONTEXT.has(name);
 }
 
-/**
- * The digest of a parameter set: MD5 of its canonical XML text, attributes sorted by name.
- */
+/** Returns the digest of a parameter set: the MD5 of its canonical XML, with attributes sorted by name. */
 export function parameterDigest(parameters: ReadonlyMap<string, string>): string {
   const names = [...parameters.keys()].sort();
   let text = ' <parameters';
@@ -24,7 +22,7 @@ export function parameterDigest(parameters: ReadonlyMap<string, string>): string
 
 const remembered = new WeakMap<ReadonlyMap<string, string>, string>();
 
-/** The same of a set that is kept and never changes: many records of a history are compared with it. */
+/** Returns the cached digest of an immutable parameter set, which many history records are compared with. */
 export function keptDigest(parameters: ReadonlyMap<string, string>): string {
   let digest = remembered.get(parameters);
   if (digest === undefined) {
@@ -36,7 +34,7 @@ export function keptDigest(parameters: ReadonlyMap<string, string>): string {
 
 const withTimeout = new WeakMap<ReadonlyMap<string, string>, Map<string, string>>();
 
-/** The digest of a set that is kept, for a recurring operation: its timeout counts. */
+/** Returns the cached digest of an immutable parameter set plus the timeout of a recurring operation. */
 export function keptRecurringDigest(parameters: ReadonlyMap<string, string>, timeout: string): string {
   let byTimeout = withTimeout.get(parameters);
   if (byTimeout === undefined) {
@@ -55,7 +53,7 @@ const digests = new Map<string, string>();
 const MAX_DIGESTS = 1000;
 const MAX_TEXT = 200;
 
-/** Many resources have the same few parameters (mostly none), so short texts are remembered. */
+/** Returns the MD5 of a string. Short strings are cached, as many resources share the same few parameters. */
 function digestOf(text: string): string {
   if (text.length > MAX_TEXT) return hexMd5(text);
   let digest = digests.get(text);

@@ -4,7 +4,7 @@ import type { RuleContext } from '../rules/rule-context.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
-/** Parameters for the agent on one node: the resource's own first, then those of its parents. */
+/** Evaluates a resource's parameters for a node. Its own values override those of its ancestors. */
 export function readParameters(
   context: EvaluationContext,
   resource: ResourceInstance,

@@ -1,7 +1,7 @@
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import type { Role } from '../state/role.ts';
 
-/** Sets the role a resource shall have next, with the reason. */
+/** Sets a resource's next role and records the reason. */
 export function setNextRole(resource: ResourceInstance, role: Role, reason: string): void {
   resource.nextRole = role;
   resource.nextRoleReason = reason;

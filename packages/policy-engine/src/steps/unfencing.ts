@@ -4,7 +4,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { compareFenceDigest } from './digests.ts';
 
-/** Fence devices that unfence nodes (`provides=unfencing`). */
+/** Returns the fence devices that unfence nodes (`provides=unfencing`). */
 function unfencingDevices(resources: readonly ResourceInstance[]): ResourceInstance[] {
   const found: ResourceInstance[] = [];
   for (const resource of resources) {
@@ -15,8 +15,8 @@ function unfencingDevices(resources: readonly ResourceInstance[]): ResourceInsta
 }
 
 /**
- * Notes the devices' parameter digests in a fencing action; a changed device asks for unfencing again, if that is
- * possible.
+ * Adds the parameter digests of the unfencing devices to a fencing action. If a device has changed and fencing is
+ * possible, the action becomes required.
  */
 export function addUnfencingDigests(
   state: ClusterState,
@@ -26,7 +26,7 @@ export function addUnfencingDigests(
 ): void {
   let all = '';
   let secure = '';
-  // Newest first, as nodes record them.
+  // Devices are listed in reverse order, to match the value that nodes record.
   for (const device of unfencingDevices(state.resources).reverse()) {
     const digest = compareFenceDigest(state, device, node);
     if (digest.changed && isPossible) {

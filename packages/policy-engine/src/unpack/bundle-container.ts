@@ -1,8 +1,8 @@
 import type { Bundle } from '@holdfast/model';
 
 /**
- * Paths that are part of what a container is started with. They enter the digest of its parameters, so other
- * values would make every running container look changed.
+ * Paths that containers are started with. They are part of the parameter digest, so changing them would make every
+ * running container look modified.
  */
 const LOG_FOLDER = '/var/log/pacemaker/bundles';
 const AUTHENTICATION_KEY = '/etc/pacemaker/authkey';
@@ -18,7 +18,7 @@ export interface ContainerPlace {
   readonly addHost: boolean;
 }
 
-/** The parameters of the container agent for one replica. */
+/** Returns the parameters of the container agent for one replica. */
 export function containerParameters(bundle: Bundle, place: ContainerPlace): Record<string, string> {
   const { attributes, runtime } = bundle.container;
   const command = attributes['run-command'] ?? (bundle.child === undefined ? undefined : REMOTE_EXECUTOR);
@@ -39,7 +39,7 @@ interface Mount {
   readonly source: string;
   readonly target: string;
   readonly options?: string;
-  /** The replica has a folder of its own on the host. */
+  /** Whether the source is a per-replica directory on the host. */
   readonly owned: boolean;
 }
 
@@ -71,7 +71,7 @@ function runOptions(
   const address = place.addresses[place.offset];
   const words: string[] = [];
   if (docker) words.push('--restart=no');
-  // With an address of its own the container also has a name of its own.
+  // A container with its own IP address also gets its own hostname.
   if (range !== undefined) words.push(`-h ${place.name}`);
   words.push('-e PCMK_stderr=1');
   if (mode !== undefined) words.push(`--net=${mode}`);

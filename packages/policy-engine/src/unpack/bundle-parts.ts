@@ -7,32 +7,32 @@ export interface ReplicaParts {
   /** Name of the guest node and of the connection to it. */
   readonly name: string;
   readonly address?: string;
-  /** The address as a resource, with an address range only. */
+  /** The IP address resource. Present only if the bundle has an address range. */
   readonly ip?: Primitive;
   readonly container: Primitive;
-  /** The connection into the container; only if there is a resource inside that can be reached. */
+  /** The remote connection to the container. Present only if there is a reachable bundled resource. */
   readonly connection?: Primitive;
 }
 
-/** Everything a bundle stands for. */
+/** The settings and implicit resources that a bundle expands to. */
 export interface BundleParts {
   readonly replicasPerHost: number;
   readonly promotedMax: number;
   readonly controlPort: string | undefined;
   readonly image: string | undefined;
-  /** Each container is told the addresses of all (`add-host`). */
+  /** Whether each container gets host entries for all replicas (`add-host`). */
   readonly addHost: boolean;
   readonly replicas: readonly ReplicaParts[];
-  /** Implicit clone of the resource inside: one instance per replica. */
+  /** The implicit clone of the bundled resource, with one instance per replica. */
   readonly clone?: Clone;
 }
 
-/** The port of remote connections where a bundle names none. */
+/** The port of remote connections if a bundle sets no `control-port`. */
 const DEFAULT_REMOTE_PORT = '3121';
 
 /**
- * The implicit resources of a bundle (Pacemaker Explained, "Bundles"): per replica an address, a container and
- * a connection, and over all replicas a clone of the resource inside.
+ * Expands a bundle into its implicit resources (Pacemaker Explained, "Bundles"): an IP address, a container and a
+ * connection per replica, and one clone of the bundled resource.
  */
 export function bundleParts(bundle: Bundle, count: number): BundleParts {
   const { attributes, runtime } = bundle.container;
@@ -41,7 +41,7 @@ export function bundleParts(bundle: Bundle, count: number): BundleParts {
   const firstAddress = network['ip-range-start'];
   const controlPort = network['control-port'];
   const perHost = Math.max(1, positive(attributes['replicas-per-host'], 1));
-  // Without addresses, connections to what is inside replicas on one host could not be told apart.
+  // Without IP addresses, connections to several replicas on one host would be indistinguishable.
   const replicasPerHost = firstAddress === undefined && bundle.child !== undefined ? 1 : perHost;
   const reachable = bundle.child !== undefined && (firstAddress !== undefined || controlPort !== undefined);
   const addresses = firstAddress === undefined ? [] : addressRange(firstAddress, count);
@@ -89,7 +89,7 @@ function positive(text: string | undefined, fallback: number): number {
   return value;
 }
 
-/** The next addresses of a range, counted up in the last two numbers. */
+/** Returns `count` consecutive IPv4 addresses, carrying over from the last octet into the third. */
 function addressRange(first: string, count: number): string[] {
   const match = /^(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(first);
   if (!match) return [first];
@@ -132,7 +132,7 @@ function implicitClone(bundle: Bundle, count: number, perHost: number, promotedM
   const promotable = promotedMax > 0;
   return {
     kind: 'clone',
-    // The old word in the name keeps histories and running instances valid.
+    // The legacy suffix `master` keeps existing histories and running instances valid.
     id: `${bundle.id}-${promotable ? 'master' : 'clone'}`,
     meta: block({
       ordered: 'true',

@@ -9,12 +9,12 @@ import { readResourceOptions } from './resource-options.ts';
 import { createInstance, unpackResource } from './resources.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-/** Score by which the instance inside prefers its own replica over anything. */
+/** The score of a bundled instance on its own replica's node. */
 const OWN_REPLICA_SCORE = 500;
 
 /**
- * Builds a bundle with its implicit resources. Rule: nothing but the resource inside may run on a replica's
- * node, each instance only on its own, and connections only on cluster nodes.
+ * Builds a bundle with its implicit resources. Only the bundled resource may run on a replica's node, each instance
+ * only on its own replica, and connections only on cluster nodes.
  */
 export function unpackBundle(context: UnpackContext, configured: Bundle): ResourceInstance {
   const bundle = createInstance(context, { kind: 'bundle', configured, parent: undefined });
@@ -39,7 +39,7 @@ export function unpackBundle(context: UnpackContext, configured: Bundle): Resour
   }
   for (const replica of parts.replicas) {
     const child = clone?.children[replica.offset];
-    // An agent that cannot tell its instances apart has one for each node at most: a replica more would be empty.
+    // If the agent supports only anonymous instances there is at most one per node, so extra replicas would be empty.
     if (clone !== undefined && child === undefined) {
       forgetReplica(context, replica);
       continue;
@@ -49,7 +49,7 @@ export function unpackBundle(context: UnpackContext, configured: Bundle): Resour
   return bundle;
 }
 
-/** A node by the name of a replica that there is no instance for is a remote one that was removed, if there is one. */
+/** Handles a replica without an instance. An unconfigured node of that name can only be an orphaned remote node. */
 function forgetReplica({ state }: UnpackContext, { name }: ReplicaParts): void {
   const node = state.nodesByName.get(name);
   if (node === undefined || node.configured !== undefined) return;
@@ -91,7 +91,7 @@ function unpackReplica(
   return replica;
 }
 
-/** Moves the capacities that the resource inside needs to its container, whose host provides them. */
+/** Moves the bundled resource's utilization to its container, whose host provides the capacity. */
 function moveUtilization(child: ResourceInstance, container: ResourceInstance): void {
   for (const [name, value] of child.utilization) container.utilization.set(name, value);
   child.utilization.clear();
@@ -108,7 +108,7 @@ function connect(
   const node = state.nodesByName.get(remote.id);
   if (node === undefined) return;
   replica.node = node;
-  // Clones read from here on have room for an instance here, too, unless they say otherwise.
+  // The replica counts towards the default `clone-max` of clones that are unpacked later.
   if (node.configured === undefined) context.nodesSeen++;
   for (const each of state.nodes)
     if (each.isRemoteKind && remote.allowed.has(each.index))
@@ -118,7 +118,7 @@ function connect(
   child.allowed.discovery[node.index] = Discovery.exclusive;
   bundle.bundle?.child?.allowed.set(node.index, -INFINITY_SCORE, '#replica');
   if (replica.ipAddress !== undefined) child.meta.set('external-ip', replica.ipAddress);
-  // The container may be on a remote node, the connection into it may not.
+  // The container may run on a remote node, but its connection may not.
   remote.allowRemoteRemotes = true;
   remote.launcher = replica.container;
   remote.allowRemoteRemotes = true;

@@ -17,8 +17,8 @@ import type { UnpackContext } from './unpack-context.ts';
 import { usableResource } from './usable-resource.ts';
 
 /**
- * Reads configuration and status into working state: nodes, resources, what runs where, what failed. This is
- * all a status display needs; nothing is decided yet.
+ * Unpacks configuration and status into the working state: nodes, resources, where they are active, and their failures.
+ * This is enough for a status display. Nothing is assigned yet.
  */
 export function unpackCluster(input: ClusterInformation, options: ComputeOptions = {}): ClusterState {
   const { configuration } = input;
@@ -64,7 +64,7 @@ export function unpackCluster(input: ClusterInformation, options: ComputeOptions
   unpackNodes(context);
   unpackResources(context);
   unpackGuestConnections(context);
-  // The most important resources are placed first.
+  // Resources with a higher priority are assigned first.
   state.resources.sort((a, b) => b.priority - a.priority);
   linkRemoteNodes(context);
   unpackTickets(state);

@@ -9,7 +9,7 @@ import { createFencing } from '../steps/fence-action.ts';
 import { orderActions } from '../steps/order-actions.ts';
 import type { OperationHistory, UnpackContext } from './unpack-context.ts';
 
-/** Exit codes of a probe that say what is true now, however old. */
+/** Probe exit codes that describe the resource's state and therefore never expire. */
 const LASTING_PROBE_CODES: ReadonlySet<number> = new Set([
   OCF.ok,
   OCF.notRunning,
@@ -19,10 +19,9 @@ const LASTING_PROBE_CODES: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * True if a recorded result, should it be a failure, is to be ignored because the failure timeout passed. Also an
- * operation that is said to be under way after that time tells nothing: a probe finds out what became of it. When the
- * fail count itself has expired, its removal is scheduled; likewise when the parameters the failure happened with have
- * changed.
+ * Returns whether a recorded result, if it is a failure, has expired under `failure-timeout`. An operation that is
+ * still pending after that time expires too, and a probe determines its outcome. Also schedules clearing of the fail
+ * count if it has expired, or if the parameters have changed since the failure.
  */
 export function isExpired(context: UnpackContext, history: OperationHistory): boolean {
   const { state } = context;
@@ -64,7 +63,7 @@ export function isExpired(context: UnpackContext, history: OperationHistory): bo
   return expired;
 }
 
-/** Failures of a connection are forgotten once any fencing of its node is over, so that it is not reused before. */
+/** Clears a connection's failures only after any fencing of its remote node, so that it does not reconnect earlier. */
 function orderAfterRemoteFencing(context: UnpackContext, resource: ResourceInstance, clear: Action): void {
   const { state } = context;
   if (resource.remoteReconnectMs === 0 || !state.options.fencingEnabled) return;
@@ -74,7 +73,7 @@ function orderAfterRemoteFencing(context: UnpackContext, resource: ResourceInsta
   orderActions(fence, clear, OrderFlag.firstImpliesThen);
 }
 
-/** A remote node's failed monitor stays until the node was fenced, or the failure would go unnoticed. */
+/** Returns whether a connection's failed monitor must be kept until its node is fenced, so it is not missed. */
 function waitsForFencing(context: UnpackContext, history: OperationHistory): boolean {
   const { resource } = history;
   if (resource.remoteReconnectMs === 0 || !context.state.options.fencingEnabled) return false;
@@ -90,7 +89,7 @@ function definitionChanged(context: UnpackContext, history: OperationHistory): b
     context.state.deferredFailures.push({ resource, node, record });
     return false;
   }
-  // A failure may have been for a wrong password.
+  // Private parameters count here, because a wrong password may have caused the failure.
   const verdict = compareDigests(context.state, resource, node, record, { privateCounts: true });
   return verdict === 'restart' || verdict === 'changed';
 }

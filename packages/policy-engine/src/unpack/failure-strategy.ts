@@ -5,7 +5,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { findOperation, operationMeta } from '../steps/operation-meta.ts';
 
-/** Severities from mildest to hardest; a later failure only raises what an earlier one asked for. */
+/** The `on-fail` values from least to most severe. A later failure can only raise the severity. */
 const SEVERITY: readonly OnFail[] = [
   'ignore',
   'demote',
@@ -19,7 +19,7 @@ const SEVERITY: readonly OnFail[] = [
   'fence',
 ];
 
-/** The harder of two reactions. */
+/** Returns the more severe of two `on-fail` values. */
 export function harderReaction(a: OnFail, b: OnFail): OnFail {
   return SEVERITY.indexOf(b) > SEVERITY.indexOf(a) ? b : a;
 }
@@ -28,7 +28,7 @@ export function isAtMost(a: OnFail, b: OnFail): boolean {
   return SEVERITY.indexOf(a) <= SEVERITY.indexOf(b);
 }
 
-/** Reaction that a failed operation asks for, and the highest role that the resource may have after it. */
+/** Returns the `on-fail` response to a failed operation, and the highest role allowed after the failure. */
 export function failureStrategy(
   state: ClusterState,
   resource: ResourceInstance,
@@ -54,7 +54,7 @@ function parseOnFail(
     resource.launcher === undefined &&
     !(task === 'monitor' && intervalMs === 0) &&
     task !== 'start';
-  // Nothing is done to any node for a connection that is left alone, whatever is configured.
+  // The failure of an unmanaged connection never affects a node, whatever `on-fail` is set to.
   if (isLostConnection && !resource.managed) return 'stop';
   switch (text?.toLowerCase()) {
     case 'ignore':
@@ -75,7 +75,8 @@ function parseOnFail(
     case 'demote':
       return 'demote';
   }
-  // Also where it is asked for: what is in no container has the default, which after a failed stop starts nothing anew.
+  // An explicit `restart-container` also ends up here. A resource outside a container then gets the default, which
+  // never restarts it after a failed stop.
   if (resource.launcher !== undefined) return 'restart-container';
   if (isLostConnection) return 'reset-remote';
   return task === 'stop' ? stopDefault(fencing) : 'restart';

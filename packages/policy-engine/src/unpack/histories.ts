@@ -21,9 +21,9 @@ import { sortOperations } from './sort-operations.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
 /**
- * Reads all operation histories. A remote node's history counts only once its connection is known to be up,
- * and a guest's once its container is, so nodes are taken in rounds until nothing new becomes readable; then
- * nodes that are down are read too if fencing can deal with what is found there.
+ * Unpacks all operation histories. A remote node's history counts only once its connection is known to be active, and a
+ * guest's once its container is, so passes repeat until no further node becomes readable. If fencing is enabled, the
+ * histories of the remaining offline nodes are then unpacked too.
  */
 export function unpackHistories(context: UnpackContext): void {
   const { state } = context;
@@ -48,7 +48,7 @@ export function unpackHistories(context: UnpackContext): void {
   }
 }
 
-/** Reads every node that can be read now; true if one was, so that others may have become readable. */
+/** Unpacks every node that is currently readable. Returns whether there was one, which may enable others. */
 function readRound(context: UnpackContext, statuses: readonly NodeState[], evenIfDown: boolean): boolean {
   const { state } = context;
   let read = false;
@@ -73,19 +73,19 @@ function isReadable(context: UnpackContext, node: NodeInstance, evenIfDown: bool
   const { options } = context.state;
   if (evenIfDown) return true;
   if (node.kind === 'remote') {
-    // Without a running connection, and for guests a running container, there is nothing true to read.
+    // The history is stale unless the connection, and for a guest also the container, is active.
     const connection = node.connection;
     if (connection === undefined) return false;
     if (node.isGuest) return connection.role === Role.started && connection.launcher?.role === Role.started;
-    // What was shut down stays locked to its node, whether that can be reached or not.
+    // Shutdown locks must be read even if the remote node is unreachable.
     return connection.role === Role.started || options.shutdownLock;
   }
-  // Online nodes first, so that what is active gets the low instance numbers; where what was left on a lost node
-  // matters anyway, in the order given.
+  // Online nodes come first, so that active instances get the low numbers. With fencing or shutdown locks the histories
+  // of offline nodes matter anyway, so all are read in the given order.
   return node.online || node.unattended || options.fencingEnabled || options.shutdownLock;
 }
 
-/** Being online, for a remote or guest node, means that its connection is. */
+/** Derives whether a remote or guest node is online from the state of its connection. */
 function determineRemoteOnline(node: NodeInstance): void {
   const connection = node.connection;
   if (connection === undefined) {
@@ -93,7 +93,7 @@ function determineRemoteOnline(node: NodeInstance): void {
     return;
   }
   const container = connection.launcher;
-  // A connection that is about to move is down in between only for a moment.
+  // A migrating connection is down only briefly, so its node counts as online.
   if (connection.partialMigrationTarget !== undefined && connection.partialMigrationSource !== undefined) {
     node.online = true;
   }
@@ -118,20 +118,20 @@ function determineRemoteOnline(node: NodeInstance): void {
     connection.runningOn[0]?.unclean &&
     !connection.runningOn[0]?.online
   ) {
-    // The member that the connection was on is lost, and the guest with it, wherever its container may be.
+    // The cluster node that held the connection is lost, so the guest is lost too, wherever its container runs.
     node.online = false;
     node.remoteRequiresReset = true;
   }
 }
 
-/** Reads one history; true if there is nothing in it that could differ from what is configured. */
+/** Unpacks one resource history. Returns true if it need not be compared with the configuration. */
 function unpackHistory(context: UnpackContext, node: NodeInstance, history: ResourceHistory): boolean {
   const { state } = context;
   if (history.operations.length === 0 && !state.options.shutdownLock) return true;
   const resource = findHistoryResource(context, node, history);
   if (resource === undefined) return false;
   if (isOutdated(context, resource, node, history)) {
-    // Nor do its failures: they would keep it from being started with what has been put right.
+    // Clear the outdated failures too, or they would prevent a start with the corrected parameters.
     if (failCount(state, resource, node, { effective: false }).count > 0)
       clearFailCount(state, resource, node, 'resource parameters have changed');
     return false;
@@ -157,15 +157,15 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
     setNextRole(resource, wanted, 'target-role');
   }
   if (savedRole > resource.role) resource.role = savedRole;
-  // Instances may share a history, or have another's.
+  // Clone and bundle instances are always compared, because they may share or swap histories.
   return (
     isAbsent && !resource.removed && !resource.top(true).isCollective && !agentChanged(resource, history)
   );
 }
 
 /**
- * True if all that is recorded is a probe that found the resource stopped, as expected. Of a large cluster nearly every
- * history says so, one for each resource on each node; reading it in full comes to the same, but for a failure timeout.
+ * Returns whether a history holds only a probe that found the resource stopped, as expected. In a large cluster nearly
+ * all histories do. Unpacking them in full gives the same result, unless there is a `failure-timeout`.
  */
 function isAbsence({ operations }: ResourceHistory): boolean {
   const record = operations[0];
@@ -182,8 +182,8 @@ function isAbsence({ operations }: ResourceHistory): boolean {
 }
 
 /**
- * True if a resource failed with other parameters than those of now, and never ran there. That says nothing of what is
- * configured: it is probed as if nothing were known.
+ * Returns whether a resource never ran on a node and failed there with parameters that have since changed. Such a
+ * history is ignored, and the resource is probed again.
  */
 function isOutdated(
   { state }: UnpackContext,

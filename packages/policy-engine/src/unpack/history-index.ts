@@ -1,17 +1,17 @@
 import type { NodeState, ResourceHistory } from '@holdfast/model';
 
-/** Finds a node's history of a resource. Few are asked for, so a node's index is made when its first one is. */
+/** Looks up a node's resource histories by id. Lookups are rare, so each node is indexed lazily. */
 export class HistoryIndex {
   readonly #statuses = new Map<string, NodeState>();
   readonly #histories = new Map<string, ReadonlyMap<string, ResourceHistory>>();
 
-  /** Takes the status of a node, known by its name from then on. */
+  /** Registers a node's status under the node's name. */
   add(nodeName: string, status: NodeState): void {
     this.#statuses.set(nodeName, status);
     this.#histories.delete(nodeName);
   }
 
-  /** A node's histories by resource id; of several with one id, the last. */
+  /** Returns a node's histories by resource id. If an id occurs several times, the last one wins. */
   get(nodeName: string): ReadonlyMap<string, ResourceHistory> | undefined {
     const known = this.#histories.get(nodeName);
     if (known !== undefined) return known;

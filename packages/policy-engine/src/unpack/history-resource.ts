@@ -9,7 +9,7 @@ import { readResourceOptions } from './resource-options.ts';
 import { addCloneInstance, createInstance, markRemoved, readOperations } from './resources.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-/** The resource a history belongs to; histories without one become removed resources. */
+/** Returns the resource that a history belongs to, creating an orphan if none is configured. */
 export function findHistoryResource(
   context: UnpackContext,
   node: NodeInstance,
@@ -35,11 +35,11 @@ function findConfigured(
   let found = index.get(id);
   if (found?.removed && isKnownInBundle(index.get(`${id}:0`), id)) found = undefined;
   if (found === undefined) {
-    // Perhaps an instance of an anonymous clone, under the configured name.
+    // The history may belong to an anonymous clone instance, recorded under the configured id.
     const first = index.get(`${id}:0`) ?? index.get(`${id.replace(/:\d+$/, '')}:0`);
     if (first !== undefined && !first.unique) found = first;
   }
-  // A collection can have no history: this one is of something removed that had the same name.
+  // Only primitives have histories, so this one belongs to an orphan that had the same id.
   if (found === undefined || !found.isPrimitive) return undefined;
   const parent = found.top();
   if (parent.isClone && parent.parent?.isBundle) {
@@ -53,7 +53,7 @@ function findConfigured(
   if (parent.isClone && !parent.unique) {
     const base = id.replace(/:\d+$/, '');
     const instance = findAnonymous(context, node, parent, base);
-    // A history under the instance's own name changes nothing about how it is known.
+    // A history under the instance's own id does not replace a history id that is already known.
     if (!instance.historyKnown || instance.id !== id) instance.historyId = id;
     instance.historyKnown = true;
     return instance;
@@ -62,8 +62,8 @@ function findConfigured(
 }
 
 /**
- * Index over ids, rebuilt when instances were added. What was removed goes behind an instance of the same name that a
- * clone got later.
+ * Returns the index of resources by id, extended with any added since the last call. A clone instance that is created
+ * later replaces an orphan with the same id.
  */
 function resourceIndex(context: UnpackContext): Map<string, ResourceInstance> {
   const { allResources } = context.state;
@@ -80,8 +80,8 @@ function resourceIndex(context: UnpackContext): Map<string, ResourceInstance> {
 }
 
 /**
- * True if an instance of a resource inside a bundle goes by a name in histories already. The name then stands for the
- * bundle: what a replica too many has left is no part of what another one has.
+ * Returns whether a bundled instance already uses this history id. The id then refers to the bundle, so that the orphan
+ * left by a surplus replica is not mixed up with another replica's history.
  */
 function isKnownInBundle(first: ResourceInstance | undefined, id: string): boolean {
   if (first === undefined || !first.top(true).isBundle) return false;
@@ -94,8 +94,8 @@ function replicaInstance(bundle: ResourceInstance, node: NodeInstance): Resource
 }
 
 /**
- * Instance of an anonymous clone that a history on a node is about: the one already active there, else the first that
- * is inactive everywhere and not about to do something elsewhere, else one more than configured (a removed instance).
+ * Returns the anonymous clone instance that a history on a node belongs to: the one already active there, else the
+ * first that is inactive and has nothing pending elsewhere, else a new orphaned instance.
  */
 function findAnonymous(
   context: UnpackContext,
@@ -113,7 +113,7 @@ function findAnonymous(
       const member = memberByBase(child, base);
       if (member === undefined) continue;
       if (member.runningOn.length > 0) {
-        // A second history of the same clone on the node: surplus, whatever its number.
+        // A second history of the same clone on one node always becomes an orphan, whatever its instance number.
         skipInactive = true;
       } else {
         found = member;
@@ -140,19 +140,19 @@ function findAnonymous(
   return found ?? removedInstance(context, clone, base);
 }
 
-/** True if an operation of an instance, or of any member of it, is under way on another node. */
+/** Returns whether an instance or any of its members has an operation pending on another node. */
 function isPendingElsewhere(instance: ResourceInstance, node: NodeInstance): boolean {
   const { pendingNode, children } = instance;
   if (pendingNode !== undefined && pendingNode !== node) return true;
   return children.some((child) => isPendingElsewhere(child, node));
 }
 
-/** A clone with one instance for every node that is known so far, and no more. */
+/** Returns whether `clone-max` equals the number of nodes known so far. */
 function isUniversal(context: UnpackContext, clone: ResourceInstance): boolean {
   return clone.clone?.max === context.state.nodes.filter(({ late }) => !late).length;
 }
 
-/** Nodes on which a resource, or any part of it, is known active. */
+/** Returns the nodes on which a resource or any of its children is active. */
 function currentNodes(resource: ResourceInstance): readonly NodeInstance[] {
   if (resource.isPrimitive) return resource.runningOn;
   const nodes = new Set<NodeInstance>();
@@ -172,8 +172,8 @@ function removedInstance(context: UnpackContext, clone: ResourceInstance, base: 
 }
 
 /**
- * Ties what was in containers to them, once all histories of a node are read: the container's may come later. One that
- * no node read so far knows is not waited for: the next history of what was in it names it again.
+ * Links orphans to the containers they ran in. This runs after all of a node's histories are unpacked, because the
+ * container's history may come later. An unknown container is skipped, since the orphan's next history names it again.
  */
 export function tieRemovedToContainers(context: UnpackContext): void {
   for (const { resource, container: id } of context.removedFillers.splice(0)) {
@@ -214,7 +214,7 @@ function createRemoved(context: UnpackContext, history: ResourceHistory): Resour
       node.connection = resource;
       resource.remoteNode = node;
       node.shutdown = true;
-      // If it is still listed, it is a node of which no status was seen, like any other.
+      // If the remote node is still listed, it is treated like any other unseen node.
       const { startupFencing, fencingEnabled } = state.options;
       if (node.configured !== undefined || node.status !== undefined)
         node.unclean = startupFencing && fencingEnabled;

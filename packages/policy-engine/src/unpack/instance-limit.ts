@@ -2,8 +2,8 @@ import { type Clone, LIMITS } from '@holdfast/model';
 import type { UnpackContext } from './unpack-context.ts';
 
 /**
- * Number of instances of a clone that are made of those asked for. Bounded, because each takes memory and time on every
- * node whether it can run or not, and nothing else bounds the number.
+ * Returns how many of a clone's requested instances to create. The number is capped because each instance costs memory
+ * and time per node, even if it cannot run, and nothing else limits it.
  */
 export function boundedInstances(context: UnpackContext, clone: Clone, wanted: number): number {
   const { id, child } = clone;

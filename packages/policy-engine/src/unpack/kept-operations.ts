@@ -1,6 +1,6 @@
 import type { OperationDefinition, ResourceHistory } from '@holdfast/model';
 
-/** Operations of a resource that is not configured any more, with the options that its copy was started with. */
+/** Returns the operation definitions of an orphan, from the options stored when its instance was started. */
 export function keptOperations({ id, copy }: ResourceHistory): OperationDefinition[] {
   return Object.entries(copy?.options ?? {}).map(([name, { timeout, ...others }]) => ({
     id: `${id}-${name}`,

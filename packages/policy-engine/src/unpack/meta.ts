@@ -4,13 +4,13 @@ import type { RuleContext } from '../rules/rule-context.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-/** Old names of meta attributes and the current ones. */
+/** Legacy names of meta attributes, with their current names. */
 const RENAMED: readonly (readonly [string, string])[] = [
   ['master-max', 'promoted-max'],
   ['master-node-max', 'promoted-node-max'],
 ];
 
-/** The rule context for blocks of a resource. */
+/** Returns the rule context for evaluating a resource's attribute blocks. */
 function resourceRule(context: UnpackContext, resource: ResourceInstance): RuleContext {
   return {
     ...context.baseRule,
@@ -19,8 +19,8 @@ function resourceRule(context: UnpackContext, resource: ResourceInstance): RuleC
 }
 
 /**
- * Meta attributes: the resource's own, then what its parents have, then the cluster's resource defaults.
- * The first value found counts.
+ * Evaluates a resource's meta attributes. Its own values override those of its ancestors, which override the resource
+ * defaults.
  */
 export function readMeta(
   context: UnpackContext,
@@ -41,7 +41,7 @@ export function readMeta(
   resource.meta = meta;
 }
 
-/** Blocks of a primitive for utilization. */
+/** Evaluates a primitive's utilization blocks. */
 export function readUtilization(context: UnpackContext, primitive: Primitive): Map<string, string> {
   return evaluateBlocks(primitive.utilization, context.baseRule, { references: context.references });
 }

@@ -6,12 +6,12 @@ import { compareOperations, sameExecutor } from './sort-operations.ts';
 import type { OperationHistory, UnpackContext } from './unpack-context.ts';
 
 /*
- * A complete live migration is: migrate_to on the source, migrate_from on the target, stop on the source.
- * Without migrate_from it is "partial"; with migrate_from but without the stop it is "dangling". Histories of
- * both nodes are looked at, since the newer one decides.
+ * A complete live migration consists of `migrate_to` on the source, `migrate_from` on the target and a stop on the
+ * source. It is "partial" without `migrate_from`, and "dangling" without the final stop. The histories of both nodes
+ * are consulted, because the newer one decides.
  *
- * The other node's history is the one under the resource's own name. Instances of anonymous clones have none such: which
- * instance the other node's record is about cannot be told, so what each node says counts for itself.
+ * This function returns a node's history under the resource's own id. Anonymous clone instances have none, because the
+ * other node's records cannot be matched to an instance, so each node's history is judged on its own.
  */
 
 function historyOn(
@@ -23,8 +23,8 @@ function historyOn(
 }
 
 /**
- * The only record of an operation, with the same partner, that a node has of a resource. If there are several, as after
- * a failure that is kept beside the last result, none counts, as with the reference.
+ * Returns a node's only record of an operation with the given migration peer. As in Pacemaker, none is returned if
+ * there are several, for example when a failure is kept beside the last result.
  */
 function findRecord(
   context: UnpackContext,
@@ -47,20 +47,20 @@ function findRecord(
 function isNewer(a: OperationRecord, b: OperationRecord, sameNode: boolean): boolean {
   if (a === b) return false;
   if (sameNode) {
-    // Histories of several nodes have the same ids: only the executor tells their records apart.
+    // Record ids repeat across nodes, so only the executing node distinguishes two records with the same id.
     return (a.id !== b.id || !sameExecutor(a, b)) && compareOperations(a, b) > 0;
   }
-  // When a pending operation began says nothing of its end: it is the newer one, as on one node.
+  // A pending operation has no completion time yet, so it counts as the newer one, as within one history.
   if (a.callId < 0 || b.callId < 0) return compareOperations(a, b) > 0;
   const aTime = a.lastRcChange ?? -1;
   const bTime = b.lastRcChange ?? -1;
-  // Without both times nothing can be said.
+  // Records from different nodes are comparable only if both have a timestamp.
   return aTime >= 0 && bTime >= 0 && aTime > bTime;
 }
 
 const STATE_TASKS = new Set(['start', 'stop', 'migrate_to', 'migrate_from']);
 
-/** An operation other than a monitor was executed on the node after the given one. */
+/** Returns whether a start, stop or migration ran on the node after the given operation. */
 function stateChangedAfter(
   context: UnpackContext,
   resource: ResourceInstance,
@@ -74,7 +74,7 @@ function stateChangedAfter(
   );
 }
 
-/** The node has newer state than the migration: an operation, or a monitor that found it not running. */
+/** Returns whether a node has newer state than the migration: a state change, or a monitor that found it stopped. */
 function isOutdated(
   context: UnpackContext,
   resource: ResourceInstance,
@@ -83,18 +83,18 @@ function isOutdated(
 ): boolean {
   const { record, sameNode } = reference;
   if (stateChangedAfter(context, resource, nodeName, record, sameNode)) return true;
-  // A monitor and the migration are compared as two of one history are, wherever each was executed.
+  // The monitor and the migration are compared like records of one history, wherever each was executed.
   const monitor = findRecord(context, resource, { operation: 'monitor', node: nodeName, rc: 7 });
   return monitor !== undefined && isNewer(monitor, record, true);
 }
 
-/** No result at all for the resource on a node: it will be probed there. */
+/** Returns whether a node has no result for the resource, so that the resource will be probed there. */
 function isUnknownOn(context: UnpackContext, resource: ResourceInstance, nodeName: string): boolean {
   const operations = historyOn(context, nodeName, resource)?.operations ?? [];
   return !operations.some((record) => record.rcCode !== OCF.unknown);
 }
 
-/** Both ends of a migration; undefined if the record does not tell, or is not of the node that has it. */
+/** Returns a migration's source and target. Undefined if the record lacks them or names another node. */
 function partners(
   { node, record }: OperationHistory,
   own: 'source' | 'target',
@@ -105,7 +105,7 @@ function partners(
   return names[own].toLowerCase() === node.name.toLowerCase() ? names : undefined;
 }
 
-/** Recovery by stop and start; no further attempt to migrate. */
+/** Marks the resource as failed, so that it is recovered by stop and start instead of another migration. */
 function giveUpMigration(resource: ResourceInstance): void {
   resource.failed = true;
   resource.stopByFailure = true;

@@ -6,17 +6,17 @@ import { isAskedToLeave } from '../steps/node-available.ts';
 import { attributeIsTrue, setOwnAttributes, setSiteName } from './nodes.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-/** Reads what the cluster knows about each node: attributes, membership, standby, maintenance, shutdown. */
+/** Unpacks each node's status: attributes, membership, standby, maintenance and shutdown. */
 export function unpackNodeStates(context: UnpackContext): void {
   const { state } = context;
   for (const status of state.input.status.nodes) {
     const node = findNode(context, status);
-    // Histories are found by node name when migrations are looked at from the other side, which may be gone.
+    // Index the histories even for an unknown node, because it may be the other end of a recorded migration.
     context.histories.add(node?.name ?? status.name, status);
     if (node === undefined) continue;
     node.status = status;
     if (node.kind === 'remote') {
-      // Histories are judged by it, so it is known before any is read.
+      // This must be set before any history is unpacked, because interpreting failures depends on it.
       node.remoteWasFenced = integerOr(status.nodeFenced, 0) > 0;
       continue;
     }
@@ -32,7 +32,7 @@ export function unpackNodeStates(context: UnpackContext): void {
   }
 }
 
-/** The node a `node_state` is about. */
+/** Returns the node that a `node_state` entry belongs to. */
 function findNode(context: UnpackContext, status: NodeState): NodeInstance | undefined {
   return context.state.nodesById.get(status.id) ?? context.state.nodesByName.get(status.name);
 }
@@ -43,7 +43,7 @@ function readTransientAttributes(context: UnpackContext, node: NodeInstance, sta
   const { references } = context;
   const values = evaluateBlocks(status.transientAttributes, rule, { references });
   for (const [name, value] of values) node.attributes.set(name, value);
-  // A capacity that the configuration gives has the last word.
+  // A configured capacity takes precedence over a transient one.
   for (const [name, value] of evaluateBlocks(status.transientUtilization ?? [], rule, { references })) {
     if (!node.utilization.has(name)) node.utilization.set(name, integerOr(value, 0));
   }
@@ -57,8 +57,8 @@ function readFlags(node: NodeInstance): void {
 }
 
 /**
- * Remote and guest nodes: their own status holds flags and attributes, which count once the node's history does;
- * being online depends on the connection.
+ * Unpacks the flags and attributes of a remote or guest node once its history becomes readable. Whether the node is
+ * online is determined by its connection instead.
  */
 export function readRemoteState(context: UnpackContext, node: NodeInstance, status: NodeState): void {
   readTransientAttributes(context, node, status);
@@ -67,19 +67,19 @@ export function readRemoteState(context: UnpackContext, node: NodeInstance, stat
     node.unseen = false;
   }
   if (attributeIsTrue(node, 'maintenance') || status.extra?.node_in_maintenance !== undefined) {
-    // Recorded as a number; any word is none.
+    // The flag is recorded as a number. Any other value counts as false.
     node.remoteMaintenance = integerOr(status.extra?.node_in_maintenance, 0) > 0;
   }
   if (isAskedToLeave(node)) node.shutdown = true;
   if (attributeIsTrue(node, 'standby')) node.standby = true;
   if (attributeIsTrue(node, 'maintenance') || node.connection?.managed === false) node.maintenance = true;
-  // Members are always probed; and a remote node must be one that can be fenced should something run there after all.
+  // Only remote nodes can disable probes, and only with fencing enabled, in case a resource is active there after all.
   const discovery = node.attributes.get('resource-discovery-enabled');
   if (discovery !== undefined && !isTrue(discovery) && context.state.options.fencingEnabled)
     node.discoveryEnabled = false;
 }
 
-/** In the membership: -1 never seen, 0 no, 1 yes (or the epoch second of joining). */
+/** Returns -1 if the node was never seen, 0 if it is not a member, else 1 or the epoch second it joined. */
 function memberSince(status: NodeState): number {
   return epochOrFlag(status.inCcm, 'true');
 }
@@ -114,7 +114,7 @@ function onlineWithFencing(context: UnpackContext, node: NodeInstance, status: N
   const member = memberSince(status);
   const peer = peerSince(status);
   const { join } = status;
-  // A leaving node is alive as long as its controller is.
+  // A node that is shutting down counts as online as long as its controller is running.
   if (node.shutdown) return peer > 0;
   if (member < 0) {
     fenceNode(context, node, 'peer has not been seen by the cluster', false);
@@ -140,7 +140,7 @@ function onlineWithFencing(context: UnpackContext, node: NodeInstance, status: N
   return member > 0;
 }
 
-/** A node nobody expects: down, or on its way into the cluster, for too long perhaps. */
+/** Handles a node that is not expected to be up: it is down, pending, or fenced for being pending too long. */
 function judgeUnexpected(context: UnpackContext, node: NodeInstance, member: number, peer: number): void {
   if (member <= 0 && peer <= 0) return;
   const { options, nowSeconds } = context.state;

@@ -22,13 +22,13 @@ interface PlannedNode {
   readonly kind: NodeKind;
   readonly configured: ConfiguredNode | undefined;
   readonly bundle: boolean;
-  /** Known by a history only, so not there yet when resources are read. */
+  /** Whether the node is known only from a history, so that it is ignored while resources are unpacked. */
   readonly late?: boolean;
 }
 
 /**
- * Creates every node there will be: members, remote and guest nodes, replicas of bundles. Nodes are kept in
- * the order of their names, numbers within names compared as numbers.
+ * Creates all nodes: cluster, remote and guest nodes, and bundle replicas. They are sorted by name, with numbers in
+ * names compared by value.
  */
 export function unpackNodes(context: UnpackContext): void {
   const { state } = context;
@@ -58,10 +58,10 @@ function initializeNode(context: UnpackContext, node: NodeInstance): void {
     node.isDc = true;
   }
   if (node.kind === 'remote') state.haveRemoteNodes = true;
-  // Members are unclean until their status is seen, if startup-fencing wants that.
+  // With `startup-fencing`, a cluster node is unclean until its status has been seen.
   node.unclean = node.kind === 'cluster' && state.options.startupFencing && state.options.fencingEnabled;
   node.attributes.set('#kind', node.kind === 'remote' ? 'remote' : 'cluster');
-  // A remote node that is not listed has no attributes until its status is read.
+  // A remote node that is not in the node configuration has no attributes until its status is unpacked.
   if (node.configured === undefined) return;
   setOwnAttributes(state, node);
   const rule = { ...context.baseRule, nodeAttributes: node.attributes };
@@ -72,7 +72,7 @@ function initializeNode(context: UnpackContext, node: NodeInstance): void {
   for (const [name, value] of utilization) node.utilization.set(name, integerOr(value, 0));
 }
 
-/** Attributes that rules can ask of any node without anybody setting them. */
+/** Sets the built-in node attributes that rules can use, such as `#uname` and `#id`. */
 export function setOwnAttributes(state: ClusterState, node: NodeInstance): void {
   node.attributes.set('#uname', node.name);
   node.place = node.name;
@@ -82,7 +82,7 @@ export function setOwnAttributes(state: ClusterState, node: NodeInstance): void 
     node.attributes.set('#cluster-name', state.options.clusterName);
 }
 
-/** `#site-name` is the attribute site-name, else the cluster's name. */
+/** Sets `#site-name` from the `site-name` attribute, or else from the cluster name. */
 export function setSiteName(state: ClusterState, node: NodeInstance): void {
   const site = node.attributes.get('site-name') ?? state.options.clusterName;
   if (site !== undefined) node.attributes.set('#site-name', site);
@@ -103,7 +103,7 @@ function planNodes(input: ClusterInformation, context: UnpackContext): PlannedNo
   }
   const remote = (name: string, bundle: boolean): void =>
     add({ id: name, name, kind: 'remote', configured: undefined, bundle });
-  // A remote node is one, so what is cloned brings none.
+  // Cloned resources cannot define remote or guest nodes, because each such node must be unique.
   const notCloned = input.configuration.resources.filter(({ kind }) => kind !== 'clone');
   for (const primitive of allPrimitives(notCloned)) {
     const expanded = mergeTemplate(primitive, context);
@@ -114,7 +114,7 @@ function planNodes(input: ClusterInformation, context: UnpackContext): PlannedNo
   for (const resource of input.configuration.resources) {
     if (resource.kind !== 'bundle') continue;
     for (const name of bundleNodeNames(context, resource)) {
-      // A replica may already have permanent attributes as a configured node.
+      // A replica may already be listed as a configured node, to hold permanent attributes.
       const configured = [...planned.values()].find((plan) => plan.name === name);
       if (configured) planned.set(configured.id, { ...configured, kind: 'remote', bundle: true });
       else remote(name, true);
@@ -123,7 +123,7 @@ function planNodes(input: ClusterInformation, context: UnpackContext): PlannedNo
   const configuredIds = new Set([...allPrimitives(input.configuration.resources)].map(({ id }) => id));
   for (const { resources } of input.status.nodes) {
     for (const { id } of connectionsAmong(resources)) {
-      // A history of a configured resource with another agent now is no connection.
+      // Skip ids that are still configured. Such a resource has a different agent and is no longer a connection.
       if (!configuredIds.has(id))
         add({ id, name: id, kind: 'remote', configured: undefined, bundle: false, late: true });
     }
@@ -131,7 +131,7 @@ function planNodes(input: ClusterInformation, context: UnpackContext): PlannedNo
   return [...planned.values()];
 }
 
-/** Histories of connections to remote nodes. Without an operation one tells of none, whatever it keeps locked. */
+/** Returns the histories of remote connections. Those without operations do not count, even if they hold a lock. */
 function connectionsAmong(histories: readonly ResourceHistory[]): readonly ResourceHistory[] {
   return histories.filter(
     ({ type, class: standard, provider, operations }) =>
@@ -139,13 +139,13 @@ function connectionsAmong(histories: readonly ResourceHistory[]): readonly Resou
   );
 }
 
-/** Names of the guest nodes that the replicas of a bundle are. */
+/** Returns the names of the guest nodes of a bundle's replicas. */
 export function bundleNodeNames(context: UnpackContext, bundle: Bundle): string[] {
   if (bundle.child === undefined) return [];
   return Array.from({ length: replicaCount(context, bundle) }, (_unused, i) => `${bundle.id}-${i}`);
 }
 
-/** Every configured primitive outside bundles, members of groups and clones included. */
+/** Yields every configured primitive outside bundles, including those in groups and clones. */
 function* allPrimitives(resources: readonly Resource[]): Iterable<Primitive> {
   for (const resource of resources) {
     const inner = resource.kind === 'clone' ? resource.child : resource;
@@ -154,14 +154,14 @@ function* allPrimitives(resources: readonly Resource[]): Iterable<Primitive> {
   }
 }
 
-/** A resource that is itself the connection to a remote node. */
+/** Returns whether a primitive is the connection to a remote node (`ocf:pacemaker:remote`). */
 function isRemoteAgent(primitive: Primitive): boolean {
   if (primitive.class !== 'ocf' || primitive.provider !== 'pacemaker' || primitive.type !== 'remote')
     return false;
   return true;
 }
 
-/** The node that lives inside a resource with meta attribute `remote-node`. */
+/** Returns the name of the guest node that a primitive's `remote-node` meta attribute defines. */
 function guestName(primitive: Primitive, context: UnpackContext): string | undefined {
   const meta = evaluateBlocks(primitive.meta, context.baseRule, { references: context.references });
   return meta.get('remote-node');
@@ -194,7 +194,7 @@ function isDigit(text: string, at: number): boolean {
   return code >= 48 && code <= 57;
 }
 
-/** True if a node attribute that switches something on is set. */
+/** Returns whether a boolean node attribute is set to true. */
 export function attributeIsTrue(node: NodeInstance, name: string): boolean {
   return isTrue(node.attributes.get(name));
 }

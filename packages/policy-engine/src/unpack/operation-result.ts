@@ -26,7 +26,7 @@ export interface Reading {
   onFail: OnFail;
 }
 
-/** Operations whose results tell how a resource is. Members record a successful reload as a start. */
+/** Operations whose results determine a resource's state. Nodes record a successful reload as a start. */
 const TELLING: ReadonlySet<string> = new Set([
   'monitor',
   'asyncmon',
@@ -38,7 +38,7 @@ const TELLING: ReadonlySet<string> = new Set([
   'migrate_from',
 ]);
 
-/** Draws conclusions from one recorded operation: the resource's role, failures, and what they ask for. */
+/** Unpacks one recorded operation, updating the resource's role, its failures and the required recovery. */
 export function unpackOperation(
   context: UnpackContext,
   resource: ResourceInstance,
@@ -47,7 +47,7 @@ export function unpackOperation(
   reading: Reading,
 ): void {
   const task = record.operation;
-  // Nor does what was cancelled, whatever exit code it left.
+  // A cancelled operation is ignored too, whatever its exit code.
   if (!TELLING.has(task) || record.opStatus === OP_STATUS.cancelled) return;
   const history: OperationHistory = {
     resource,
@@ -63,13 +63,13 @@ export function unpackOperation(
     status: record.opStatus,
   };
   const isMasked = !isBundled(resource) && isMaskedProbe(history);
-  // The agent will not appear by itself.
+  // A missing agent does not appear by itself, so that failure never expires.
   const expired = history.status !== OP_STATUS.notInstalled && isExpired(context, history);
   remapResult(history, isMasked);
   if (isFinished(history, isMasked)) takeEffect(context, history, reading, { expired, isMasked });
   if (expired && isForgotten(context, history, isMasked)) return;
   if (isMasked) {
-    // Whatever a failure would ask for, and however the execution ended.
+    // A masked probe failure means stopped and banned here, regardless of `on-fail` and the execution status.
     resource.role = Role.stopped;
     banForHardError(history);
     context.state.failedOperations.push({ resource, node, record });
@@ -104,11 +104,11 @@ export function unpackOperation(
   unpackFailure(context, history, reading);
 }
 
-/** True if a result that has expired says nothing any more; a success says what is true, however old. */
+/** Returns whether an expired result is ignored. Only failures are; a success stays valid at any age. */
 function isForgotten(context: UnpackContext, history: OperationHistory, isMasked: boolean): boolean {
   const { resource, node, record } = history;
   if (isMasked && record.rcCode !== history.expectedRc) {
-    // Then it is not known either what was found before, so it is probed again.
+    // Without this probe result the resource's state is unknown, so it is probed again.
     if (resource.role <= Role.stopped) resource.role = Role.unknown;
     return true;
   }
@@ -119,14 +119,14 @@ function isForgotten(context: UnpackContext, history: OperationHistory, isMasked
   return true;
 }
 
-/** Failures that no other try on the same node can cure: a device or a secret that it lacks will not appear there. */
+/** Statuses that a retry on the same node cannot fix, such as a missing fence device or secret. */
 const HARD: ReadonlySet<number> = new Set([OP_STATUS.hard, OP_STATUS.noFenceDevice, OP_STATUS.noSecrets]);
 
 function unpackFailure(context: UnpackContext, history: OperationHistory, reading: Reading): void {
   const { resource } = history;
   const strategy = failureStrategy(context.state, resource, history);
   if (strategy.onFail === 'ignore' || (strategy.onFail === 'restart-container' && history.task === 'stop')) {
-    // Pretend that it went as expected.
+    // Treat the failure as if the operation had returned the expected result.
     applyResult(context, history, history.expectedRc, reading);
     resource.ignoreFailure = true;
     if (strategy.onFail === 'restart-container' && isAtMost(reading.onFail, 'restart')) {
@@ -141,7 +141,7 @@ function unpackFailure(context: UnpackContext, history: OperationHistory, readin
   }
 }
 
-/** Failures of an anonymous instance speak for the whole clone. */
+/** Returns the resource to ban after a failure: the whole clone for an anonymous instance. */
 function banTarget(resource: ResourceInstance): ResourceInstance {
   const top = resource.top();
   return top.isClone && !top.unique ? top : resource;
@@ -155,7 +155,10 @@ function isProbe(history: OperationHistory): boolean {
   return history.task === 'monitor' && history.intervalMs === 0;
 }
 
-/** Probes that fail because the agent is not there mean "not running", and that it cannot run there. */
+/**
+ * Returns whether a probe failed for a missing agent or an invalid parameter. This is treated as "not running", and
+ * bans the resource from the node.
+ */
 function isMaskedProbe(history: OperationHistory): boolean {
   if (!isProbe(history)) return false;
   const { rcCode, opStatus } = history.record;
@@ -165,8 +168,8 @@ function isMaskedProbe(history: OperationHistory): boolean {
 }
 
 /**
- * Turns what was recorded into what it means: success, failure, or a failure that cannot be cured by another
- * try on this node (hard) or any node (fatal).
+ * Maps a recorded result to success, an ordinary failure, a hard failure (a retry on this node cannot help) or a fatal
+ * failure (no node can help).
  */
 function remapResult(history: OperationHistory, isMasked: boolean): void {
   if (history.task === 'monitor') history.resource.degraded = foundBy(history.rc)?.condition === 'degraded';
@@ -187,7 +190,7 @@ function remapResult(history: OperationHistory, isMasked: boolean): void {
   history.status = statusByCode(history);
 }
 
-/** Only then the exit code is the agent's, or taken for one. */
+/** Returns whether the operation completed, so that its exit code is the agent's or is treated as such. */
 function isFinished({ record }: OperationHistory, isMasked: boolean): boolean {
   return isMasked || record.opStatus === OP_STATUS.done || record.opStatus === OP_STATUS.error;
 }
@@ -211,12 +214,12 @@ function statusByCode(history: OperationHistory): number {
     case OCF.invalidParameter:
       return OP_STATUS.hard;
     default:
-      // Whatever was expected: these codes say that something is wrong, or nothing that anybody knows.
+      // All other codes are errors or unknown, so they are failures even if they were expected.
       return OP_STATUS.error;
   }
 }
 
-/** Takes over what an exit code says of the resource, whatever the operation was; an expired failure says nothing. */
+/** Applies what an exit code implies about the resource, for any operation. Expired failures are ignored. */
 function takeEffect(
   context: UnpackContext,
   history: OperationHistory,
@@ -228,9 +231,9 @@ function takeEffect(
     case OCF.notRunning:
       if (history.status !== OP_STATUS.done) return;
       resource.role = Role.stopped;
-      // Without an agent nobody has looked: what could not be stopped may run still.
+      // A masked probe did not check anything, so a resource that failed to stop may still be running.
       if (isMasked && reading.lastFailure?.operation === 'stop') return;
-      // Found stopped where that is no failure: whatever earlier ones asked for is done with.
+      // The resource was found cleanly stopped, so earlier failures no longer need recovery.
       reading.onFail = 'ignore';
       setNextRole(resource, Role.unknown, 'not running');
       return;
@@ -251,7 +254,7 @@ function takeEffect(
   }
 }
 
-/** An operation that is said to be under way is over if its failure has been recorded since. */
+/** Returns whether a pending operation has a later recorded failure, and so is no longer pending. */
 function hasFailedSince(record: OperationRecord, failure: OperationRecord | undefined): boolean {
   return (
     failure !== undefined &&
@@ -282,19 +285,19 @@ function unpackPending(context: UnpackContext, history: OperationHistory): void 
   }
 }
 
-/** Active at least: unpromoted for a promotable clone's instance, else started. */
+/** Sets the lowest active role: unpromoted for an instance of a promotable clone, otherwise started. */
 function setActive(resource: ResourceInstance): void {
   resource.role = resource.top().promotable ? Role.unpromoted : Role.started;
 }
 
-/** Takes over the role that a successful operation leads to, and forgets failures that it cures. */
+/** Sets the role that a successful operation leads to, and clears the earlier failures that it resolves. */
 function applyResult(context: UnpackContext, history: OperationHistory, rc: number, reading: Reading): void {
   const { resource, task } = history;
   let cures = false;
   if (rc === OCF.notInstalled) {
     resource.role = Role.stopped;
   } else if (rc === OCF.notRunning) {
-    // What is pretended to have been found stopped is not known to be: it is probed again.
+    // The role is not set here. An ignored failure does not prove that the resource is stopped, so it is probed again.
     cures = true;
   } else {
     cures = applyTask(context, history, reading);
@@ -316,7 +319,7 @@ function applyResult(context: UnpackContext, history: OperationHistory, rc: numb
   }
 }
 
-/** True if success of the operation cures earlier failures. */
+/** Sets the role after a successful operation. Returns whether the success resolves earlier failures. */
 function applyTask(context: UnpackContext, history: OperationHistory, reading: Reading): boolean {
   const { resource, task } = history;
   switch (task) {
@@ -325,7 +328,7 @@ function applyTask(context: UnpackContext, history: OperationHistory, reading: R
       return reading.lastFailure !== undefined && reading.lastFailure.operationKey === history.key;
     case 'start':
     case 'migrate_from':
-      // An instance that can be promoted is started, too: only a demotion or a monitor says that it is unpromoted.
+      // A promotable instance is also just started here. Only a demote or a monitor makes it unpromoted.
       resource.role = Role.started;
       return true;
     case 'stop':
@@ -341,7 +344,7 @@ function applyTask(context: UnpackContext, history: OperationHistory, reading: R
       migrateToSucceeded(context, history);
       return false;
     default:
-      // What is left is `asyncmon`.
+      // The only remaining task is `asyncmon`.
       if (resource.role < Role.started) setActive(resource);
       return false;
   }
@@ -369,14 +372,14 @@ function recordFailure(
       setNextRole(resource, Role.stopped, 'demote with on-fail=block');
     } else resource.role = history.rc === OCF.notRunning ? Role.stopped : Role.unpromoted;
   }
-  // A probe that finds no agent inside a bundle is a failure, too, but of something that does not run.
+  // Inside a bundle, a probe that finds no agent is a failure, but the resource is known to be stopped.
   if (isProbe(history) && history.rc === OCF.notInstalled) resource.role = Role.stopped;
   else if (resource.role < Role.started) setActive(resource);
   if (failRole !== Role.started && resource.nextRole < failRole) setNextRole(resource, failRole, 'failure');
   if (failRole === Role.stopped) banEverywhere(resource);
 }
 
-/** on-fail=stop: nowhere at all; for an anonymous clone it is the clone that may run nowhere, with every instance. */
+/** Bans a resource from all nodes for `on-fail=stop`. For an anonymous instance, the whole clone is banned. */
 function banEverywhere(resource: ResourceInstance): void {
   banTarget(resource).allowed.banAll('on-fail=stop');
 }

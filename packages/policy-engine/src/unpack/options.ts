@@ -26,7 +26,7 @@ export function readOptions(
   for (const [old, current] of RENAMED_OPTIONS) {
     const value = raw.get(old);
     if (value === undefined || raw.has(current)) continue;
-    // `poweroff` went with the old name.
+    // The value `poweroff` is accepted only under the legacy option name.
     raw.set(current, old === 'stonith-action' && value === 'poweroff' ? 'off' : value);
   }
   const get = <N extends OptionName>(name: N) => optionValue(name, raw.get(name));
@@ -67,7 +67,7 @@ export function readOptions(
   };
 }
 
-/** The cluster has quorum, or had it once. */
+/** Returns whether the cluster has quorum or had it at some point. */
 function hadQuorum({ header }: ClusterInformation): boolean {
   return isTrue(header['have-quorum']) || integerOr(header['no-quorum-panic'], 0) > 0;
 }
@@ -86,7 +86,7 @@ function noQuorumPolicy(
       return 'demote';
     case 'fence':
     case 'suicide':
-      // Without fencing nobody can be fenced, and a cluster that never had quorum has nothing to protect.
+      // This policy needs fencing to be enabled, and a cluster that never had quorum has nothing to protect.
       return fencingEnabled && hadQuorumOnce ? 'fence' : 'stop';
     default:
       return 'stop';

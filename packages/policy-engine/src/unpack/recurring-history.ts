@@ -5,8 +5,8 @@ import { createAction, operationKey } from '../steps/create-action.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
 /**
- * Creates the recurring operations that are active on a node according to its history, as optional actions,
- * so that later stages see them. Active are those recorded after the last start (or after a stop: none).
+ * Creates optional actions for the recurring operations that a node's history shows as active, so that later stages can
+ * see them. An operation is active if it was recorded after the last start and the last stop.
  */
 export function rememberRecurring(
   context: UnpackContext,
@@ -32,7 +32,7 @@ export function rememberRecurring(
   });
 }
 
-/** Positions of the last start (or what implies one) and the last stop. -1: none. */
+/** Returns the positions of the last start, explicit or implied, and of the last stop, or -1 for none. */
 export function activeRange(operations: readonly OperationRecord[]): {
   startIndex: number;
   stopIndex: number;
@@ -54,7 +54,7 @@ export function activeRange(operations: readonly OperationRecord[]): {
       byMonitor = position;
     }
   });
-  // Without a start in the history, a change of role or a good monitor implies one.
+  // Without a start in the history, a role change or a successful monitor implies one.
   if (startIndex === -1) startIndex = byRole !== -1 ? byRole : byMonitor;
   return { startIndex, stopIndex };
 }

@@ -4,8 +4,8 @@ import { unpackResource } from './resources.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
 /**
- * A primitive with `remote-node` hosts a guest node. Its connection is an implicit resource of its own, listed
- * after the configured ones.
+ * Creates an implicit connection resource for each primitive that defines a guest node with `remote-node`. The
+ * connections are listed after the configured resources.
  */
 export function unpackGuestConnections(context: UnpackContext): void {
   const { state } = context;
@@ -24,11 +24,11 @@ export function unpackGuestConnections(context: UnpackContext): void {
 
 function* primitivesIn(resource: ResourceInstance): Iterable<ResourceInstance> {
   if (resource.isPrimitive) yield resource;
-  // A guest is one node, so what is cloned hosts none.
+  // Clones are skipped, because a guest node must be unique.
   else if (resource.isGroup) for (const child of resource.children) yield* primitivesIn(child);
 }
 
-/** The implicit connection resource of a guest node. */
+/** Returns the implicit connection resource of a guest node. */
 function guestConnection(host: ResourceInstance, name: string): Primitive {
   const meta = host.meta;
   return connectionPrimitive({
@@ -42,7 +42,7 @@ function guestConnection(host: ResourceInstance, name: string): Primitive {
   });
 }
 
-/** The primitive that a connection to a guest node is. */
+/** Builds the `ocf:pacemaker:remote` primitive that connects to a guest node. */
 export function connectionPrimitive(init: {
   id: string;
   container: string;
@@ -92,7 +92,7 @@ export function connectionPrimitive(init: {
   };
 }
 
-/** Ties connection resources to their nodes, and hosts to what they contain. */
+/** Links connection resources to their nodes, and containers to the resources inside them. */
 export function linkRemoteNodes(context: UnpackContext): void {
   const { state } = context;
   const byId = new Map<string, ResourceInstance>();
@@ -111,7 +111,7 @@ export function linkRemoteNodes(context: UnpackContext): void {
     node.connection = resource;
     resource.remoteNode = node;
     if (resource.launcher !== undefined) node.attributes.set('#kind', 'container');
-    // Like a member, a remote node is unclean until its status is seen.
+    // Like a cluster node, a remote node is unclean until its status has been seen.
     else node.unclean = state.options.startupFencing && state.options.fencingEnabled;
   }
 }

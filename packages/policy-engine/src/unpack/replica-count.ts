@@ -2,8 +2,8 @@ import { type Bundle, integerOr, LIMITS } from '@holdfast/model';
 import type { UnpackContext } from './unpack-context.ts';
 
 /**
- * Number of replicas of a bundle: `replicas`, else `promoted-max`, else 1. Bounded over all bundles, because each may
- * be a node, and every resource has a place for every node.
+ * Returns a bundle's replica count: `replicas`, else `promoted-max`, else 1. The total over all bundles is capped,
+ * because each replica may be a node and every resource stores data for every node.
  */
 export function replicaCount(context: UnpackContext, bundle: Bundle): number {
   const known = context.replicaCounts.get(bundle.id);

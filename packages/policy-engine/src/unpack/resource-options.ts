@@ -7,7 +7,7 @@ import { readParameters } from '../steps/read-parameters.ts';
 import { bundleNodeNames } from './nodes.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-/** Derives what the engine needs from a resource's meta attributes. */
+/** Derives a resource's scheduling options from its meta attributes. */
 export function readResourceOptions(context: UnpackContext, resource: ResourceInstance): void {
   const { state } = context;
   const meta = (name: string): string | undefined => resource.meta.get(name);
@@ -16,11 +16,11 @@ export function readResourceOptions(context: UnpackContext, resource: ResourceIn
     resource.standard === 'ocf' &&
     resource.provider === 'pacemaker' &&
     resource.agent === 'remote';
-  // Connections move without being closed, those to guest nodes only if their host says so (remote-allow-migrate).
+  // Remote connections live-migrate by default, but guest connections only with `remote-allow-migrate`.
   resource.allowMigrate = isTrue(
     meta('allow-migrate') ?? String(resource.isRemoteConnection && meta('container') === undefined),
   );
-  // Anything but a clear yes leaves the resource alone.
+  // If `is-managed` is set to anything but a true value, the resource is unmanaged.
   const isManaged = meta('is-managed');
   if (isManaged !== undefined) resource.managed = isTrue(isManaged);
   if (isTrue(meta('maintenance')) || state.options.maintenanceMode) {
@@ -38,14 +38,14 @@ export function readResourceOptions(context: UnpackContext, resource: ResourceIn
   resource.notify = isTrue(meta('notify'));
   resource.critical = isTrue(meta('critical') ?? 'true');
   resource.multipleActive = multipleActive(meta('multiple-active'));
-  // Instances shall not be shuffled without need: they are sticky if nothing is said at all. Their clone is not.
+  // Clone instances default to a stickiness of 1 to avoid needless shuffling. The clone itself does not.
   const isInstance = top.isClone && top !== resource;
   resource.stickiness = scoreOr(meta('resource-stickiness') ?? (isInstance ? '1' : undefined), 0);
   resource.migrationThreshold = migrationThreshold(meta('migration-threshold'));
   resource.priority = scoreOr(meta('priority'), 0);
   resource.failureTimeoutMs = parseDurationMs(meta('failure-timeout') ?? '0') ?? 0;
   resource.remoteReconnectMs = resource.isRemoteConnection ? reconnectMs(context, resource) : 0;
-  // The delay before a new connection is also how long its failures count.
+  // A connection's `reconnect_interval` also serves as its failure timeout.
   if (resource.remoteReconnectMs > 0) resource.failureTimeoutMs = resource.remoteReconnectMs;
   if (resource.standard === 'stonith') {
     state.haveFenceDevice = true;
@@ -53,17 +53,17 @@ export function readResourceOptions(context: UnpackContext, resource: ResourceIn
   }
   resource.needs = readNeeds(context, resource, meta('requires'));
   readTargetRole(resource);
-  // The connection to what lives in a container may go where the container goes, named or not.
+  // In an opt-in cluster a guest connection is allowed on all nodes, so that it can follow its container.
   if (!state.options.symmetric) {
     if (resource.isRemoteConnection && meta('container') !== undefined) openAllNodes(context, resource);
     return;
   }
-  // In an opt-out cluster all nodes are open that are known by now, except the insides of bundles.
+  // In an opt-out cluster all nodes known so far are allowed, except bundle replicas.
   for (const node of state.nodes) {
     if (node.late) continue;
     if (!node.bundleNode) adjustScore(resource, node, 0, 'symmetric default');
     else if (isStillOrdinary(context, resource, node)) {
-      // Reading the bundle bans what was read before, which the parts of the bundle itself were not.
+      // Resources unpacked before a bundle are banned from its replicas, but the bundle's own parts are not.
       const banned = !isPartOf(context, resource.parent, node);
       resource.allowed.set(node.index, banned ? -INFINITY_SCORE : 0, 'inside of a bundle');
     }
@@ -78,8 +78,8 @@ function openAllNodes({ state }: UnpackContext, resource: ResourceInstance): voi
 }
 
 /**
- * A replica listed among the configured nodes is one like any other until its bundle is read, so what is read
- * before knows of it.
+ * Returns whether a replica still counts as an ordinary node for a resource. A replica that is listed in the node
+ * configuration does so until it is unpacked.
  */
 function isStillOrdinary(context: UnpackContext, resource: ResourceInstance, node: NodeInstance): boolean {
   if (node.configured === undefined || node.replicaRead) return false;
@@ -91,7 +91,7 @@ function isPartOf(context: UnpackContext, bundle: ResourceInstance | undefined, 
   return configured?.kind === 'bundle' && bundleNodeNames(context, configured).includes(node.name);
 }
 
-/** By the parameters as they are without regard to a node. */
+/** Returns a connection's `reconnect_interval`, evaluating its parameters without a node. */
 function reconnectMs({ state }: UnpackContext, resource: ResourceInstance): number {
   const interval = readParameters(state.context, resource, undefined).get('reconnect_interval');
   return parseDurationMs(interval ?? '0') ?? 0;
@@ -114,7 +114,7 @@ function migrationThreshold(text: string | undefined): number {
   return value < 0 ? INFINITY_SCORE : value;
 }
 
-/** Condition for a start of the resource: explicit `requires`, else by kind and cluster options. */
+/** Returns the prerequisite for starting a resource: `requires`, or a default by kind and cluster options. */
 function readNeeds(
   context: UnpackContext,
   resource: ResourceInstance,
@@ -139,7 +139,7 @@ function readNeeds(
   return options.noQuorumPolicy === 'ignore' ? 'nothing' : 'quorum';
 }
 
-/** The role an operator wants; `undefined` if nothing special. */
+/** Returns a resource's `target-role`, or undefined if it imposes no restriction. */
 export function targetRole(resource: ResourceInstance): Role | undefined {
   const text = resource.meta.get('target-role');
   if (text === undefined || text === 'Started' || text.toLowerCase() === 'default') return undefined;
@@ -147,7 +147,7 @@ export function targetRole(resource: ResourceInstance): Role | undefined {
   if (role === Role.unknown || role === Role.started) return undefined;
   if (role > Role.started) {
     if (resource.top().promotable || resource.promotable) {
-      // Promoted is what a promotable clone aims at anyway.
+      // `Promoted` is no restriction, because a promotable clone promotes instances by default.
       return role === Role.promoted ? undefined : role;
     }
     return undefined;

@@ -10,7 +10,7 @@ import { standing } from '../steps/node-available.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-/** Puts the outcome of a node's history into effect: where the resource runs, and what its failures ask for. */
+/** Applies the outcome of a resource's history on a node: whether it is active there, and any recovery. */
 export function applyHistoryState(
   context: UnpackContext,
   resource: ResourceInstance,
@@ -27,13 +27,13 @@ export function applyHistoryState(
   if (knownActive && !node.online && !node.maintenance && !node.unattended && resource.managed) {
     fenceBecauseActive(context, resource, node);
   }
-  // A node that is fenced anyway needs no other reaction.
+  // A node that will be fenced needs no other recovery.
   const onFail = node.unclean ? 'ignore' : asked;
   react(context, resource, node, onFail, knownActive);
   if (resource.failed && resource.isRemoteConnection) {
     const { nodesByName, options } = context.state;
     const remote = nodesByName.get(resource.id);
-    // One that was removed is not fenced, but is no less unsure than others.
+    // The node of an orphaned connection is not fenced, but its state is as uncertain as that of an unclean node.
     const isUnsure =
       remote?.unclean || (resource.removed && options.startupFencing && options.fencingEnabled);
     if (remote && isUnsure) remote.unseen = false;
@@ -47,7 +47,7 @@ export function applyHistoryState(
     }
   } else {
     forgetNumber(resource);
-    // Stopped here after all: stops wanted on the way are not.
+    // The resource ended up stopped here, so stops scheduled while unpacking its history become optional.
     const stops = resource.actions.length === 0 ? undefined : resource.actionsByTask.get('stop');
     for (const stop of stops ?? []) if (stop.node === node) stop.flags |= ActionFlag.optional;
   }
@@ -57,12 +57,15 @@ export function applyHistoryState(
     resource.partialMigrationTarget !== undefined &&
     resource.runningOn.length > 0
   ) {
-    // Stopped on the source of a partial migration is not stopped on the target.
+    // A resource that is stopped on the source of a partial migration is still active on the target.
     resource.role = Role.started;
   }
 }
 
-/** Old histories name instances by number; the number of a stopped one says nothing about who starts next. */
+/**
+ * Drops the numbered history id of a stopped instance, so it does not affect the next start. Only old histories have
+ * such ids.
+ */
 function forgetNumber(resource: ResourceInstance): void {
   if (!resource.historyKnown || !resource.historyId.includes(':')) return;
   resource.historyKnown = false;
@@ -77,7 +80,7 @@ function fenceBecauseActive(context: UnpackContext, resource: ResourceInstance, 
   } else if (!context.state.options.fencingEnabled) {
     return;
   } else if (node.isRemote && node.connection !== undefined && !node.connection.failed) {
-    // Fenced only if the connection cannot be made from elsewhere.
+    // The node is fenced only if the connection cannot be re-established from another node.
     node.unseen = true;
     reason =
       `${resource.id} is active there ` +
@@ -143,7 +146,7 @@ function restartContainer(
   resource.stopByFailure = true;
   const container = resource.launcher;
   if (container !== undefined && resource.top(true).isBundle) {
-    // The container's node may not be known yet.
+    // The stop is deferred, because the container's node may not be known yet.
     context.stopNeeded.unshift(container);
   } else if (container !== undefined) {
     stopAction(context.state, container, node, false);
@@ -163,11 +166,11 @@ function resetRemote(context: UnpackContext, resource: ResourceInstance, node: N
     }
   }
   if (resource.role > Role.stopped) stopAction(state, resource, node, false);
-  // Stay down until the failure is cleared by the reconnect delay.
+  // The connection stays stopped until `reconnect_interval` clears the failure.
   if (resource.remoteReconnectMs !== 0) setNextRole(resource, Role.stopped, 'remote reset');
 }
 
-/** Notes that a resource is active on a node, and what follows from that for it and its parents. */
+/** Records that a resource is active on a node, and updates the node and the resource's ancestors. */
 export function addRunning(
   context: UnpackContext,
   resource: ResourceInstance,
@@ -185,13 +188,13 @@ export function addRunning(
     }
   }
   if (!resource.managed) {
-    // It will stay. What contains it is active there, too, but not tied to the node by that.
+    // An unmanaged resource is pinned to the node. Its ancestors are active there too, but are not pinned.
     const { allowed } = resource;
-    // In an opt-in cluster that opens the node, but not one that is down.
+    // In an opt-in cluster this also allows the node, unless the node is down.
     if (!allowed.has(node.index)) allowed.set(node.index, standing(node), 'node-score');
     adjustScore(resource, node, INFINITY_SCORE, 'not managed');
-    // Each such member counts there: instances that are active in more places come later. What is on a node that is
-    // down makes nothing around it active.
+    // Ancestors list the node once per unmanaged member, which matters because instances with more entries are assigned
+    // later. A member on an offline node does not make its ancestors active.
     if (!node.online && !node.unattended) return;
     for (let outer = resource.parent; outer !== undefined; outer = outer.parent) outer.runningOn.push(node);
     return;
@@ -207,7 +210,7 @@ function addNodePriority(resource: ResourceInstance, node: NodeInstance, failed:
   for (const host of node.connection?.launcher?.runningOn ?? []) host.priority += priority;
 }
 
-/** Active on more than one node. Those that are lost count only if it needs fencing. */
+/** Returns whether a resource is active on several nodes. Lost nodes count only if it requires fencing. */
 function isMultiplyActive({ state }: UnpackContext, resource: ResourceInstance): boolean {
   const { needs, runningOn } = resource;
   // Pacemaker applies `multiple-active` to a half-finished live migration; Holdfast completes the migration.
@@ -242,7 +245,7 @@ function applyMultipleActive(resource: ResourceInstance): void {
   }
 }
 
-/** A group or bundle with multiple-active=block is blocked as a whole. */
+/** Blocks all children of a group or bundle that has `multiple-active=block`. */
 function blockSiblings(resource: ResourceInstance): void {
   const parent = resource.parent;
   if (parent === undefined || parent.multipleActive !== 'block') return;

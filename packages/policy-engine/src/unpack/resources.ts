@@ -23,7 +23,7 @@ function agentClasses(context: UnpackContext, clone: Clone): string[] {
   return primitives.map((primitive) => mergeTemplate(primitive, context).class ?? '');
 }
 
-/** Agents whose instances can differ from one another. */
+/** Agent classes that support globally unique clones. */
 const UNIQUE_CLASSES = new Set(['ocf', 'stonith']);
 
 /** Builds a primitive, group or clone with everything below it; `number` makes it an instance of a clone. */
@@ -43,7 +43,7 @@ export function unpackResource(
   }
 }
 
-/** Creates and registers an instance; its children are not there yet. */
+/** Creates and registers a `ResourceInstance` without its children. */
 export function createInstance(
   context: UnpackContext,
   init: {
@@ -90,12 +90,12 @@ function unpackPrimitive(
   return resource;
 }
 
-/** Instances of anonymous clones appear in histories under the configured id. */
+/** Sets an instance's history id. Anonymous instances appear in histories under the configured id. */
 function nameInHistory(resource: ResourceInstance, configuredId: string): void {
   resource.historyId = resource.unique ? resource.id : configuredId;
 }
 
-/** Operations with their intervals read; those without a name are left out. */
+/** Returns a primitive's operations with parsed intervals, omitting those without a name. */
 export function readOperations(context: UnpackContext, configured: Primitive): OperationConfig[] {
   const operations: OperationConfig[] = [];
   for (const definition of context.references.operations(configured)) {
@@ -143,7 +143,7 @@ function unpackClone(
   const meta = (name: string): string | undefined => clone.meta.get(name);
   const nodeMax = instanceCount(meta('clone-node-max'), 1);
   const saysUnique = meta('globally-unique') !== undefined;
-  // Several instances per node only make sense if they differ.
+  // Several instances per node only make sense if the clone is globally unique.
   if (!saysUnique && nodeMax > 1) clone.meta.set('globally-unique', 'true');
   clone.unique = isTrue(meta('globally-unique'));
   const anonymousOnly =
@@ -170,16 +170,16 @@ function unpackClone(
     apart: anonymousOnly && context.state.pacemakerCompatible ? (saysUnique ? 'last' : 'first') : undefined,
   };
   readResourceOptions(context, clone);
-  // Even a clone without instances needs one to know its agent by; it never runs.
+  // A clone with `clone-max=0` still needs one instance to identify its agent. That instance never runs.
   if (clone.clone.max === 0) markRemoved(addCloneInstance(context, clone));
   else for (let i = 0; i < clone.clone.max; i++) addCloneInstance(context, clone);
   return clone;
 }
 
 /**
- * Gives the members of one instance names of their own, as far as their agents allow it. With the reference that is
- * left of a unique clone of a group of mixed agents: of the first instance if the clone is unique for having several on
- * a node; if it says that it is, of the latest one, which may be one too many that only a history tells of.
+ * Makes the members of one instance globally unique, where their agents allow it. This reproduces how Pacemaker treats
+ * a unique clone of a group with mixed agent classes. It affects the first instance if `clone-node-max` implied
+ * uniqueness, and otherwise the newest instance, which may be an orphan created from a history.
  */
 function setApart({ clone, children }: ResourceInstance): void {
   if (clone?.apart === undefined || (clone.apart === 'first' && children.length > 1)) return;
@@ -194,13 +194,13 @@ function setApart({ clone, children }: ResourceInstance): void {
   }
 }
 
-/** Marks an instance, with all its members, as one too many: it is not probed, and does not start. */
+/** Marks an instance and its members as orphans, which are neither probed nor started. */
 export function markRemoved(resource: ResourceInstance): void {
   resource.removed = true;
   for (const child of resource.children) markRemoved(child);
 }
 
-/** How many instances: what is no number, INFINITY among it, asks for none. */
+/** Parses an instance count. A non-numeric value, including INFINITY, counts as 0. */
 function instanceCount(text: string | undefined, absent: number): number {
   return text === undefined ? absent : Math.max(0, integerOr(text, 0));
 }

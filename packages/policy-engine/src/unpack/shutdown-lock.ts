@@ -4,7 +4,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { clearHistory } from '../steps/clear-history.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-/** A resource stopped by its node's clean shutdown stays reserved for that node until the lock expires. */
+/** Unpacks a shutdown lock, which reserves a resource for its cleanly stopped node until the lock expires. */
 export function unpackShutdownLock(
   context: UnpackContext,
   history: ResourceHistory,

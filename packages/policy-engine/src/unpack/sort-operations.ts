@@ -2,16 +2,15 @@ import type { OperationRecord } from '@holdfast/model';
 import { mergeSort } from '../steps/merge-sort.ts';
 
 /**
- * Operations in the order in which they were executed: by call id; those pending (call id -1) by the
- * transition they belong to. Each executor counts its calls for itself: of what was not run by the same one (inside a
- * guest, say, and on its host) the times are compared. Records without a call id that are not pending, as those of
- * notifications, can make the order circular; what then comes out is what the reference's way of sorting makes of it.
+ * Sorts operations in execution order: by call id, or by transition if pending (call id -1). Call ids are per executor,
+ * so records from different executors, such as a guest and its host, are compared by time. Completed records without a
+ * call id, such as notifications, can make the order intransitive. The result then matches Pacemaker's sort.
  */
 export function sortOperations(operations: readonly OperationRecord[]): readonly OperationRecord[] {
   return operations.length < 2 ? operations : mergeSort(operations.toReversed(), compareOperations);
 }
 
-/** Negative if `a` was executed before `b`. */
+/** Returns a negative number if `a` was executed before `b`. */
 export function compareOperations(a: OperationRecord, b: OperationRecord): number {
   const aCall = a.callId;
   const bCall = b.callId;
@@ -26,7 +25,7 @@ export function compareOperations(a: OperationRecord, b: OperationRecord): numbe
   return comparePending(a, b);
 }
 
-/** True also if neither names one. */
+/** Returns whether two records were executed by the same node, or neither names a node. */
 export function sameExecutor({ onNode: a }: OperationRecord, { onNode: b }: OperationRecord): boolean {
   return a === b || a?.toLowerCase() === b?.toLowerCase();
 }
@@ -36,14 +35,14 @@ function comparePending(a: OperationRecord, b: OperationRecord): number {
   const bKey = transitionOf(b);
   if (aKey === undefined || bKey === undefined) return 0;
   if (aKey.uuid !== bKey.uuid || aKey.transition === bKey.transition) {
-    // Pending operations do not survive a change of the leader: the pending one is the newer.
+    // Pending operations do not survive a leader change, so the pending one is the newer.
     return b.callId === -1 ? -1 : 1;
   }
   if ((aKey.transition >= 0 && aKey.transition < bKey.transition) || bKey.transition === -1) return -1;
   return 1;
 }
 
-/** By the result's full text, if there is one; in old histories it may be malformed, and then tells nothing. */
+/** Parses a record's transition from its transition magic, else its key. Old histories may be malformed. */
 function transitionOf(record: OperationRecord): { transition: number; uuid: string } | undefined {
   const { transitionMagic: magic, transitionKey } = record;
   const parts = (magic === undefined ? transitionKey : magic.split(';', 2)[1])?.split(':');

@@ -4,9 +4,8 @@ import type { UnpackContext } from './unpack-context.ts';
 const ALWAYS_ROLE = 'Started';
 
 /**
- * A primitive with its template merged in. The primitive's own blocks come last, so that they
- * win (see evaluateBlocks); an operation of the primitive replaces those of the template with the same
- * name and role, whatever their intervals.
+ * Returns a primitive with its template merged in. The primitive's blocks come last so that they win (see
+ * `evaluateBlocks`). Its operations replace those of the template with the same name and role, regardless of interval.
  */
 export function mergeTemplate(primitive: Primitive, context: UnpackContext): Primitive {
   const template = primitive.template === undefined ? undefined : context.templates.get(primitive.template);

@@ -2,10 +2,10 @@ import { isTrue } from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Ticket } from '../state/constraints.ts';
 
-/** Sources of scores that the name of a ticket follows. */
+/** Prefixes of the score sources for tickets. The ticket id is appended. */
 export const TICKET_SOURCES = { missing: '#ticket ', standby: '#ticket-in-standby ' } as const;
 
-/** Reads the tickets' states. */
+/** Unpacks the ticket states from the status. */
 export function unpackTickets(state: ClusterState): void {
   for (const status of state.input.status.tickets) {
     const ticket = findTicket(state, status.id);
@@ -17,7 +17,7 @@ export function unpackTickets(state: ClusterState): void {
   }
 }
 
-/** The ticket of that name; one nobody granted yet is created as not granted. */
+/** Returns the ticket with this id, creating it as not granted if it is unknown. */
 export function findTicket(state: ClusterState, id: string): Ticket {
   let ticket = state.tickets.get(id);
   if (ticket === undefined) {

@@ -1,8 +1,8 @@
 import type { AttributeBlock, Configuration, Resource } from '@holdfast/model';
 
 /**
- * True if nodes have to be unfenced: if any meta attribute of the configuration says that a device provides unfencing
- * or that a resource requires it. Wherever that is written, it holds for all resources.
+ * Returns whether any meta attribute in the configuration sets `provides` or `requires` to `unfencing`. A single
+ * occurrence enables unfencing for all resources.
  */
 export function configuresUnfencing(configuration: Configuration): boolean {
   const { resources, templates, resourceDefaults } = configuration;

@@ -5,30 +5,27 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import type { HistoryIndex } from './history-index.ts';
 
-/** Tables that are only needed while the input is read, plus the ones later stages keep using. */
+/** Lookup tables for unpacking the input, plus the evaluation context that later stages keep using. */
 export interface UnpackContext extends EvaluationContext {
   readonly state: ClusterState;
   readonly templates: ReadonlyMap<string, Template>;
-  /** Instances of clones so far; bounded. */
+  /** Number of clone instances created so far. See `boundedInstances`. */
   instancesMade: number;
-  /** Replicas of the bundles seen so far. */
+  /** The replica count of each bundle seen so far. */
   readonly replicaCounts: Map<string, number>;
-  /** Nodes that exist so far: a clone's default size counts only those created before it. */
+  /** Number of nodes created so far. A clone's default `clone-max` counts only nodes created before it. */
   nodesSeen: number;
   readonly histories: HistoryIndex;
   /** Containers to stop because a connection into them failed. */
   readonly stopNeeded: ResourceInstance[];
-  /**
-   * Resources that were in containers and are configured no more, with the names of those, until they are tied
-   * together.
-   */
+  /** Orphans that ran in a container, with the container's id, waiting to be linked to it. */
   readonly removedFillers: { readonly resource: ResourceInstance; readonly container: string }[];
-  /** Instances by id, filled up to `resourcesIndexed`. */
+  /** Index of `allResources` by id, covering its first `resourcesIndexed` entries. */
   readonly resourcesById: Map<string, ResourceInstance>;
   resourcesIndexed: number;
 }
 
-/** One recorded operation being read, with what is derived from it. */
+/** The recorded operation that is being unpacked, with values derived from it. */
 export interface OperationHistory {
   readonly resource: ResourceInstance;
   readonly node: NodeInstance;

@@ -4,8 +4,8 @@ import { mergeTemplate } from './templates.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
 /**
- * A resource without the parts that nobody could run, those of a template that does not exist. Undefined if nothing is
- * left, or nothing of a promotable clone that could be promoted.
+ * Returns a resource without the primitives whose template does not exist. Returns undefined if nothing is left, or if
+ * a promotable clone has no primitive that can be promoted.
  */
 export function usableResource(context: UnpackContext, resource: Resource): Resource | undefined {
   switch (resource.kind) {
@@ -38,11 +38,11 @@ function usableClone(context: UnpackContext, clone: Clone): Clone | undefined {
   const parts = child.kind === 'group' ? child.members : [child];
   if (parts.every((part) => canPromote(context, part))) return found;
   context.state.warnings.push(`${clone.id} cannot be promotable: only ocf agents can promote`);
-  // Instances are made without the others; whether they can differ depends on all.
+  // Instances later omit the members that cannot be promoted, but `globally-unique` depends on all members.
   return parts.some((part) => canPromote(context, part)) ? found : undefined;
 }
 
-/** True if the agent may have copies with the role of the promoted one. */
+/** Returns whether a primitive's agent class supports promotion. */
 export function canPromote(context: UnpackContext, primitive: Primitive): boolean {
   return mergeTemplate(primitive, context).class === 'ocf';
 }

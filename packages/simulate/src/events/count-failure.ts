@@ -2,7 +2,7 @@ import type { Modification } from './modification.ts';
 import type { StatusEditor } from './status-editor.ts';
 
 export interface FailureInit {
-  /** Name by which the cluster knows the resource on this node. */
+  /** The id under which the resource is recorded on this node. */
   readonly resource: string;
   readonly task: string;
   readonly intervalMs: number;
@@ -11,7 +11,7 @@ export interface FailureInit {
   readonly nowSeconds: number;
 }
 
-/** Raises the fail count of an operation on a node, and notes when; what the attribute manager would do. */
+/** Increments an operation's fail count on a node and sets `last-failure`, as the attribute manager would. */
 export function countFailure(editor: StatusEditor, init: FailureInit): Modification[] {
   const { resource, task, intervalMs, nowSeconds } = init;
   const name = `${resource}#${task}_${intervalMs}`;

@@ -1,13 +1,13 @@
 import { type ClusterInformation, foundBy, type NodeState } from '@holdfast/model';
 
-/** Whose failures are forgotten; absent: all. */
+/** Selects the failures to clear. An absent field matches everything. */
 export interface ForgottenFailures {
-  /** A primitive. */
+  /** Configured ids of primitives. */
   readonly resources?: readonly string[];
   readonly node?: string;
 }
 
-/** The cluster after a cleanup: without failed results and fail counts. */
+/** Returns the cluster as it would be after a cleanup, without the selected failed results and fail counts. */
 export function forgetFailures(
   input: ClusterInformation,
   { resources, node }: ForgottenFailures,
@@ -36,7 +36,7 @@ function withoutFailures(node: NodeState, isMeant: (instance: string) => boolean
   return { ...node, resources, transientAttributes };
 }
 
-/** A result that is no failure: running, not running, promoted, degraded. */
+/** Returns whether an exit code is not a failure: running, not running, promoted or degraded. */
 function saysHowItIs(rcCode: number): boolean {
   const found = foundBy(rcCode);
   return found !== undefined && found.condition !== 'failed';

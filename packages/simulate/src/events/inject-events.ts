@@ -13,9 +13,9 @@ import { recordIds, StatusEditor } from './status-editor.ts';
 
 /** Events to apply to a cluster before it is simulated. */
 export interface InjectedEvents {
-  /** Text of `have-quorum`. */
+  /** The value to set for `have-quorum`. */
   readonly quorum?: string;
-  /** Text of the option `have-watchdog`. */
+  /** The value to set for the `have-watchdog` option. */
   readonly watchdog?: string;
   readonly nodesUp?: readonly string[];
   readonly nodesDown?: readonly string[];
@@ -28,16 +28,16 @@ export interface InjectedEvents {
   readonly operations?: readonly string[];
 }
 
-/** A cluster after imagined events. */
+/** The cluster state after events have been injected. */
 export interface InjectionResult {
   readonly information: ClusterInformation;
   /** Modifications that were made, in order. */
   readonly modifications: readonly Modification[];
-  /** Modifications that could not be made. */
+  /** Error messages for the events that could not be injected. */
   readonly errors: readonly string[];
 }
 
-/** Applies events in the reference's order: quorum, watchdog, nodes, tickets, operation results. */
+/** Injects events in the same order as Pacemaker: quorum, watchdog, nodes, tickets, operation results. */
 export function injectEvents(
   input: ClusterInformation,
   events: InjectedEvents,
@@ -69,13 +69,13 @@ export function injectEvents(
   return { information: editor.result(), modifications, errors };
 }
 
-/** Number of fields of `RSC_TASK_INTERVALMS@NODE=RC` that are there: the operation, the node, the result. */
+/** Returns how many of the three fields of `RSC_TASK_INTERVALMS@NODE=RC` are present. */
 function fieldsFound(text: string): number {
   if (!/^[^@]+@[^=]/.test(text)) return 1;
   return /^[^@]+@[^=]+=-?\d/.test(text) ? 3 : 2;
 }
 
-/** Nodes that come up without being configured are added; the watchdog option is set. */
+/** Adds the nodes that events name but the configuration lacks, and sets the watchdog option. */
 function configureFor(input: ClusterInformation, events: InjectedEvents): ClusterInformation {
   const { configuration } = input;
   const named = [...(events.nodesUp ?? []), ...(events.nodesDown ?? []), ...(events.nodesFail ?? [])];
@@ -100,7 +100,7 @@ function setOption(configuration: Configuration, value: string): readonly Attrib
   return configuration.options.map((block) => (block === before ? { ...block, pairs } : block));
 }
 
-/** True if it matters since when a node is there (`move-back-after`): the reference does not note that here. */
+/** Returns whether `move-back-after` is used. It needs node join times, which Pacemaker does not inject. */
 function delaysReturns({ resources, resourceDefaults, templates }: Configuration): boolean {
   const metas = [...resources, ...resources.flatMap(primitivesOf), ...templates].flatMap(({ meta }) => meta);
   return [...resourceDefaults, ...metas].some(({ pairs }) =>
@@ -108,7 +108,7 @@ function delaysReturns({ resources, resourceDefaults, templates }: Configuration
   );
 }
 
-/** @param joined what a node that comes up says of its membership */
+/** @param joined the `in_ccm` value for a node that comes up: `true` or its join time */
 function injectNodes(
   editor: StatusEditor,
   events: InjectedEvents,
@@ -172,7 +172,7 @@ function injectOperation(
     provider: primitive.provider ?? template?.provider,
     type: primitive.type ?? template?.type ?? '',
   };
-  // A probe that finds the resource stopped is what one hopes for.
+  // A probe that finds the resource stopped is the expected result, so it does not count as a failure.
   const failed = rcCode !== 0;
   if (failed && !(task === 'monitor' && intervalMs === 0 && rcCode === OCF.notRunning))
     modifications.push(...countFailure(editor, { resource, task, intervalMs, node, nowSeconds }));
@@ -200,7 +200,7 @@ function injectOperation(
   }
 }
 
-/** The configured primitive behind an instance name such as `web:1`. */
+/** Returns the configured primitive for an instance id such as `web:1`. */
 function findPrimitive(configuration: Configuration, name: string): Primitive | undefined {
   const id = name.replace(/:\d+$/, '');
   return configuration.resources

@@ -10,7 +10,7 @@ export type Modification =
   | { readonly kind: 'operation'; readonly spec: string }
   | { readonly kind: 'attribute'; readonly name: string; readonly value: string; readonly nodeId: string };
 
-/** A change as the reference prints it, without bullet. */
+/** Formats a modification as Pacemaker prints it, without the bullet. */
 export function formatModification(change: Modification): string {
   switch (change.kind) {
     case 'quorum':

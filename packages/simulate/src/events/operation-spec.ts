@@ -7,7 +7,7 @@ export interface OperationSpec {
   readonly rcCode: number;
 }
 
-/** Reads an operation result; undefined if the text is none. The resource may hold underscores itself. */
+/** Parses an operation result, or returns undefined if it is invalid. The resource id may contain underscores. */
 export function parseOperationSpec(text: string): OperationSpec | undefined {
   const match = /^(.+)@([^@=]+)=(\d{1,3})$/.exec(text);
   const key =

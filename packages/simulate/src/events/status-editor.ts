@@ -8,14 +8,14 @@ import type {
 
 type Editable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The agent a history is for. */
+/** The agent that a history belongs to. */
 export interface HistoryAgent {
   readonly class: string;
   readonly provider?: string | undefined;
   readonly type: string;
 }
 
-/** The ids under which an executor keeps a result: recurring ones by interval, failures apart from the last result. */
+/** Returns the record ids for a result. A recurring operation has its own id, and failures use `last_failure`. */
 export function recordIds(result: {
   readonly resource: string;
   readonly task: string;
@@ -27,19 +27,19 @@ export function recordIds(result: {
   return failed ? [`${resource}_last_failure_0`, `${resource}_last_0`] : [`${resource}_last_0`];
 }
 
-/** Histories of a node that are changed in place, and the first place of each id. */
+/** A mutable copy of a node's histories, with the index of the first history for each id. */
 interface OwnHistories {
   readonly list: ResourceHistory[];
   readonly places: Map<string, number>;
 }
 
-/** Changes the status of a cluster information step by step; the original is not touched. */
+/** Applies incremental changes to a cluster's status without modifying the original. */
 export class StatusEditor {
   readonly #nodes: Editable<NodeState>[];
   #tickets: TicketState[];
   #header: Record<string, string>;
   readonly #original: ClusterInformation;
-  /** Good for a node as long as it has this very list. */
+  /** Mutable histories by node. An entry is valid only while the node's `resources` is that same list. */
   readonly #own = new Map<NodeState, OwnHistories>();
 
   constructor(information: ClusterInformation) {
@@ -49,9 +49,9 @@ export class StatusEditor {
     this.#original = information;
   }
 
-  /** The information with all changes so far. */
+  /** Returns the cluster information with all changes so far. */
   result(): ClusterInformation {
-    // The lists go out with it.
+    // The result shares the history lists, so later edits must copy them first.
     this.#own.clear();
     return {
       ...this.#original,
@@ -64,7 +64,7 @@ export class StatusEditor {
     this.#header[name] = value;
   }
 
-  /** The state of a node, made if there is none; `id` is looked up in the configuration if not given. */
+  /** Finds or creates a node's state. If `id` is not given, it is looked up in the configuration. */
   node(name: string, id?: string): Editable<NodeState> {
     const found = this.#nodes.find((node) => node.name === name || (node.name === '' && node.id === id));
     if (found) return found;
@@ -79,7 +79,7 @@ export class StatusEditor {
     return made;
   }
 
-  /** The history of a resource on a node, if there is one. */
+  /** Returns the history of a resource on a node, if there is one. */
   history(nodeName: string, resource: string): ResourceHistory | undefined {
     const node = this.#nodes.find(({ name }) => name === nodeName);
     if (node === undefined) return undefined;
@@ -87,7 +87,7 @@ export class StatusEditor {
     return list[places.get(resource) ?? -1];
   }
 
-  /** A list of the node's own: a large cluster has as many results to record as histories. */
+  /** Returns a node's mutable histories. They are copied only once, as there may be one result per history. */
   #historiesOf(node: Editable<NodeState>): OwnHistories {
     const known = this.#own.get(node);
     if (known !== undefined && known.list === node.resources) return known;
@@ -100,14 +100,14 @@ export class StatusEditor {
     return own;
   }
 
-  /** Now, or later if the history has times from now on: what is played back comes after all that is recorded. */
+  /** Returns `nowSeconds`, or a later time if needed to make a new result newer than all recorded ones. */
   timeAfter(nodeName: string, resource: string, nowSeconds: number): number {
     const times =
       this.history(nodeName, resource)?.operations.map(({ lastRcChange }) => lastRcChange ?? 0) ?? [];
     return Math.max(nowSeconds, ...times.map((time) => time + 1));
   }
 
-  /** Adds a result to a history, in place of an earlier record of the same id. */
+  /** Adds a result to a history, replacing any earlier record with the same id. */
   record(
     nodeName: string,
     nodeId: string | undefined,

@@ -43,7 +43,7 @@ export const MAINTENANCE_NOTICE =
   '              *** Resource management is DISABLED ***\n' +
   '  The cluster will not attempt to start, stop or recover services\n';
 
-/** The line on resources that are disabled or blocked, or undefined if there are none. */
+/** Returns the line that counts disabled and blocked instances, or undefined if there are none. */
 export function formatBlockedCounts(state: ClusterState): string | undefined {
   const instances = state.resources.flatMap(countedInstances);
   const disabled = instances.filter(isDisabled).length;
@@ -55,13 +55,13 @@ export function formatBlockedCounts(state: ClusterState): string | undefined {
   );
 }
 
-/** Removed resources count only while they are active. */
+/** Returns the primitive instances to count. Orphans count only while they are active. */
 function countedInstances(resource: ResourceInstance): ResourceInstance[] {
   if (!resource.isPrimitive) return resource.children.flatMap(countedInstances);
   return resource.removed && resource.role <= Role.stopped ? [] : [resource];
 }
 
-/** The target role keeps it from what it could otherwise do. */
+/** Returns whether `target-role` keeps a resource stopped, or keeps a promotable one unpromoted. */
 function isDisabled(resource: ResourceInstance): boolean {
   const target = parseRole(resource.meta.get('target-role'));
   return target === Role.stopped || (target === Role.unpromoted && resource.top().promotable);

@@ -54,9 +54,9 @@ interface CloneLists {
 }
 
 /**
- * A clone: instances on one healthy node each are condensed to a list of nodes per role. An instance that is
- * removed, unmanaged, failed, about to start, on an unclean node or spread over nodes is printed in full, and
- * so are all instances of a globally unique clone.
+ * Formats a clone, condensing ordinary instances into one node list per role. An instance gets its own line if it is
+ * orphaned, unmanaged, failed, pending, on an unclean node or spread over several nodes, or if the clone is globally
+ * unique.
  */
 function formatClone(clone: ResourceInstance, context: StatusContext): StatusLine {
   const flags = stateFlags(clone);
@@ -65,7 +65,7 @@ function formatClone(clone: ResourceInstance, context: StatusContext): StatusLin
   const child = clone.configured.kind === 'clone' ? clone.configured.child.id : clone.configured.id;
   const lists: CloneLists = { full: [], promoted: [], started: [], active: 0 };
   for (const instance of clone.children) addInstance(clone, instance, lists, context);
-  // Without one of its own, any instance's target role will do.
+  // If the clone has no `target-role`, use that of its first instance.
   const target = parseRole(clone.meta.get('target-role') ?? clone.children[0]?.meta.get('target-role'));
   const lines = [...lists.full];
   if (lists.promoted.length > 0) lines.push(nodeLine('Promoted', lists.promoted));
@@ -119,8 +119,8 @@ function stoppedLines(clone: ResourceInstance, disabled: boolean, context: Statu
 }
 
 /**
- * Nodes listed as stopped are those the clone knew of when it was read: all in a symmetric cluster, else those
- * with a history of it. The guest nodes that replicas of bundles are were not there yet, or closed to it.
+ * Returns whether a clone may be listed as stopped on a node: any node known when it was unpacked in a symmetric
+ * cluster, otherwise only nodes with a history of it. Bundle replicas are never listed.
  */
 function mayHold(clone: ResourceInstance, node: NodeInstance, { state }: StatusContext): boolean {
   if (node.connection?.replica !== undefined) return false;
@@ -154,7 +154,7 @@ function highestRole(resource: ResourceInstance): Role {
   }, Role.unknown);
 }
 
-/** A bundle: a line per replica, with the state of the resource inside and the node of the container. */
+/** Formats a bundle with one line per replica, showing the bundled resource's state and the container's node. */
 function formatBundle(resource: ResourceInstance, context: StatusContext): StatusLine {
   const replicas = resource.bundle?.replicas ?? [];
   const flags = stateFlags(resource);

@@ -1,7 +1,7 @@
 import type { Decision } from '@holdfast/policy-engine';
 import { formatHeading, formatItems } from './status-line.ts';
 
-/** The transition summary: a line per decision, the columns aligned. */
+/** Formats the transition summary, with one line per decision and aligned columns. */
 export function formatDecisions(decisions: readonly Decision[], plain = false): string {
   const details = decisions.map((decision) => (isFencing(decision) ? '' : placeText(decision)));
   const nameWidth = widthFor(decisions.filter((each) => !isFencing(each)).map(({ subject }) => subject));
@@ -17,7 +17,10 @@ export function formatDecisions(decisions: readonly Decision[], plain = false): 
   return formatHeading('Transition Summary', plain) + formatItems(lines, plain);
 }
 
-/** As in the reference, for scripts that cut lines: a name that does not fit makes room for two letters more. */
+/**
+ * Returns the name column's width. A longer name widens it by two extra characters, as in Pacemaker, because scripts
+ * may cut lines by column.
+ */
 function widthFor(names: readonly string[]): number {
   return names.reduce((width, { length }) => (length > width ? length + 2 : width), 5);
 }
@@ -26,7 +29,7 @@ function isFencing(decision: Decision): boolean {
   return decision.verb.startsWith('Fence');
 }
 
-/** Node and role before and after, each named once if it stays. */
+/** Formats the node and role before and after a decision. Unchanged values appear only once. */
 function placeText({ fromRole, toRole, fromNode, toNode }: Decision): string {
   if (toNode === undefined) return [fromRole, fromNode].filter((part) => part !== undefined).join(' ');
   const from = fromNode ?? toNode;

@@ -1,13 +1,13 @@
 import type { ActionGraph } from '@holdfast/model';
 import { type Action, ActionFlag, type ClusterState } from '@holdfast/policy-engine';
 
-/** Look of an action in a drawing. */
+/** The label and Graphviz style of one action. */
 interface Box {
   readonly name: string;
   readonly style: string;
 }
 
-/** The graph in the language of Graphviz: a box per action, an arrow from each input. */
+/** Formats a graph in Graphviz DOT, with a box per action and an arrow from each input. */
 export function formatDot(graph: ActionGraph): string {
   const names = new Map(graph.synapses.map(({ action }) => [action.id, nodeName(action)]));
   const lines: string[] = [];
@@ -24,8 +24,8 @@ export function formatDot(graph: ActionGraph): string {
 }
 
 /**
- * The graph with the actions that are not part of it, dashed: blue is not needed, red is wanted and cannot be done
- * (with purple text: not the cluster's to do).
+ * Formats a graph in DOT, adding the actions that are not in it as dashed boxes. Blue means optional, red means
+ * required but unrunnable, and purple text means unmanaged.
  */
 export function formatAllActionsDot(graph: ActionGraph, state: ClusterState): string {
   const inputsOf = new Map(graph.synapses.map(({ action, inputs }) => [action.id, new Set(inputs)]));

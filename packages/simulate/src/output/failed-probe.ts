@@ -2,7 +2,7 @@ import { OCF, OP_STATUS } from '@holdfast/model';
 import type { ResourceInstance } from '@holdfast/policy-engine';
 import type { StatusContext } from './status-line.ts';
 
-/** Why a probe found a resource unusable, in the words of the status display; `undefined` if none did. */
+/** Returns the status text for a probe that found the agent not installed, or undefined if none did. */
 export function failedProbeText(
   resource: ResourceInstance,
   nodeName: string | undefined,

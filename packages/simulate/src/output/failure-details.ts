@@ -10,7 +10,7 @@ export interface ShownHistory {
   readonly operations: readonly OperationRecord[];
 }
 
-/** Primitives by the names that histories have for them. Of several with one name it is the first. */
+/** Indexes primitives by id and history id. If several share an id, the first one wins. */
 function primitivesByHistory({ allResources }: ClusterState): Map<string, ResourceInstance> {
   const found = new Map<string, ResourceInstance>();
   for (const each of allResources)
@@ -65,7 +65,7 @@ export interface ShownFailure {
   readonly statusText: string;
 }
 
-/** The failed operations found in the histories. */
+/** Returns the failed operations found in the histories. */
 export function shownFailures(state: ClusterState): ShownFailure[] {
   return state.failedOperations.map(({ node, record }) => ({
     record,
@@ -75,7 +75,7 @@ export function shownFailures(state: ClusterState): ShownFailure[] {
   }));
 }
 
-/** Exit codes in the words of the reference, which has none for 190. */
+/** Returns Pacemaker's description of an exit code. For 190 it has only the symbolic name. */
 function exitText(rcCode: number): string {
   return rcCode === OCF.degraded ? 'OCF_DEGRADED' : (ocfCodeText(rcCode) ?? 'unknown');
 }

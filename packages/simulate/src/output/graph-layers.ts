@@ -7,7 +7,7 @@ export interface PlacedSynapse {
   readonly row: number;
 }
 
-/** Places the synapses of a graph in layers: each one layer after the last of its inputs. */
+/** Arranges the synapses of a graph in layers, each one layer after its deepest input. */
 export function layerGraph(graph: ActionGraph): PlacedSynapse[] {
   const byId = new Map(graph.synapses.map((synapse) => [synapse.action.id, synapse]));
   const layers = new Map<number, number>();
@@ -15,7 +15,7 @@ export function layerGraph(graph: ActionGraph): PlacedSynapse[] {
   const layerOf = (id: number): number => {
     const known = layers.get(id);
     if (known !== undefined) return known;
-    // A loop cannot be laid out; its edge back is drawn backwards.
+    // A cycle cannot be layered, so the edge that closes it is drawn backwards.
     if (open.has(id)) return 0;
     open.add(id);
     const inputs = (byId.get(id)?.inputs ?? []).filter((input) => byId.has(input));

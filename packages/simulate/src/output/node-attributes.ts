@@ -5,7 +5,7 @@ import { compareNames } from '@holdfast/policy-engine';
 export interface ShownAttribute {
   readonly name: string;
   readonly value: string;
-  /** Value that a connectivity check should have found: number of hosts times the score of each. */
+  /** The value expected of a `ping` attribute: the number of hosts times the multiplier. */
   readonly expected?: number;
 }
 
@@ -14,10 +14,10 @@ export interface ShownAttributes {
   readonly attributes: readonly ShownAttribute[];
 }
 
-/** Attributes that the display shows elsewhere, or that only the cluster itself uses. */
+/** Matches attributes that are internal or are displayed elsewhere in the status. */
 const HIDDEN = /^(#|fail-count-|last-failure-|(shutdown|terminate|standby|maintenance)$)/;
 
-/** The attributes of each online node that has any, both by name. */
+/** Returns the attributes of each online node that has any, with nodes and attributes sorted by name. */
 export function shownAttributes(state: ClusterState): ShownAttributes[] {
   const nodes = [...state.nodes].filter(({ online }) => online);
   nodes.sort((a, b) => compareNames(a.name, b.name));
@@ -36,7 +36,7 @@ export function shownAttributes(state: ClusterState): ShownAttributes[] {
   });
 }
 
-/** Value that an attribute set by a `ping` resource would have if all its hosts answered. */
+/** Returns the value that a `ping` resource would give this attribute if all its hosts responded. */
 function expectedConnectivity(state: ClusterState, name: string): number | undefined {
   for (const resource of state.allResources) {
     if (!resource.isPrimitive || !/^pingd?$/.test(resource.agent)) continue;

@@ -3,8 +3,8 @@ import type { ClusterOptions, NodeInstance } from '@holdfast/policy-engine';
 import { type StatusContext, type StatusLine, statusLine } from './status-line.ts';
 
 /**
- * The node list of a status: a line for each node in a special state, then the others by kind. A guest whose
- * container is stopped is left out, since it is stopped like any resource.
+ * Formats the node list: one line per node in a special state, then the other nodes grouped by kind. An offline guest
+ * node is omitted, because its container is already listed as a stopped resource.
  */
 export function nodeListLines(context: StatusContext): StatusLine[] {
   const { state } = context;
@@ -52,7 +52,7 @@ export function featureSet({ online, kind, attributes }: NodeInstance): string |
   return online && kind === 'cluster' ? (attributes.get('#feature-set') ?? '<3.15.1') : undefined;
 }
 
-/** The state of a node in the words of the status display. */
+/** Returns a node's state as the status display shows it. */
 export function nodeCondition(node: NodeInstance): string {
   if (node.unclean)
     return node.online ? 'UNCLEAN (online)' : node.pending ? 'UNCLEAN (pending)' : 'UNCLEAN (offline)';
@@ -66,15 +66,15 @@ export function nodeCondition(node: NodeInstance): string {
   return node.online ? 'online' : 'OFFLINE';
 }
 
-/** The same with the node's health, where that counts. */
+/** Returns a node's displayed state, followed by its health if that is not green. */
 function nodeStateText(node: NodeInstance, options: ClusterOptions): string {
   const health = nodeHealth(node, options);
   return nodeCondition(node) + (health === 'green' ? '' : ` (health is ${health.toUpperCase()})`);
 }
 
 /**
- * The worst health attribute counts. `red` and `yellow` are what they say; `green` and numbers are compared with
- * the scores that the strategy gives to red and yellow, where yellow differs from green at all.
+ * Returns the worst colour among a node's health attributes. `red` and `yellow` count as written. `green` and numbers
+ * are compared with the strategy's scores for red and, if it differs from green, for yellow.
  */
 export function nodeHealth(node: NodeInstance, options: ClusterOptions): 'green' | 'yellow' | 'red' {
   if (options.healthStrategy === 'none') return 'green';

@@ -47,7 +47,10 @@ export function agentName({ standard, provider, agent }: ResourceInstance): stri
   return [standard, provider, agent].filter((part) => part !== undefined).join(':');
 }
 
-/** Active at all, or (with `wholly`) with every member. On an offline node only if it is unclean or unmanaged. */
+/**
+ * Returns whether any member (with `wholly`, every member) is active. An offline node counts only if it is unclean or
+ * the resource is unmanaged.
+ */
 export function isActive(resource: ResourceInstance, wholly: boolean): boolean {
   if (!resource.isPrimitive) {
     return wholly
@@ -57,12 +60,12 @@ export function isActive(resource: ResourceInstance, wholly: boolean): boolean {
   return resource.runningOn.some((node) => node.online || node.unclean || !resource.managed);
 }
 
-/** Instances of anonymous clones go by the configured name. */
+/** Returns the id to display. Instances of anonymous clones use the configured id. */
 export function printedId(resource: ResourceInstance): string {
   return resource.unique || resource.parent === undefined ? resource.id : resource.configured.id;
 }
 
-/** Operations in progress, as the state they stand for. */
+/** The state that is displayed for each pending operation. */
 const PENDING_STATES: Readonly<Record<string, string>> = {
   start: 'Starting',
   stop: 'Stopping',

@@ -4,7 +4,7 @@ import { isDisabled } from './collection-lines.ts';
 import { agentName, displayedState, isActive, printedId } from './primitive-line.ts';
 import type { StatusContext } from './status-line.ts';
 
-/** A resource of any kind as the reference's elements. */
+/** Returns the XML element for a resource of any kind, in Pacemaker's schema. */
 export function resourceXml(resource: ResourceInstance, context: StatusContext): XmlOutput {
   switch (resource.kind) {
     case 'primitive':

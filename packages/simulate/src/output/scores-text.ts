@@ -1,12 +1,12 @@
 import { formatScore } from '@holdfast/model';
 import type { ScoreLine } from '@holdfast/policy-engine';
 
-/** Scores as the reference prints them, one line per phase, resource and node, in the order recorded. */
+/** Formats scores as Pacemaker does: one line per phase, resource and node, in recorded order. */
 export function formatScores(scores: readonly ScoreLine[]): string {
   return scores.map((line) => `${formatScoreLine(line)}\n`).join('');
 }
 
-/** One score. */
+/** Formats one score as Pacemaker does. */
 export function formatScoreLine({ phase, resource, node, score }: ScoreLine): string {
   const place = node === undefined ? '(inactive)' : `on ${node}`;
   if (phase === 'promotion') return `${resource} promotion score ${place}: ${formatScore(score)}`;

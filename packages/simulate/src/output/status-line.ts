@@ -3,9 +3,9 @@ import type { ClusterState, NodeInstance, ResourceInstance } from '@holdfast/pol
 /** The cluster to print, and the options that apply to every part of a status. */
 export interface StatusContext {
   readonly state: ClusterState;
-  /** Show operations in progress instead of the state they started from. */
+  /** Whether to show pending operations instead of the state they started from. */
   readonly pending: boolean;
-  /** Every copy of a clone, and every part of a bundle, has a line. @default false */
+  /** Whether every clone instance and every part of a bundle gets its own line. @default false */
   readonly copies?: boolean;
   /** The line of a resource omits the nodes on which it runs. @default false */
   readonly omitNodes?: boolean;

@@ -10,7 +10,7 @@ const FILL: Readonly<Record<GraphAction['kind'], string>> = {
   pseudo: '#f3f3f3',
 };
 
-/** The graph as a drawing: time runs from left to right, an arrow leads from each action to those that wait for it. */
+/** Renders a graph as SVG. Time runs from left to right, and arrows lead from each action to its successors. */
 export function formatSvg(graph: ActionGraph): string {
   const placed = layerGraph(graph);
   const byId = new Map(placed.map((each) => [each.synapse.action.id, each]));

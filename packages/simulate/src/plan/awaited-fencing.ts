@@ -2,9 +2,9 @@ import type { ActionGraph } from '@holdfast/model';
 import { FencingWaits } from '@holdfast/policy-engine';
 
 /**
- * Nodes that have to be fenced before a resource can start again which this graph stops at once: it is away as
- * long as that fails. None where the stop waits as well.
- * @param isIt true for the instances of the resource
+ * Returns the nodes whose fencing delays the restart of a resource that this graph stops at once. The resource stays
+ * down for as long as that fencing fails. Empty if the stop also waits for fencing.
+ * @param isIt selects the instances of the resource
  */
 export function awaitedFencing(
   { synapses }: ActionGraph,

@@ -2,7 +2,7 @@ import { heldBackBy, type PolicyResult, type ResourceInstance } from '@holdfast/
 import { printedId } from '../output/primitive-line.ts';
 import { isAbout } from './plan-of.ts';
 
-/** Puts each resource behind those that it has to be with or that it waits for: what stops first is the cause. */
+/** Sorts inactive resources after their colocation primaries and blockers, so that root causes come first. */
 export function causesFirst(
   idle: readonly IdleResource[],
   { state, explanation }: PolicyResult,
@@ -26,13 +26,13 @@ export function causesFirst(
   return sorted(idle, leads);
 }
 
-/** Names of the primitives in a resource, as people know them. */
+/** Returns the displayed ids of the primitives in a resource. */
 function namesIn(resource: ResourceInstance): Set<string> {
   if (resource.isPrimitive) return new Set([printedId(resource)]);
   return new Set(resource.children.flatMap((child) => [...namesIn(child)]));
 }
 
-/** Of those that follow each other in a ring any may be the first. */
+/** Sorts resources topologically. Within a cycle, any of them may come first. */
 function sorted(
   idle: readonly IdleResource[],
   leads: ReadonlyMap<string, ReadonlySet<string>>,
@@ -50,11 +50,14 @@ function sorted(
   return found;
 }
 
-/** A service, or the promoted role of one, that is nowhere. Fence devices are none: what counts is who reaches them. */
+/**
+ * A resource that is not active on any node, or has no promoted instance. Fence devices are excluded, because they only
+ * need to be reachable.
+ */
 export interface IdleResource {
   readonly resource: string;
-  /** It runs, and no copy of it is promoted. @default false */
+  /** Set if the resource is active but none of its instances is promoted. @default false */
   readonly unpromoted?: true;
-  /** The reasons against each node, or against a promotion. */
+  /** Why each node was rejected, or why no instance can be promoted. */
   readonly reason?: string;
 }

@@ -1,4 +1,4 @@
-/** Operations that change what runs where. All others only look, tidy up or tell. */
+/** Operations that change a resource's role or node, as opposed to monitors, cleanups and notifications. */
 export const CHANGING_OPERATIONS: ReadonlySet<string> = new Set([
   'start',
   'stop',

@@ -8,8 +8,8 @@ import { type Activity, activityOf, type Settled, settling } from './settle.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
 
 /**
- * Everything that runs nowhere, without reasons. Nothing is played: a cluster at rest may still run what its next plan,
- * whatever that is made for, would no longer place.
+ * Returns the currently inactive resources, without reasons. No transition is simulated, because an idle cluster may
+ * still run resources that its next transition, whatever triggers it, would stop.
  */
 export function idleNow(input: ClusterInformation): IdleResource[] {
   const active = activityOf(unpackCluster(input, { nowSeconds: executionDate(input) ?? 0 }));
@@ -17,17 +17,16 @@ export function idleNow(input: ClusterInformation): IdleResource[] {
 }
 
 /**
- * Everything that would run nowhere once the cluster has nothing left to do. What may still be on the lost node does
- * not count. What others stop with comes before them. Yields between computations of the engine, so that something
- * urgent can come between.
- * @param lost null: nothing is lost, and the answer is `idleNow`
+ * Returns the resources that would be inactive once the cluster settles, root causes first. Instances that may still
+ * run on the lost node do not count as active. Yields between scheduler runs so that urgent work can run.
+ * @param lost the lost node, or null to return the result of `idleNow`
  */
 export function* idleAfter(
   input: ClusterInformation,
   lost: string | null,
 ): Generator<undefined, IdleResource[]> {
   if (lost === null) return idleNow(input);
-  // One whose end is proven needs no fencing any more; if this one does, nobody can do it.
+  // A node with a fencing confirmation needs no further fencing. If the lost node still does, it cannot be fenced.
   const settled = yield* settling(input, executionDate(input) ?? 0, lost);
   const isThere = (node: string): boolean => node !== lost;
   const idle = [...settled.active].flatMap(([name, activity]) => idleOf(name, activity, isThere, settled));

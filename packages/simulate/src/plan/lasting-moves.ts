@@ -9,19 +9,19 @@ import { executionDate } from '../effective-time.ts';
 import { playGraph } from '../playback/play-graph.ts';
 import { CHANGING_OPERATIONS } from './changing-operations.ts';
 
-/** Decisions that end a copy which has not failed. */
+/** Decisions that stop, demote or move an instance that has not failed. */
 const ENDING: ReadonlySet<string> = new Set(['Move', 'Migrate', 'Stop', 'Demote']);
-/** Plans that are looked at ahead. Longer circles were never seen. */
+/** Number of transitions to look ahead. No longer cycle has been observed. */
 const MOST_PLANS = 6;
-/** More resources are counted only in the warning. */
+/** Number of resources that the warning names. The rest are only counted. */
 const MOST_NAMED = 5;
 const REASON = 'the next plans would undo it';
 
 /**
- * The next plan of a running cluster. Where constraints contradict each other, or capacities are short, the engine may
- * want from each state another one, and from that the first again, so that services would move with each plan, for
- * ever. Such a plan is held back in the state of the circle in which most is active. Whatever ends in a new state is
- * done, and so is everything about failures and fencing.
+ * Computes the next transition of a live cluster, suppressing oscillation. With contradictory constraints or scarce
+ * capacity, the scheduler may cycle through the same states forever and move resources in every transition. Such a
+ * cycle is stopped in the state with the most active instances. Transitions that reach a new state, or that involve
+ * recovery or fencing, are never suppressed.
  */
 export function computeLasting(
   input: ClusterInformation,
@@ -33,7 +33,10 @@ export function computeLasting(
   return mayBeUndone(result.decisions) && isUndone(input, result, options) ? new HeldBack(result) : result;
 }
 
-/** After a failure or a fencing another plan is made in any case, from what has come of them. */
+/**
+ * Returns whether a transition could be part of a cycle. Recovery and fencing are exempt, because their results trigger
+ * a new transition anyway.
+ */
 function mayBeUndone(decisions: readonly Decision[]): boolean {
   return (
     decisions.some(({ verb, blocked }) => ENDING.has(verb) && !blocked) &&
@@ -41,7 +44,10 @@ function mayBeUndone(decisions: readonly Decision[]): boolean {
   );
 }
 
-/** True if the plans that follow lead back to this very state and plan, and nowhere on the way is more active. */
+/**
+ * Returns whether later transitions cycle back to this state and transition, and no state in the cycle has more active
+ * instances.
+ */
 function isUndone(input: ClusterInformation, first: PolicyResult, options: ComputeOptions): boolean {
   const nowSeconds = options.nowSeconds ?? executionDate(input) ?? 0;
   const asked = { ...options, explain: false, scores: false, nowSeconds };
@@ -62,8 +68,8 @@ function isUndone(input: ClusterInformation, first: PolicyResult, options: Compu
 }
 
 /**
- * True if all that stops starts again in its place as another instance. A restart for new parameters leads back to the
- * same state, too, and has to be.
+ * Returns whether every stopped instance is replaced by another instance on the same node. This excludes a restart for
+ * changed parameters, which also returns to the same state but is necessary.
  */
 function startsAgain({ decisions }: PolicyResult): boolean {
   const done = decisions.filter(({ blocked }) => !blocked);
@@ -79,7 +85,7 @@ function startsAgain({ decisions }: PolicyResult): boolean {
   );
 }
 
-/** Everything active, with its place and role. Numbers of instances mean nothing. */
+/** Returns the resource, node and role of every active instance, ignoring instance numbers. */
 function stateOf({ instances }: PolicyResult): readonly string[] {
   return instances
     .flatMap(({ resource, node, role }) => (node === null ? [] : [`${resource} ${node} ${role}`]))
@@ -93,7 +99,7 @@ function plansOf({ decisions }: PolicyResult): string {
     .join();
 }
 
-/** A plan of which nothing is done that changes what runs where. */
+/** A transition with all state-changing actions removed and its decisions marked as blocked. */
 class HeldBack implements PolicyResult {
   readonly graph: PolicyResult['graph'];
   readonly decisions: PolicyResult['decisions'];

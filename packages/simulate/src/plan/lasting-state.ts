@@ -4,8 +4,8 @@ import { executionDate } from '../effective-time.ts';
 import { type Settled, settle } from './settle.ts';
 
 /**
- * The next action that the cluster will take on a resource or on a part of it, in words. Undefined if the present
- * state of the resource is the one in which the cluster comes to rest.
+ * Describes the next action that the cluster will take on a resource or one of its children. Returns undefined if the
+ * resource is already in its settled state.
  */
 export function pendingAction(input: ClusterInformation, id: string): string | undefined {
   return firstAction(settle(input, executionDate(input) ?? 0), id);

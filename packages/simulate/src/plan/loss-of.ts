@@ -6,14 +6,14 @@ import { idleAfter, idleNow } from './idle-after.ts';
 import { settle } from './settle.ts';
 
 /**
- * Answers for a cluster, once it has done all that it has to do now, what the loss of a node would stop for good, its
- * end being proven.
+ * Returns a function that forecasts which resources would stay down if a node were lost and successfully fenced. The
+ * forecast starts from the state in which the cluster has settled.
  */
 export function lossesIn(input: ClusterInformation): (node: string) => IdleResource[] {
   const nowSeconds = executionDate(input) ?? 0;
   const settled = settle(input, nowSeconds).information;
   const anyway = new Set(idleNow(settled).map(keyOf));
-  // Witnesses are no nodes: they run nothing, and an imagined end would make one of them.
+  // Witnesses run no resources and are not in the status. Injecting their loss would add them as nodes.
   const hosts = new Set(settled.status.nodes.map(({ name }) => name));
   return (node) => {
     if (!hosts.has(node)) return [];

@@ -6,7 +6,7 @@ import type { Plan, PlanStep } from './plan.ts';
 import { type Activity, type Settled, settle } from './settle.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
 
-/** The reason for which a resource does not run on other nodes than those where it does. */
+/** Returns why a resource does not run on the nodes other than those in `active`. */
 type WhyNot = (subject: string, active: readonly string[]) => { readonly reason?: string };
 
 const REMOVED = 'it is removed';
@@ -25,8 +25,8 @@ const ORDER: readonly PlanStep['kind'][] = [
 ];
 
 /**
- * Changes when a cluster goes on from `after` instead of from `now`, both played until nothing is left to do. What
- * would happen in any case is no part of it.
+ * Previews a change by comparing the settled states reached from `now` and from `after`. Actions that would happen
+ * without the change are left out.
  */
 export function planOf(now: ClusterInformation, after: ClusterInformation): Plan {
   const nowSeconds = executionDate(after) ?? executionDate(now) ?? 0;
@@ -65,7 +65,7 @@ function stepsOf(subject: string, otherwise: Settled, then: Settled, whyNot: Why
   const taken = without(after.nodes, before.nodes);
   const steps: PlanStep[] = [];
   const decisions = then.decisions.filter((each) => isAbout(each.subject, subject));
-  /** Left to itself it would go on: it is the change that has it wait for a proof. */
+  /** Without the change the resource would keep running, so a restart that waits for fencing counts as disruptive. */
   const interruption = (): Pick<PlanStep, 'reason' | 'hurts'> => {
     const fenced = awaitedFencing(then.first.graph, (instance) => isAbout(instance, subject));
     if (fenced.length === 0) return { hurts: false };
@@ -100,14 +100,14 @@ function stepsOf(subject: string, otherwise: Settled, then: Settled, whyNot: Why
   ];
 }
 
-/** True if a node may use a fence device, which needs no place for that: one in standby does, too. */
+/** Returns whether any online node may use a fence device. The device need not be running, so standby nodes count. */
 function canFence(device: string, { state }: PolicyResult): boolean {
   const found = state.allResources.find(({ id, removed }) => id === device && !removed);
   const isAllowed = (at: number) => found?.allowed.has(at) && found.allowed.score(at) > -INFINITY_SCORE;
   return state.nodes.some(({ index, online }) => online && isAllowed(index));
 }
 
-/** Copies that stay on their node, but not without a stop. */
+/** Returns the steps for instances that stay on their node but are restarted or reloaded. */
 function restarts(
   stayed: readonly string[],
   decisions: readonly Decision[],
@@ -138,7 +138,7 @@ function promotions(subject: string, before: Activity, after: Activity, then: Se
   });
   const isLost = after.promoted.length === 0;
   const reason = isLost && lost.length > 0 ? whyUnpromoted(subject, then.last) : {};
-  // A copy that stops is told as stopped; but the others may go on without a promoted one.
+  // A stopped instance is reported only as a stop, unless it leaves the remaining instances without a promoted one.
   for (const from of lost)
     if (after.nodes.includes(from) || (isLost && after.nodes.length > 0))
       steps.push({ kind: 'demote', subject, from, ...reason, hurts: isLost });
@@ -146,8 +146,8 @@ function promotions(subject: string, before: Activity, after: Activity, then: Se
 }
 
 /**
- * The reasons against each node, those that are the same for all nodes once.
- * @param active nodes where other copies run, against which there is none
+ * Returns why a resource cannot run on each node, stating a reason shared by all nodes only once.
+ * @param active nodes to omit because other instances run there
  */
 export function whyNowhere(
   subject: string,
@@ -161,7 +161,7 @@ export function whyNowhere(
   return reasonOf(found.nodes.filter(({ node }) => !active.includes(node)));
 }
 
-/** Nodes with the same reason are named together; what is asked to stop needs no further reason. */
+/** Groups nodes by reason. If `target-role` stops the resource, only that reason is given. */
 function reasonOf(nodes: readonly NodeExplanation[]): { readonly reason?: string } {
   const byReason = new Map<string, string[]>();
   for (const { node, whyNot } of nodes)
@@ -174,7 +174,7 @@ function reasonOf(nodes: readonly NodeExplanation[]): { readonly reason?: string
   return { reason: [...byReason].map(([why, names]) => `${names.join(', ')}: ${why}`).join('; ') };
 }
 
-/** Instances of anonymous clones go by the configured name; unique ones are told apart by their number. */
+/** Returns whether an instance id matches a subject, either exactly or without its instance number. */
 export function isAbout(instance: string, subject: string): boolean {
   return instance === subject || instance.replace(/:\d+$/, '') === subject;
 }

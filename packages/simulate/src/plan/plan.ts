@@ -1,4 +1,4 @@
-/** One thing that a change leads to. */
+/** One consequence of a change. */
 export interface PlanStep {
   readonly kind:
     | 'fence'
@@ -11,22 +11,22 @@ export interface PlanStep {
     | 'promote'
     | 'start'
     | 'no-place';
-  /** A resource, or for `fence` a node. */
+  /** The resource, or the node for `fence`. */
   readonly subject: string;
   readonly from?: string;
   readonly to?: string;
-  /** Why, or why there is no place. */
+  /** Why the step happens, or why the resource cannot run anywhere. */
   readonly reason?: string;
-  /** Something that runs stops for longer than a restart takes, or a node is fenced. */
+  /** Whether the step is disruptive: a resource is down for longer than a restart, or a node is fenced. */
   readonly hurts: boolean;
 }
 
-/** Everything that a change leads to, what hurts first. */
+/** All consequences of a change, with the disruptive ones first. */
 export interface Plan {
   readonly steps: readonly PlanStep[];
 }
 
-/** A plan as sentences, one for each step. */
+/** Formats a preview as one sentence per step. */
 export function planLines({ steps }: Plan): string[] {
   return steps.map(sentence);
 }

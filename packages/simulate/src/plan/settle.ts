@@ -10,35 +10,35 @@ import { printedId } from '../output/primitive-line.ts';
 import { playGraph } from '../playback/play-graph.ts';
 import { computeLasting } from './lasting-moves.ts';
 
-/** Nodes on which a resource is active, instances of a clone together. */
+/** The nodes on which a resource is active, combining all instances of an anonymous clone. */
 export interface Activity {
-  /** In the order of the nodes. */
+  /** Node names, sorted. */
   readonly nodes: readonly string[];
   readonly promoted: readonly string[];
-  /** Copies can be promoted. */
+  /** Whether the resource is promotable. */
   readonly promotable: boolean;
-  /** A fence device. */
+  /** Whether the resource is a fence device. */
   readonly fences: boolean;
 }
 
 type Places = 'nodes' | 'promoted';
 
-/** A cluster that has nothing left to do, and how it came there. */
+/** The state of a cluster once no actions remain, and the transitions that led to it. */
 export interface Settled {
   readonly active: ReadonlyMap<string, Activity>;
   readonly information: ClusterInformation;
-  /** Of all transitions on the way. */
+  /** The decisions of all simulated transitions. */
   readonly decisions: readonly Decision[];
-  /** The first computation: what is done at once. */
+  /** The first transition, which would run immediately. */
   readonly first: PolicyResult;
-  /** The last computation, which wanted nothing more. */
+  /** The last scheduler result, which produced no further actions. */
   readonly last: PolicyResult;
 }
 
-/** A plan leads to another one a few times at most; a configuration that never comes to rest is left at that. */
+/** Limit on simulated transitions. A few normally suffice, but some configurations never settle. */
 const MOST_ROUNDS = 8;
 
-/** Decides and plays in thought until nothing is left to do. */
+/** Simulates transitions until no actions remain. */
 export function settle(input: ClusterInformation, nowSeconds: number): Settled {
   const steps = settling(input, nowSeconds);
   for (;;) {
@@ -48,7 +48,7 @@ export function settle(input: ClusterInformation, nowSeconds: number): Settled {
 }
 
 /**
- * The same in steps: it yields before each further computation of the engine.
+ * Generator version of `settle` that yields between scheduler runs.
  * @param unfenceable a node that no device can fence
  */
 export function* settling(
@@ -79,7 +79,7 @@ export function* settling(
   }
 }
 
-/** Places where resources are active, by the names that people know. Those that run nowhere have no nodes. */
+/** Returns the nodes where each resource is active, by displayed id. Inactive resources have no nodes. */
 export function activityOf(state: ClusterState): ReadonlyMap<string, Activity> {
   const found = new Map<string, Omit<Activity, Places> & Record<Places, Set<string>>>();
   for (const resource of state.allResources) {

@@ -2,17 +2,18 @@ import type { ClusterInformation } from '@holdfast/model';
 import { executionDate } from '../effective-time.ts';
 import { type Settled, settle } from './settle.ts';
 
-/** Resource that is wanted in a place. */
+/** A requested placement of resources. */
 export interface WantedPlace {
-  /** Primitives, of which at least one is to be active there. */
+  /** Primitives, at least one of which should be active on the requested node. */
   readonly resources: readonly string[];
-  /** The node; absent: any but `notOn`. */
+  /** The requested node. If absent, any node except `notOn` qualifies. */
   readonly node?: string;
   readonly notOn?: string;
 }
 
 /**
- * Why none of some resources would be at a place once the cluster has nothing left to do; undefined when one is there.
+ * Returns why none of the resources would be on the requested node once the cluster settles, or undefined if one would
+ * be.
  */
 export function whyNotPlaced(input: ClusterInformation, wanted: WantedPlace): string | undefined {
   const settled = settle(input, executionDate(input) ?? 0);

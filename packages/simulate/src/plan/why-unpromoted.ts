@@ -3,8 +3,8 @@ import { type PolicyResult, type ResourceInstance, Role } from '@holdfast/policy
 import { printedId } from '../output/primitive-line.ts';
 
 /**
- * Why none of the copies that run is promoted: for their promotion scores, as those of replicas that have no data yet,
- * or for location constraints. Without a reason where a person wants none promoted.
+ * Returns why no active instance is promoted: negative promotion scores, as on database replicas without data yet, or
+ * location constraints. Gives no reason if an operator has disabled promotion.
  */
 export function whyUnpromoted(subject: string, { state }: PolicyResult): { readonly reason?: string } {
   const copies = state.allResources.filter(
@@ -20,7 +20,7 @@ export function whyUnpromoted(subject: string, { state }: PolicyResult): { reado
   return reasons.includes(undefined) ? {} : { reason: reasons.join('; ') };
 }
 
-/** Location constraints that keep a copy from being promoted where it is; undefined if there are none. */
+/** Describes the locations that ban an instance's promotion on its node, or returns undefined if none do. */
 function bansOf(copy: ResourceInstance, locations: PolicyResult['state']['locations']): string | undefined {
   const { assignedTo } = copy;
   const ids = locations

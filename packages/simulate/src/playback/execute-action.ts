@@ -4,7 +4,7 @@ import { countFailure } from '../events/count-failure.ts';
 import type { Modification } from '../events/modification.ts';
 import { recordIds, type StatusEditor } from '../events/status-editor.ts';
 
-/** An operation that is to fail during playback: `RSC_TASK_INTERVALMS@NODE=RC`. */
+/** An operation that is made to fail during playback: `RSC_TASK_INTERVALMS@NODE=RC`. */
 export interface PlannedFailure {
   readonly resource: string;
   readonly task: string;
@@ -13,29 +13,29 @@ export interface PlannedFailure {
   readonly rcCode: number;
 }
 
-/** Time of a playback, and the operations that fail in it. */
+/** The simulated time of a playback, and the operations that fail during it. */
 export interface ExecuteOptions {
   readonly nowSeconds: number;
   readonly failures: readonly PlannedFailure[];
-  /** A node that no device can fence: what waits for its end waits forever. */
+  /** A node that no device can fence. Actions that wait for its fencing never run. */
   readonly unfenceable?: string;
 }
 
 export interface ExecuteContext extends ExecuteOptions {
-  /** Ids of all histories at the start. */
+  /** Ids of all resource histories at the start of the playback. */
   readonly historyNames: ReadonlySet<string>;
 }
 
-/** An action that was played. */
+/** An action that was executed during playback. */
 export interface ExecutedAction {
   readonly kind: 'resource' | 'pseudo' | 'cluster' | 'fencing';
-  /** The key for pseudo actions, the direction for fencing. */
+  /** The operation name. For a pseudo-action this is its key, and for fencing `reboot`, `off` or `on`. */
   readonly task: string;
   readonly node?: string;
   readonly resource?: string;
   readonly intervalMs?: number;
   readonly failed: boolean;
-  /** It was made to fail. */
+  /** Details of the injected failure, if the action was made to fail. */
   readonly pretended?: {
     readonly actionId: number;
     readonly rcCode: number;
@@ -43,7 +43,7 @@ export interface ExecutedAction {
   };
 }
 
-/** One line of the playback, without bullet. */
+/** Formats one line of the playback, without the bullet. */
 export function formatExecuted({ kind, task, node, resource, intervalMs = 0 }: ExecutedAction): string {
   const place = node === undefined ? '' : ` on ${node}`;
   switch (kind) {
@@ -60,7 +60,7 @@ export function formatExecuted({ kind, task, node, resource, intervalMs = 0 }: E
   }
 }
 
-/** Executes one action on the status: its result is written as if the cluster had run it. */
+/** Simulates one action by writing its result to the status, as if the cluster had run it. */
 export function executeAction(
   action: GraphAction,
   editor: StatusEditor,
@@ -97,7 +97,7 @@ function executeResourceAction(
   const { operation, onNode = '', resource, attributes } = action;
   const { id, longId } = resource ?? { id: action.operationKey };
   const intervalMs = Number(attributes['CRM_meta_interval'] ?? 0);
-  // An anonymous instance goes by its common name if any history does, else by its own.
+  // An anonymous instance is recorded under the configured id if any history uses it, else under its instance id.
   const name = longId === undefined || options.historyNames.has(id) ? id : longId;
   const executed = { kind: 'resource', task: operation, node: onNode, resource: name, intervalMs } as const;
   if (operation === 'delete') editor.forgetHistory(onNode, name);
@@ -105,7 +105,7 @@ function executeResourceAction(
     return { ...executed, failed: false };
   }
   const expected = Number(attributes['CRM_meta_op_target_rc'] ?? 0);
-  // An instance can be meant by its own name and by the one its node knows it by.
+  // An injected failure may name the instance by its instance id or by its history id.
   const names = new Set([name, id, longId]);
   const failure = options.failures.find(
     ({ node, resource: wanted, task, intervalMs: every }) =>
@@ -137,7 +137,7 @@ function executeResourceAction(
   return { ...executed, failed, pretended: { actionId: action.id, rcCode, modifications } };
 }
 
-/** The controller that results of a simulation claim to come from: the same one the reference's simulator names. */
+/** The controller UUID in simulated results. It matches the one that `crm_simulate` uses. */
 const SIMULATION_UUID = 'xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx';
 
 interface RecordInit {
@@ -153,12 +153,12 @@ interface RecordInit {
 function makeRecord(init: RecordInit): OperationRecord {
   const { action, name, intervalMs, rcCode, expected, nowSeconds } = init;
   const { onNode = '', attributes } = action;
-  // A reload that worked leaves what a start leaves.
+  // A successful reload is recorded as a start.
   const operation = action.operation === 'reload-agent' ? 'start' : action.operation;
   const calls = init.editor.history(onNode, name)?.operations.map(({ callId }) => callId) ?? [];
   const failed = rcCode !== expected;
   const callId = Math.max(0, ...calls) + 1;
-  // Of no transition: that makes it newer than whatever was pending.
+  // Transition number -1 makes the record sort after any pending operation.
   const transitionKey = `${callId}:-1:${expected}:${SIMULATION_UUID}`;
   const migrateSource = attributes['CRM_meta_migrate_source'];
   const migrateTarget = attributes['CRM_meta_migrate_target'];

@@ -2,22 +2,22 @@ import { type ActionGraph, type ClusterInformation, type GraphAction, INFINITY_S
 import { StatusEditor } from '../events/status-editor.ts';
 import { type ExecutedAction, type ExecuteOptions, executeAction, formatExecuted } from './execute-action.ts';
 
-/** A graph carried out in thought. */
+/** The result of simulating the execution of a graph. */
 export interface PlaybackResult {
   /** Actions that were executed, in order. */
   readonly executed: readonly ExecutedAction[];
-  /** The same as printed (without bullets). */
+  /** The executed actions as formatted lines, without bullets. */
   readonly lines: readonly string[];
-  /** The information with all results written into its status. */
+  /** The cluster information with all results written to its status. */
   readonly information: ClusterInformation;
-  /** `incomplete`: actions are left that can never run; `failed`: an action failed. */
+  /** `failed` if an action failed, `incomplete` if actions remain that can never run. */
   readonly outcome: 'complete' | 'failed' | 'incomplete';
 }
 
 /**
- * Plays a graph back: walks the synapses in their order and executes each whose inputs are all done, until a
- * walk finds none. An action done early in a walk releases later ones in the same walk. After an action that is
- * made to fail the transition ends, as a cluster's would: only what must survive an abort still runs.
+ * Simulates the execution of a graph. Each pass visits the synapses in order and executes those whose inputs are done,
+ * including inputs done earlier in the same pass, until a pass makes no progress. As in a real cluster, an injected
+ * failure aborts the transition, after which only actions with INFINITY priority still run.
  */
 export function playGraph(
   graph: ActionGraph,

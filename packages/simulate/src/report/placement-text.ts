@@ -6,7 +6,7 @@ export interface PlacementOptions {
   readonly utilization?: boolean;
 }
 
-/** Scores, and what resources take of the capacities of their nodes, in the order of the placement. */
+/** Formats scores and utilization in order of assignment. */
 export function placementLines(result: PolicyResult, { scores, utilization }: PlacementOptions): string[] {
   const lines: string[] = [];
   if (utilization)

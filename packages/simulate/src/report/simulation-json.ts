@@ -2,7 +2,7 @@ import { type ClusterState, type ResourceInstance, roleName } from '@holdfast/po
 import { nodeCondition } from '../output/index.ts';
 import type { Simulation } from '../simulation.ts';
 
-/** A simulation as plain data, for `--json` and for programs. Keys and order are stable. */
+/** Converts a simulation to plain data for `--json` and for programs. Keys and their order are stable. */
 export function simulationToJson(simulation: Simulation): object {
   const { nowSeconds, current, result, playback, revised } = simulation;
   return {

@@ -12,36 +12,36 @@ import { type ExecutedAction, formatExecuted } from '../playback/execute-action.
 import type { SimulateOptions, Simulation } from '../simulation.ts';
 import { placementLines } from './placement-text.ts';
 
-/** Settings of a report. */
+/** Options for a simulation report. */
 export interface ReportOptions {
-  /** Show what is decided (`-R`). */
+  /** Show the transition summary (`-R`). */
   readonly run: boolean;
   /** Also show the playback and the revised status (`-S`). */
   readonly simulate: boolean;
   readonly quiet: boolean;
   readonly scores: boolean;
-  /** Capacities, and what resources take of them (`-U`). @default false */
+  /** Show node capacities and resource utilization (`-U`). @default false */
   readonly utilization?: boolean;
-  /** Attributes of the nodes (`-A`). @default false */
+  /** Show node attributes (`-A`). @default false */
   readonly attributes?: boolean;
-  /** Fail counts and failed operations (`-c`). @default false */
+  /** Show fail counts and failed operations (`-c`). @default false */
   readonly failCounts?: boolean;
   /**
-   * Headings, bullets and indent. @default true, but not with scores or utilization: so does the reference, whose
-   * scores are read by programs
+   * Use headings, bullets and indentation. @default true, except with scores or utilization, which programs parse (as
+   * in Pacemaker)
    */
   readonly fancy?: boolean;
   /** Injected events. */
   readonly modifications: readonly Modification[];
 }
 
-/** Text about a graph that cannot be played to its end. */
+/** The lines printed for a graph that cannot be executed to completion. */
 export const INVALID_TRANSITION = [
   'Transition failed: terminated',
   'An invalid transition was produced',
 ] as const;
 
-/** The reference's text for one call of its simulator. */
+/** Formats a simulation like the text output of Pacemaker's `crm_simulate`. */
 export function formatReport(
   simulation: Simulation,
   options: SimulateOptions,
@@ -65,7 +65,7 @@ export function formatReport(
   return parts.join('');
 }
 
-/** The cluster as it was, and what was changed about it. */
+/** Returns the sections for the initial cluster status and the injected modifications. */
 function statusParts(simulation: Simulation, report: ReportOptions, time: string, plain: boolean): string[] {
   const { current } = simulation;
   const parts = [
@@ -102,7 +102,7 @@ function transitionParts(
   return parts;
 }
 
-/** A line, and what was pretended about it. */
+/** Formats an executed action, followed by the details of its injected failure, if any. */
 function executedText(action: ExecutedAction, plain: boolean): string {
   const line = formatItems([formatExecuted(action)], plain);
   const { pretended } = action;

@@ -7,10 +7,10 @@ import type { ExecutedAction } from '../playback/execute-action.ts';
 import type { Simulation } from '../simulation.ts';
 import { INVALID_TRANSITION, type ReportOptions } from './simulation-report.ts';
 
-/** The version of the reference's output schema that this follows. */
+/** The version of Pacemaker's XML output schema that the report follows. */
 const API_VERSION = '2.25';
 
-/** The same report as elements, in the reference's schema. `request` is the command line it answers. */
+/** Formats a simulation as XML in Pacemaker's schema. `request` is the command line that produced it. */
 export function formatReportXml(simulation: Simulation, report: ReportOptions, request: string): string {
   const { current, revised, result, playback } = simulation;
   const { attributes = false, failCounts: failures = false } = report;

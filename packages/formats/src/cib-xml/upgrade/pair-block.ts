@@ -1,6 +1,6 @@
 import { makeElement, type XmlElement } from '../xml-element.ts';
 
-/** An attribute block built by an upgrade. */
+/** Builds an attribute block element for a schema upgrade. */
 export function pairBlock(
   name: string,
   id: string,

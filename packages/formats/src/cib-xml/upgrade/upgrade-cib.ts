@@ -8,11 +8,10 @@ import { upgradeLegacyOptions } from './upgrade-legacy-options.ts';
 const NEWEST_SCHEMA = 'pacemaker-4.0';
 
 /**
- * Rewrites old forms in place to those of the newest schema, as Pacemaker does before it reads a CIB: old role
- * names, `master` elements, `lifetime`, several top-level rules in one place, `moon`, `poweroff`, duplicate
- * pairs, options that moved. Aliases of option names (`stonith-enabled` for `fencing-enabled`) are left as
- * written; the policy engine knows both names.
- * @param keepsRules leaves several rules in one location
+ * Upgrades deprecated syntax in place to the newest schema, as Pacemaker does before it reads a CIB: old role names,
+ * `master` elements, `lifetime`, several top-level rules in one element, `moon`, `poweroff`, duplicate pairs and moved
+ * options. Option aliases (`stonith-enabled` for `fencing-enabled`) are kept; the policy engine accepts both names.
+ * @param keepsRules whether to keep several rules in one location constraint
  */
 export function upgradeCib(context: ReadContext, root: XmlElement, keepsRules = false): void {
   const from = schemaVersion(root.attributes['validate-with']);
@@ -23,11 +22,11 @@ export function upgradeCib(context: ReadContext, root: XmlElement, keepsRules = 
     const constraints = childOf(configuration, 'constraints');
     if (from < 4 && constraints) upgradeConstraints(constraints, keepsRules);
   }
-  // `none` asks for no validation and is kept: the reference tells of it.
+  // `none` disables validation. It is kept because Pacemaker reports it.
   if (root.attributes['validate-with'] !== 'none') root.attributes['validate-with'] = NEWEST_SCHEMA;
 }
 
-/** `pacemaker-3.10` is 3.1 by number, so compare the major part only; unknown names count as oldest. */
+/** Returns only the major version, because `3.10` would parse as 3.1. An unknown name counts as the oldest. */
 function schemaVersion(name: string | undefined): number {
   const match = /^pacemaker-(\d+)\.\d+$/.exec(name ?? '');
   return match ? Number(match[1]) : 0;
@@ -92,7 +91,7 @@ function renameAttribute(element: XmlElement, from: string, to: string): void {
   element.attributes[to] ??= value;
 }
 
-/** Within one block the first pair of a name counts. */
+/** Drops duplicate pairs from a block. The first pair with a given name wins. */
 function dropDuplicatePairs(context: ReadContext, block: XmlElement): void {
   const seen = new Set<string>();
   block.children = block.children.filter((child) => {
@@ -107,7 +106,7 @@ function dropDuplicatePairs(context: ReadContext, block: XmlElement): void {
   });
 }
 
-/** A block with several top-level rules applies if any of them holds. */
+/** Combines a block's top-level rules into one `or` rule, because the block applies if any of them is true. */
 function joinRules(block: XmlElement): void {
   const rules = childrenOf(block, 'rule');
   const first = rules[0];

@@ -2,9 +2,9 @@ import { childOf, childrenOf } from '../element-reader.ts';
 import { makeElement, type XmlElement } from '../xml-element.ts';
 
 /**
- * Upgrades constraints: a location with several top-level rules becomes one location per rule (each rule had
- * its own score), and the rules of a location's `lifetime` become conditions of its rule. A colocation or
- * order keeps its `lifetime`, for which the newest schema has no other form.
+ * Upgrades constraints. A location with several top-level rules becomes one location per rule, since each rule has its
+ * own score, and a location's `lifetime` rules become conditions of its rule. Colocations and orders keep their
+ * `lifetime`, for which the newest schema has no equivalent.
  */
 export function upgradeConstraints(section: XmlElement, keepsRules: boolean): void {
   section.children = section.children.flatMap((constraint) =>

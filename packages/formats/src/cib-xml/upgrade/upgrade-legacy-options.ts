@@ -2,7 +2,7 @@ import { childOf, childrenOf } from '../element-reader.ts';
 import { makeElement, type XmlElement } from '../xml-element.ts';
 import { pairBlock } from './pair-block.ts';
 
-/** Cluster options before 3.0 that became defaults of resources or operations. */
+/** Cluster options of schemas before 3.0 that became resource or operation defaults. */
 export const MOVED_OPTIONS: Readonly<
   Record<string, { section: 'rsc_defaults' | 'op_defaults'; name: string }>
 > = {
@@ -13,7 +13,7 @@ export const MOVED_OPTIONS: Readonly<
 };
 const DROPPED_OPTIONS = new Set(['expected-quorum-votes', 'crmd-transition-delay', 'remove-after-stop']);
 
-/** Meta-attributes before 3.0 that were written with underscores. */
+/** Meta attributes that could be written with underscores before schema 3.0. */
 const META_NAMES = new Set([
   'target-role',
   'is-managed',
@@ -29,7 +29,7 @@ const META_NAMES = new Set([
   'globally-unique',
 ]);
 
-/** Parameters of fence devices before 3.0. */
+/** Fence device parameters of schemas before 3.0, mapped to their current names. */
 const FENCE_PARAMETERS: Readonly<Record<string, string>> = {
   pcmk_arg_map: 'pcmk_host_argument',
   pcmk_list_cmd: 'pcmk_list_action',
@@ -38,7 +38,7 @@ const FENCE_PARAMETERS: Readonly<Record<string, string>> = {
   pcmk_poweroff_action: 'pcmk_off_action',
 };
 
-/** Upgrades names and places of options of schemas before pacemaker-3.0. */
+/** Renames and moves the options of schemas before pacemaker-3.0. */
 export function upgradeLegacyOptions(configuration: XmlElement): void {
   const options = childOf(configuration, 'crm_config');
   for (const set of options ? childrenOf(options, 'cluster_property_set') : []) {

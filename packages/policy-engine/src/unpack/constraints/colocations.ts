@@ -10,16 +10,16 @@ import type { ConstraintResources } from './find-resource.ts';
 
 interface Side {
   readonly resources: readonly ResourceInstance[];
-  /** Names by which the constraint knows them. */
+  /** The ids by which the constraint refers to the resources. */
   readonly names: readonly string[];
   readonly role: Role;
   readonly sequential: boolean;
-  /** Those that go where the next set is, and those that the set before goes to: of a chain its ends. */
+  /** The dependents of the next set, and the primaries of the previous set. A sequential set uses its ends. */
   readonly following: readonly ResourceInstance[];
   readonly leading: readonly ResourceInstance[];
 }
 
-/** Reads one colocation constraint: two resources (or tags), or resource sets. */
+/** Unpacks a colocation constraint between two resources or tags, or between resource sets. */
 export function unpackColocation(
   state: ClusterState,
   resources: ConstraintResources,
@@ -44,7 +44,7 @@ export function unpackColocation(
     return;
   }
   if (!dependent.sequential && !primary.sequential) {
-    // The constraint does not say which resource of the one should go with which of the other.
+    // It would be ambiguous which resource of one side goes with which resource of the other.
     state.warnings.push(
       `Ignoring constraint '${constraint.id}' because two templates or tags cannot be colocated`,
     );
@@ -53,7 +53,7 @@ export function unpackColocation(
   connect(state, constraint, dependent, primary, score);
 }
 
-/** The constraint as the reference has it: without the node attribute, if it names a tag or template. */
+/** Returns the constraint without `node-attribute` if it names a tag or template, as Pacemaker reads it. */
 export function withoutTagged(
   resources: ConstraintResources,
   constraint: ColocationConstraint,
@@ -64,7 +64,7 @@ export function withoutTagged(
   return nodeAttribute !== undefined && isTagged ? rest : constraint;
 }
 
-/** `Started` is no restriction. */
+/** Parses a colocation's role. `Started` matches any role. */
 function colocationRole(text: string | undefined): Role {
   const role = parseRole(text);
   return role === Role.started ? Role.unknown : role;
@@ -75,8 +75,8 @@ function influenceOf(constraint: ColocationConstraint, dependent: ResourceInstan
 }
 
 /**
- * Sets: within a sequential set each member is placed with the one before it (or, for negative scores, away
- * from all before it); each set is placed with the one after it.
+ * Unpacks colocation sets. In a sequential set each member is colocated with the previous one or, for a negative score,
+ * anti-colocated with all previous ones. Each set is colocated with the next set.
  */
 function unpackSets(
   state: ClusterState,
@@ -90,7 +90,7 @@ function unpackSets(
     const { role, sequential } = set.attributes;
     const side = sideOf(resources, names, role, sequential === undefined || isTrue(sequential));
     const own = scoreOr(set.attributes.score, score);
-    // "listed" turns the chain around: each member is placed with the one after it.
+    // `ordering=listed` reverses the chain, so that each member is colocated with the next one.
     const listed = own > 0 && (set.attributes.ordering ?? 'group') !== 'group';
     const chain = listed ? { ...side, resources: [...side.resources].reverse() } : side;
     if (side.sequential) unpackSequential(state, constraint, chain, own);
@@ -107,7 +107,7 @@ function sideOf(
 ): Side {
   const all = resources.known(names);
   return {
-    // A chain ends at a name that stands for nothing.
+    // A sequential set is cut off at the first id that does not exist.
     resources: sequential ? resources.beforeMissing(names).resources : all,
     names,
     role: colocationRole(role),

@@ -33,7 +33,7 @@ export function unpackConstraints(state: ClusterState): void {
   }
 }
 
-/** Old constraints may carry a lifetime: they count only while one of its rules holds. */
+/** Returns whether a constraint is in effect. With a legacy `lifetime`, one of its rules must pass. */
 function isInEffect(state: ClusterState, constraint: Constraint): boolean {
   if (constraint.kind === 'ticket') return true;
   const { lifetime } = constraint;

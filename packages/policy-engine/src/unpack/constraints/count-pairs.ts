@@ -2,10 +2,9 @@ import { HoldfastError, LIMITS } from '@holdfast/model';
 import type { ClusterState } from '../../state/cluster-state.ts';
 
 /**
- * Counts that a constraint is about to be written out for so many resources or pairs of them. Sets, tags and patterns
- * name many with few words: of two sets of 10,000 each, every one waits for each of the other, which would be more than
- * all memory. Such a configuration is refused as a whole: without one of its constraints, resources could run where or
- * when they must not.
+ * Counts the resources or pairs that a constraint is about to expand to. Sets, tags and patterns can expand enormously:
+ * ordering two sets of 10,000 resources each would exhaust memory. Such a configuration is rejected as a whole, because
+ * dropping one constraint could let resources run where or when they must not.
  * @throws HoldfastError CONSTRAINTS_TOO_MANY
  */
 export function countPairs(state: ClusterState, constraintId: string, pairs: number): void {

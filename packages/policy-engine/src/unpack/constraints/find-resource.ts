@@ -2,7 +2,7 @@ import type { ResourceSet } from '@holdfast/model';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import type { ResourceInstance } from '../../state/resource-instance.ts';
 
-/** Finds what constraints refer to: resources, and tags or templates that stand for several. */
+/** Resolves the ids in constraints to resources, expanding tags and templates. */
 export class ConstraintResources {
   readonly #byId = new Map<string, ResourceInstance>();
   readonly #lists = new Map<string, string[]>();
@@ -34,43 +34,43 @@ export class ConstraintResources {
     for (const tag of state.tags.values()) this.#lists.set(tag.id, [...tag.members]);
   }
 
-  /** The resource of that name; undefined if there is none. */
+  /** Returns the resource with this id, or undefined. */
   one(id: string): ResourceInstance | undefined {
     return this.#byId.get(id);
   }
 
   /**
-   * The first of these names, or of what tags and templates among them stand for, that is of something cloned and does
-   * not stand for the clone.
+   * Returns the first id, after expanding tags and templates, that names a clone's child and does not resolve to the
+   * clone.
    */
   firstCloned(ids: readonly string[]): string | undefined {
     return ids.flatMap((id) => this.listed(id) ?? [id]).find((id) => this.#cloned.has(id));
   }
 
-  /** Members of a tag or users of a template; undefined if the id is neither. */
+  /** Returns the members of a tag or the users of a template. Undefined if the id is neither. */
   listed(id: string): readonly string[] | undefined {
     return this.#byId.has(id) ? undefined : this.#lists.get(id);
   }
 
-  /** The resources that a single name of a constraint is for: of a tag, those before one that does not exist. */
+  /** Returns the resources that one id refers to. A tag is cut off at its first missing member. */
   named(id: string): ResourceInstance[] {
     return this.beforeMissing(this.listed(id) ?? [id]).resources;
   }
 
-  /** All those that exist. */
+  /** Returns the resources with these ids, skipping missing ones. */
   known(names: readonly string[]): ResourceInstance[] {
     return names.flatMap((name) => this.one(name) ?? []);
   }
 
-  /** Those before the first name that stands for nothing, and that name: most sets are not read beyond it. */
+  /** Returns the resources before the first missing id, and that id. Most sets are cut off there. */
   beforeMissing(names: readonly string[]): { resources: ResourceInstance[]; missing: string | undefined } {
     const at = names.findIndex((name) => this.one(name) === undefined);
     return { resources: this.known(at < 0 ? names : names.slice(0, at)), missing: names[at] };
   }
 
   /**
-   * Sets of a constraint, each with the names in it: tags and templates are replaced by what they stand for. Once any
-   * name of the constraint stands for nothing, they do not either.
+   * Returns a constraint's sets with tags and templates expanded to resource ids. If any id in the constraint is
+   * missing, nothing is expanded.
    */
   withNames<S extends Pick<ResourceSet, 'members'>>(
     sets: readonly S[],
@@ -81,7 +81,7 @@ export class ConstraintResources {
   }
 }
 
-/** A constraint ends where a set names what does not exist; what it says before that holds. */
+/** Warns that a constraint is cut off at a missing id in a set. The part before that id still applies. */
 export function warnOfRest(state: ClusterState, id: string, missing: string): void {
   state.warnings.push(`Ignoring the rest of constraint '${id}' because '${missing}' does not exist`);
 }

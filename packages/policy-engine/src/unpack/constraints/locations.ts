@@ -11,7 +11,7 @@ import { addLocation } from '../../steps/locations.ts';
 import { countPairs } from './count-pairs.ts';
 import { type ConstraintResources, warnOfRest } from './find-resource.ts';
 
-/** Reads one location constraint for everything it names: a resource, tag, pattern or sets. */
+/** Unpacks a location constraint for a resource, tag, pattern or resource sets. */
 export function unpackLocation(
   state: ClusterState,
   resources: ConstraintResources,
@@ -52,13 +52,13 @@ function unpackPattern(state: ClusterState, constraint: LocationConstraint, patt
   }
   const matching = matchingResources(state, constraint, parsed, !negated);
   for (const resource of matching) {
-    // Only rules can make use of what the groups of a pattern matched.
+    // Only rules can use the submatches of a pattern.
     const submatches = negated || constraint.rules.length === 0 ? undefined : parsed.match(resource.id);
     locate(state, constraint, resource, submatches === undefined ? {} : { submatches });
   }
 }
 
-/** A resource that is only compared with a pattern costs a fraction of one that is given a score. */
+/** Number of pattern tests that count as one pair in `countPairs`. A test is much cheaper than a location. */
 const COMPARED_FOR_ONE = 10;
 
 function matchingResources(
@@ -117,7 +117,7 @@ function locate(
   }
 }
 
-/** `Started` and `Unpromoted` are no restriction: they are about the placement of all instances. */
+/** Parses a location's role. `Started` and `Unpromoted` affect the placement of all instances. */
 function locationRole(text: string | undefined): Role {
   const role = parseRole(text);
   return role === Role.promoted || role === Role.stopped ? role : Role.unknown;
@@ -130,7 +130,7 @@ function locateByRule(
   init: { rule: Rule; discovery: Discovery; overrides: Overrides },
 ): void {
   const { rule, discovery, overrides } = init;
-  // The role of the constraint or of a set is about its own node and score only.
+  // Only the rule's role counts here. The role of the constraint or set applies only to a plain node and score.
   const { role: roleText } = rule;
   const role = locationRole(roleText);
   const nodes: { node: NodeInstance; score: number }[] = [];
@@ -150,7 +150,7 @@ function locateByRule(
   addLocation(state, { id: constraint.id, resource, nodes, role, discovery });
 }
 
-/** Undefined if the rule takes its score from an attribute that the node does not have, or that is no score. */
+/** Returns a rule's score on a node. Undefined if its `score-attribute` is unset there or not a valid score. */
 function ruleScore(rule: Rule, node: NodeInstance, overrides: Overrides): number | undefined {
   if (rule.scoreAttribute !== undefined) {
     const name = expandSubmatches(rule.scoreAttribute, overrides.submatches);

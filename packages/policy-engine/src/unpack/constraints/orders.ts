@@ -23,8 +23,8 @@ const INVERSE: Readonly<Record<string, string>> = {
 };
 
 /**
- * Reads one ordering constraint: two resources (or tags), or resource sets. What is cloned is ordered by the name of
- * the clone only: a constraint that names what is inside, other than by a tag, is ignored.
+ * Unpacks an ordering constraint between two resources or tags, or between resource sets. A constraint that names a
+ * clone's child instead of the clone is ignored, unless it does so through a tag.
  */
 export function unpackOrder(
   state: ClusterState,
@@ -55,7 +55,7 @@ export function unpackOrder(
   orderPair(state, constraint, kind, firstResource, thenResource);
 }
 
-/** True if one of the names, or a user of a template among them, is cloned; then there is a warning. */
+/** Returns whether any of the ids, or a user of a template among them, is a clone's child, and warns if so. */
 function namesCloned(
   state: ClusterState,
   resources: ConstraintResources,
@@ -73,7 +73,7 @@ function namesCloned(
 function readKind(state: ClusterState, constraint: OrderConstraint): Kind {
   const text = constraint.orderKind;
   if (text === undefined) {
-    // The old way: score 0 means optional.
+    // In the legacy syntax, a score of 0 means optional.
     if (constraint.score !== undefined && scoreOr(constraint.score, 0) === 0) return 'Optional';
     return 'Mandatory';
   }
@@ -106,8 +106,9 @@ function readSymmetry(text: string | undefined, kind: Kind): Symmetry {
 }
 
 /**
- * Strength of an ordering. Mandatory forward: a change of first makes then follow, and a start or promotion
- * that cannot happen blocks. Mandatory backward: what follows must go down first. Asymmetric: blocks only.
+ * Returns the flags of an ordering. In the forward direction of a mandatory ordering, `first` implies `then`, and an
+ * unrunnable start or promote blocks `then`. In the inverse direction, the dependent resource must stop or demote
+ * first. An asymmetric ordering only blocks.
  */
 function flagsFor(kind: Kind, firstTask: string, symmetry: Symmetry): number {
   if (kind === 'Optional') return OrderFlag.ordered;
@@ -147,7 +148,7 @@ function orderPair(
   orderResources(state, then, inverseThen, first, inverseFirst, flagsFor(kind, inverseFirst, 'inverse'));
 }
 
-/** Number of instances of a clone that must be up before what is ordered after it; 0: the usual rule. */
+/** Returns how many clone instances must be runnable before `then` may run, or 0 for a normal ordering. */
 function minimumInstances(first: ResourceInstance, constraint: OrderConstraint): number {
   if (!first.isClone) return 0;
   const cloneMin = integerOr(first.meta.get('clone-min'), 0);
@@ -192,7 +193,7 @@ interface OrderSet {
   readonly resources: readonly ResourceInstance[];
   readonly task: string;
   readonly sequential: boolean;
-  /** Its end alone is ordered with the next set, if it says that it is sequential; else every member is. */
+  /** Whether only the set's ends are ordered with adjacent sets, which needs an explicit `sequential=true`. */
   readonly byEnds: boolean;
   readonly requireAll: boolean;
 }
@@ -270,7 +271,7 @@ function orderSets(
   const invert = symmetry === 'inverse';
   const firstTask = invert ? (INVERSE[first.task] ?? first.task) : first.task;
   const thenTask = invert ? (INVERSE[then.task] ?? then.task) : then.task;
-  // "Any of" applies on the way up only: on the way down all wait.
+  // `require-all=false` applies only to starts and promotions. Stops and demotes wait for all members.
   const requireAll = first.requireAll || firstTask === 'stop' || firstTask === 'demote';
   const flags = flagsFor(kind, firstTask, symmetry);
   if (!requireAll) {
@@ -318,8 +319,8 @@ function orderAfterAny(
 }
 
 /**
- * A tag on either side acts as an unordered set: its members change one at a time if the constraint is to serialize. As
- * of sets, the action that follows is a start unless named.
+ * Unpacks an ordering that names a tag. Each side acts as a non-sequential set, whose members change one at a time if
+ * the kind is `Serialize`. As with sets, the `then` action defaults to start.
  */
 function unpackTags(
   state: ClusterState,

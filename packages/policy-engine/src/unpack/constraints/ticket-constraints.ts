@@ -8,7 +8,7 @@ import { adjustScoreEverywhere } from '../../steps/locations.ts';
 import { findTicket, TICKET_SOURCES } from '../tickets.ts';
 import { type ConstraintResources, warnOfRest } from './find-resource.ts';
 
-/** Reads one ticket constraint for everything it names. */
+/** Unpacks a ticket constraint for every resource that it names. */
 export function unpackTicketConstraint(
   state: ClusterState,
   resources: ConstraintResources,
@@ -64,7 +64,7 @@ function lossPolicy(state: ClusterState, text: string | undefined, role: Role): 
   }
 }
 
-/** Puts the absence (or standby) of a ticket into effect for every part of a resource. */
+/** Applies a revoked or standby ticket to every primitive of a resource. */
 function enforce(state: ClusterState, resource: ResourceInstance, dependency: TicketDependency): void {
   if (resource.children.length > 0) {
     for (const child of resource.children) enforce(state, child, dependency);
@@ -75,7 +75,7 @@ function enforce(state: ClusterState, resource: ResourceInstance, dependency: Ti
   const source = `${ticket.granted ? TICKET_SOURCES.standby : TICKET_SOURCES.missing}${ticket.id}`;
   const ban = (): void => adjustScoreEverywhere(state, resource, -INFINITY_SCORE, source);
   if (ticket.granted) {
-    // Only in standby: what runs may stay, nothing else comes.
+    // A standby ticket bans the resource without fencing or freezing it, unless it only prevents promotion.
     if (!forPromoted || policy === 'stop') ban();
     return;
   }
@@ -85,19 +85,19 @@ function enforce(state: ClusterState, resource: ResourceInstance, dependency: Ti
       ban();
       return;
     case 'demote':
-      // The promotion score takes care of the promoted role.
+      // A ticket for the promoted role is enforced when roles are chosen.
       if (!forPromoted) ban();
       return;
     case 'fence':
     case 'freeze':
-      // What starts is unpromoted at first, so it needs that role's ticket.
+      // An instance starts unpromoted, so a ticket for that role also prevents the start.
       if (resource.runningOn.length === 0) {
         if (!forPromoted) ban();
       } else if (roleMatches) loseTicket(state, resource, dependency);
   }
 }
 
-/** An active resource without its ticket leaves with its nodes, or stays as it is. */
+/** Applies `loss-policy` to an active resource: either freezes it, or bans it and fences its nodes. */
 function loseTicket(state: ClusterState, resource: ResourceInstance, dependency: TicketDependency): void {
   if (dependency.lossPolicy === 'freeze') {
     resource.managed = false;
