@@ -6,9 +6,8 @@ import { selectNodes } from './select-nodes.ts';
 type Kind = Permission['kind'];
 
 /**
- * Rights of one user on each element of a document. A permission is about the elements it selects and all inside
- * them, as far as nothing closer says otherwise; of several about one element a denial counts first. What nothing is
- * said about is denied.
+ * One user's effective permissions on each element of a CIB. A permission applies to the elements that it selects and
+ * their descendants, unless a more specific one overrides it. On the same element, deny wins. The default is deny.
  */
 export class AccessMarks {
   readonly root: AccessNode;
@@ -34,7 +33,7 @@ export class AccessMarks {
     return this.#may(node, 'write');
   }
 
-  /** A leave to write is one to read. A leave to read says nothing about writing: what is above decides. */
+  /** Write permission implies read. Read permission does not deny writing, which the ancestors then decide. */
   #may(node: AccessNode, wanted: 'read' | 'write'): boolean {
     for (let at: AccessNode | null = node; at !== null; at = at.parentElement) {
       const marks = this.#marks.get(at);
@@ -46,8 +45,8 @@ export class AccessMarks {
   }
 
   /**
-   * Document as the user sees it: without elements it may not read, or, around some that it may, with their id alone.
-   * Undefined: nothing at all.
+   * Returns the document filtered for the user, or undefined if nothing is visible. Unreadable elements are omitted, or
+   * reduced to their id if they have readable descendants.
    */
   visible(node: AccessNode = this.root): XmlOutput | undefined {
     const children = node.childNodes.map((child) => this.visible(child)).filter((each) => each !== undefined);

@@ -18,8 +18,8 @@ interface AccessAttribute {
 }
 
 /**
- * One element of a CIB, in a tree that access rules are asked about: it can be walked upwards, and it has of the
- * document object model what an XPath evaluator reads.
+ * A CIB element in the tree that ACLs are evaluated on. It links to its parent and implements the subset of the DOM
+ * that the XPath evaluator needs.
  */
 export class AccessNode {
   readonly nodeType = ELEMENT;
@@ -79,13 +79,13 @@ export class AccessNode {
     return this.childNodes.at(-1) ?? null;
   }
 
-  /** The element above; null for the root. */
+  /** The parent element, or null for the root. */
   get parentElement(): AccessNode | null {
     return this.parentNode instanceof AccessNode ? this.parentNode : null;
   }
 }
 
-/** The document around the root element: where `/` leads. */
+/** The DOM document node above the root element, which the XPath `/` selects. */
 export class AccessDocument {
   readonly nodeType = DOCUMENT;
   readonly nodeName = '#document';

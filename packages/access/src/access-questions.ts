@@ -2,27 +2,29 @@ import type { ChangeOperation, EntityKey } from '@holdfast/model';
 import type { StatusReport } from '@holdfast/protocol';
 import type { Permission } from './access-rules.ts';
 
-/** A user whom the rules bind, and what they let it do. */
+/** A user who is subject to ACLs, with their permissions. */
 export interface BoundUser {
   readonly user: string;
   readonly permissions: readonly Permission[];
 }
 
-/** Question about one user and one configuration. */
+/** An authorization query about one user and one configuration. */
 export type AccessQuestion =
-  /** The configuration as the user sees it, as the text of a revisioned one; null: all of it. */
+  /**
+   * Requests the configuration filtered for the user, as serialized JSON. The result is null if all of it is visible.
+   */
   | {
       readonly kind: 'configuration';
       readonly counter: number;
       readonly revisions: readonly (readonly [EntityKey, number])[];
     }
-  /** The operations that the user means, with what it does not see put back. */
+  /** Authorizes a change. The result is its operations with the parts hidden from the user restored. */
   | { readonly kind: 'change'; readonly operations: readonly ChangeOperation[] }
-  /** The status as the user sees it. */
+  /** Requests the status filtered for the user. */
   | { readonly kind: 'status'; readonly status: StatusReport }
-  /** Right to do that to everything. `resources`: to every resource by itself. */
+  /** Checks for a right on the whole CIB or, with `section`, on every top-level resource. */
   | { readonly kind: 'all'; readonly right: 'read' | 'write' | 'follow'; readonly section?: 'resources' }
-  /** Right to change what members remember of resources, or of one, or attributes that end with a boot. */
+  /** Checks for the right to change the operation history of one or all resources, or transient node attributes. */
   | {
       readonly kind: 'memory';
       readonly about: 'lrm_resource' | 'transient_attributes';
@@ -31,7 +33,7 @@ export type AccessQuestion =
       readonly node?: string;
     };
 
-/** `refused` says what the user may not do; `error` is one of the catalogue. */
+/** The result of a query. `refused` names the denied action, and `error` holds a catalogue error. */
 export type AccessVerdict =
   | { readonly kind: 'answer'; readonly value: unknown }
   | { readonly kind: 'refused'; readonly problem: string }

@@ -4,20 +4,20 @@ import type { Configuration, RawElement } from '@holdfast/model';
 export interface Permission {
   readonly id: string;
   readonly kind: 'read' | 'write' | 'deny';
-  /** Path of what it is about, however that was written. */
+  /** The XPath of the permission's target. References and object types are converted to XPath. */
   readonly xpath: string;
 }
 
-/** Asker: the user's name, and the groups that list it. */
+/** A user name and the groups that the user belongs to. */
 export interface Identity {
   readonly user: string;
   readonly groups: readonly string[];
 }
 
-/** Users whom no rule binds, besides the owner of the daemon. */
+/** Users who are exempt from ACLs, in addition to the daemon's owner. */
 export const FREE_USERS: readonly string[] = ['root', 'hacluster'];
 
-/** The permissions of a user's own roles, then of those of its groups, in the order of the document. */
+/** Returns the permissions of a user's roles and of their groups' roles, in document order. */
 export function permissionsOf(configuration: Configuration, { user, groups }: Identity): Permission[] {
   const targets = configuration.acls.filter((each) => {
     const name = each.attributes.name ?? each.attributes.id ?? '';
@@ -27,7 +27,7 @@ export function permissionsOf(configuration: Configuration, { user, groups }: Id
   return permissionsOfRoles(configuration, roles);
 }
 
-/** The permissions of some roles, in their order; a role that is not configured gives none. */
+/** Returns the permissions of the given roles, in order. An unknown role grants none. */
 export function permissionsOfRoles(configuration: Configuration, roles: readonly string[]): Permission[] {
   const known = new Map(
     configuration.acls.filter(({ name }) => name === 'acl_role').map((role) => [role.attributes.id, role]),
@@ -35,7 +35,7 @@ export function permissionsOfRoles(configuration: Configuration, roles: readonly
   return roles.flatMap((role) => (known.get(role)?.children ?? []).flatMap(readPermission));
 }
 
-/** Empty for what says not what it is about. */
+/** Parses an `acl_permission`. Returns an empty list if it has no target or no valid kind. */
 export function readPermission({ attributes }: RawElement): Permission[] {
   const { id = '', kind, reference } = attributes;
   const xpath =

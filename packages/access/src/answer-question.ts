@@ -19,7 +19,7 @@ import { visibleStatus } from './visible-status.ts';
 
 type Question<K extends AccessQuestion['kind']> = Extract<AccessQuestion, { kind: K }>;
 
-/** Answers one question about what a user may do; takes a second for thousands of resources. */
+/** Evaluates one authorization query. Takes about a second for thousands of resources. */
 export function answerQuestion(
   configuration: Configuration,
   { permissions }: BoundUser,
@@ -48,12 +48,12 @@ export function answerQuestion(
     }
   } catch (error) {
     if (error instanceof HoldfastError) return { kind: 'error', error: error.toJSON() };
-    // A rule that cannot be read may be a denial: then nothing is granted.
+    // Fail closed, because a rule that cannot be evaluated might be a deny rule.
     return refused(`do anything: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 
-/** Drills end services, and run commands as root: to write one down takes what it takes to ask for one. */
+/** Drills stop services and run commands as root, so storing one requires the same rights as requesting one. */
 function isAboutDrills(operation: ChangeOperation): boolean {
   return (operation.kind === 'delete' ? operation.id : entityId(operation.entity)) === DRILLS_SET;
 }
@@ -81,16 +81,13 @@ function mayAll(marks: AccessMarks, { right, section }: Question<'all'>): Access
   const asked = section ? inside.filter((node) => node.parentElement?.nodeName === section) : inside;
   const may = (node: AccessNode): boolean => {
     if (right === 'write') return marks.mayWrite(node);
-    // Events are told without the values of parameters.
+    // Events never include parameter values, so following them needs no read access to `nvpair` elements.
     return marks.mayRead(node) || (right === 'follow' && node.nodeName === 'nvpair');
   };
   return asked.every(may) ? { kind: 'answer', value: null } : refused('');
 }
 
-/**
- * Verdict on forgetting records of the status. If none of those meant exists, it takes the right to write the whole
- * status.
- */
+/** Authorizes clearing status records. If none matches, write access to the whole status section is required. */
 function mayForget(marks: AccessMarks, { about, resource, node }: Question<'memory'>): AccessVerdict {
   const status = marks.root.childNodes.find(({ nodeName }) => nodeName === 'status');
   const states = (status?.childNodes ?? []).filter(({ id }) => node === undefined || id === node);

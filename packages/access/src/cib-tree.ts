@@ -3,14 +3,14 @@ import type { Configuration } from '@holdfast/model';
 import type { StatusReport } from '@holdfast/protocol';
 
 const HEADER = { 'validate-with': 'pacemaker-3.9' };
-/** Attributes without which an element cannot be read, where the user may see only what is inside it. */
+/** Placeholders for required attributes, so that an element whose own attributes are hidden can still be parsed. */
 const NEEDED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   rsc_ticket: { ticket: 'hidden' },
 };
 
 /**
- * The document that access rules are written about: the configuration, and of the status which resources each node has.
- * @param status absent: no part of the status is asked about
+ * Builds the document that ACLs are evaluated on: the configuration, and a status listing each node's resources.
+ * @param status omit if the query does not concern the status
  */
 export function cibTree(configuration: Configuration, status?: StatusReport): XmlOutput {
   const text = formatCib({ header: HEADER, configuration, status: { nodes: [], tickets: [] } });
@@ -32,7 +32,7 @@ function statusTree(status: StatusReport | undefined): XmlOutput {
   return xml('status', {}, nodes);
 }
 
-/** The configuration in what is left of such a tree. */
+/** Parses the configuration from a tree that may have been filtered for a user. */
 export function configurationIn(tree: XmlOutput): Configuration {
   const root = { ...tree, attributes: HEADER };
   return parseCib(formatXml(readable(root))).configuration;

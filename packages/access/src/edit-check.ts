@@ -2,9 +2,9 @@ import type { AccessMarks } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
 
 /**
- * Part of a change that its author may not make, in words; undefined when it may do all of it.
- * @param before what the author may do with the document as it is
- * @param after the same with the document as it would be
+ * Describes the first part of a change that its author may not make, or returns undefined if all of it is allowed.
+ * @param before the author's permissions on the current document
+ * @param after the author's permissions on the changed document
  */
 export function refusedEdit(before: AccessMarks, after: AccessMarks): string | undefined {
   return refusedIn(before.root, after.root, before, after);
@@ -30,8 +30,8 @@ function refusedIn(
 }
 
 /**
- * An element with nothing but an id needs no right if it only encloses elements that the user may create. An empty
- * one is content, as `obj_ref` and `resource_ref` are, and so is every element of the access rules.
+ * Checks a new element. One with only an id needs no permission if the user may create all its children. Empty
+ * elements, such as `obj_ref` and `resource_ref`, and all elements under `acls` always need write permission.
  */
 function refusedNew(node: AccessNode, after: AccessMarks): string | undefined {
   const hasOnlyId = [...node.values.keys()].every((name) => name === 'id');
@@ -57,7 +57,7 @@ function sameAttributes(old: AccessNode, next: AccessNode): boolean {
   );
 }
 
-/** The reference lets anybody reorder, but the order in a group is that of its starts. */
+/** Pacemaker lets any user reorder elements. Holdfast checks it because a group's order is its start order. */
 function sameOrder(old: AccessNode, next: AccessNode): boolean {
   const before = new Set(childrenByKey(old).keys());
   const kept = [...childrenByKey(next).keys()].filter((key) => before.has(key));
@@ -65,7 +65,9 @@ function sameOrder(old: AccessNode, next: AccessNode): boolean {
   return [...before].filter((key) => still.has(key)).join('\n') === kept.join('\n');
 }
 
-/** Children by name and id. Siblings that share both, such as references without an id, are numbered. */
+/**
+ * Indexes children by element name and id. Siblings that share both, such as references without an id, are numbered.
+ */
 function childrenByKey({ childNodes }: AccessNode): Map<string, AccessNode> {
   const counts = new Map<string, number>();
   return new Map(

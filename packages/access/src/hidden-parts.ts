@@ -3,8 +3,8 @@ import type { AccessMarks } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
 
 /**
- * Meaning of an element that is written anew by an author who sees a part of it: parts out of sight stay as they are.
- * Without this every change of a resource by somebody who may not read its password would delete the password.
+ * Restores the parts of a rewritten element that its author cannot see. Otherwise, a user who may not read a resource's
+ * password would delete it with every change to that resource.
  */
 export function withHiddenParts(marks: AccessMarks, real: AccessNode, wanted: XmlOutput): XmlOutput {
   const given = Object.entries(wanted.attributes).filter(
@@ -30,7 +30,7 @@ export function withHiddenParts(marks: AccessMarks, real: AccessNode, wanted: Xm
   return { ...wanted, attributes, children };
 }
 
-/** True if the author sees the element whole. */
+/** Returns whether the user may read the element and all its descendants. */
 export function isWhole(marks: AccessMarks, node: AccessNode): boolean {
   return marks.mayRead(node) && node.childNodes.every((child) => isWhole(marks, child));
 }

@@ -1,4 +1,4 @@
-/** @holdfast/access: see README.md. */
+/** @holdfast/access: evaluates Pacemaker-style ACLs. See README.md. */
 
 export { AccessDocument, AccessNode } from './access-node.ts';
 export type { AccessQuestion, AccessVerdict, BoundUser } from './access-questions.ts';

@@ -17,9 +17,9 @@ import { refusedEdit } from './edit-check.ts';
 import { isWhole, withHiddenParts } from './hidden-parts.ts';
 
 /**
- * The operations that a user with these permissions means: what it cannot see is put back. Refused if any part of them
- * is not the user's to do.
- * @throws HoldfastError what is wrong with the change
+ * Authorizes a change and returns its operations with the parts hidden from the user restored. Refuses the whole change
+ * if any part is not permitted.
+ * @throws HoldfastError if the change is invalid
  */
 export function permittedOperations(
   configuration: Configuration,
@@ -28,13 +28,13 @@ export function permittedOperations(
 ): AccessVerdict {
   const before = new AccessMarks(cibTree(configuration), permissions);
   const operations = wanted.map((operation) => completed(operation, before));
-  // Revisions are checked where the change is made.
+  // Expected revisions are dropped here, because they are checked when the change is really applied.
   const checked = operations.map(({ expectedRevision: _, ...operation }) => operation);
   const next = applyChange(revisionedConfiguration(configuration, 0), { operations: checked });
   if (next instanceof HoldfastError) throw next;
   const problem = refusedEdit(before, new AccessMarks(cibTree(next.configuration), permissions));
   if (problem !== undefined) return { kind: 'refused', problem };
-  // Comments and revisions are not in the document that the rules are checked against.
+  // Comments and revisions are not in the checked document, so a user without any write permission is refused here.
   if (!permissions.some(({ kind }) => kind === 'write'))
     return { kind: 'refused', problem: 'change the configuration' };
   return { kind: 'answer', value: operations };
@@ -52,7 +52,7 @@ function completed(operation: ChangeOperation, marks: AccessMarks): ChangeOperat
   return { ...operation, entity: whole ?? entity };
 }
 
-/** Kinds that are printed within their section. */
+/** Entity kinds that `formatEntity` wraps in their section element. */
 const WRAPPERS: Readonly<Partial<Record<Entity['kind'], string>>> = {
   'resource-defaults': 'rsc_defaults',
   'operation-defaults': 'op_defaults',

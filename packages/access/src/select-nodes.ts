@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { type AccessDocument, AccessNode } from './access-node.ts';
 
-/** Parts of the package `xpath` that are used; it is read only where there are access rules. */
+/** The parts of the `xpath` package that are used. It is loaded lazily, only if ACLs are configured. */
 interface XpathLibrary {
   parse(expression: string): { evaluate(options: { readonly node: unknown }): unknown };
 }
@@ -9,8 +9,8 @@ interface XpathLibrary {
 let library: XpathLibrary | undefined;
 
 /**
- * The elements that an XPath 1.0 expression selects, or whose attributes it selects.
- * @throws Error when the expression cannot be read
+ * Returns the elements that an XPath 1.0 expression selects, or whose attributes it selects.
+ * @throws Error if the expression is invalid
  */
 export function selectNodes(document: AccessDocument, expression: string): AccessNode[] {
   const result = parseXpath(expression).evaluate({ node: document }) as { toArray?: () => unknown[] };
@@ -19,7 +19,7 @@ export function selectNodes(document: AccessDocument, expression: string): Acces
   return elements.filter((each) => each instanceof AccessNode);
 }
 
-/** @throws Error that says why the expression cannot be read */
+/** Parses an XPath expression. @throws Error that describes why it is invalid */
 export function parseXpath(expression: string): ReturnType<XpathLibrary['parse']> {
   library ??= createRequire(import.meta.url)('xpath') as XpathLibrary;
   return library.parse(expression);

@@ -2,7 +2,7 @@ import { ConfigurationReading, type RevisionedConfiguration } from '@holdfast/mo
 
 const PIECE_LENGTH = 64 * 1024;
 
-/** A configuration as one user sees it, which was made a text elsewhere. */
+/** A configuration that has already been filtered for one user and serialized to JSON. */
 export class TextReading extends ConfigurationReading {
   readonly #text: string;
 

@@ -3,8 +3,8 @@ import { readPermission } from './access-rules.ts';
 import { parseXpath } from './select-nodes.ts';
 
 /**
- * Refuses access rules whose XPath cannot be read: one that was meant to deny would deny nothing.
- * @param operations of a change, as they came
+ * Rejects ACL rules with an invalid XPath, because such a deny rule would deny nothing.
+ * @param operations the operations of a change, not yet validated
  * @throws HoldfastError CONFIG_INVALID
  */
 export function refuseUnreadableRules(operations: unknown): void {

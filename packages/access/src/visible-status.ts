@@ -2,7 +2,10 @@ import { type StatusReport, warningFields } from '@holdfast/protocol';
 import type { AccessMarks } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
 
-/** Status as a user may see it: of nodes and resources those it may read, of the cluster's doings all or nothing. */
+/**
+ * Filters a status to the nodes and resources that a user may read. Fencing history, tickets and warnings require read
+ * access to the whole status section.
+ */
 export function visibleStatus(status: StatusReport, marks: AccessMarks): StatusReport {
   const section = marks.root.childNodes.find(({ nodeName }) => nodeName === 'status');
   const states = new Map(section?.childNodes.map((state) => [state.values.get('uname') ?? '', state]));

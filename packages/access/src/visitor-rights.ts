@@ -6,8 +6,8 @@ import { type Permission, permissionsOf, permissionsOfRoles } from './access-rul
 const SEES_ALL: Permission = { id: PAGE_ROLES.viewer, kind: 'read', xpath: '/cib' };
 
 /**
- * Rights of somebody who came with a token, whether or not `enable-acl` is set: those of its roles, or without any those
- * that `acl_target` gives the name. Undefined: everything.
+ * Returns the permissions of a dashboard user with a token, regardless of `enable-acl`: those of the token's roles or,
+ * if it has none, those of the `acl_target` with its name. Undefined means unrestricted.
  */
 export function boundVisitor(
   configuration: Configuration | undefined,

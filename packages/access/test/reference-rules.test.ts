@@ -75,7 +75,7 @@ const EDITS: Readonly<Record<string, readonly [RegExp | string, string]>> = {
   'a tag': ['</acls>', '</acls><tags><tag id="t1"><obj_ref id="web"/></tag></tags>'],
 };
 
-/** The same draws for the same seed. */
+/** Returns a function that picks list elements pseudo-randomly, reproducibly for a given seed. */
 function draws(seed: number): <T>(list: readonly T[]) => T {
   let state = seed;
   return (list) => {
@@ -105,13 +105,13 @@ function marksOf(cib: string, rules = cib): AccessMarks {
   return new AccessMarks(readXml(cib), permissions);
 }
 
-describe.runIf(INSTALLED)('access rules mean what they mean to cibadmin', () => {
-  test(`what is seen, in ${ROUNDS} drawn configurations`, () => {
+describe.runIf(INSTALLED)("ACLs have the same meaning as in Pacemaker's cibadmin", () => {
+  test(`the same elements are visible in ${ROUNDS} random configurations`, () => {
     const pick = draws(11);
     for (let round = 0; round < ROUNDS; round++) {
       const cib = drawCib(pick, 1 + (round % 4), ['read', 'read', 'write', 'deny']);
       const { stdout, signal } = cibadmin(cib, '--query');
-      // It crashes where one denied element is within another.
+      // cibadmin crashes if one denied element is nested in another.
       if (signal !== null) continue;
       const seen = marksOf(cib).visible();
       const shown = seen === undefined ? '' : formatXml(seen);
@@ -119,7 +119,7 @@ describe.runIf(INSTALLED)('access rules mean what they mean to cibadmin', () => 
     }
   });
 
-  test(`what may be changed, in ${ROUNDS} drawn changes`, () => {
+  test(`the same edits are permitted in ${ROUNDS} random changes`, () => {
     const pick = draws(12);
     const verdicts = new Set<boolean>();
     for (let round = 0; round < ROUNDS; round++) {
@@ -139,18 +139,18 @@ describe.runIf(INSTALLED)('access rules mean what they mean to cibadmin', () => 
     expect(verdicts.size).toBe(2);
   });
 
-  test('rules of a group are for those whom it lists', () => {
+  test('the ACLs of a group apply to its listed members', () => {
     const cib = CONFIGURATION.replace('RULES', '<acl_permission id="p" kind="read" xpath="/cib"/>');
     const forGroup = cib.replaceAll('acl_target', 'acl_group');
     const { configuration } = parseCib(forGroup);
     expect(permissionsOf(configuration, { user: 'x', groups: ['games'] })).toHaveLength(1);
     expect(permissionsOf(configuration, { user: 'games', groups: [] })).toHaveLength(0);
-    // The group `games` lists nobody: to be one's primary group is not enough.
+    // The group `games` lists no members, and having it as the primary group is not enough.
     expect(cibadmin(forGroup, '--query').stderr).toContain('Permission denied');
   });
 });
 
-test('whoever may not write a group may not reorder it', () => {
+test('reordering a group requires write permission on it', () => {
   const cib = CONFIGURATION.replace('RULES', '<acl_permission id="p" kind="read" xpath="/cib"/>');
   const swapped = cib.replace(/(<primitive id="db".*?\/>)\s*(<primitive id="ip".*?<\/primitive>)/s, '$2$1');
   expect(swapped).not.toBe(cib);

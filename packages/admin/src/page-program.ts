@@ -8,29 +8,29 @@ import { HoldfastError } from '@holdfast/model';
 const PROGRAM = 'packages/dashboard/dist/bundle/dashboard.mjs';
 
 export interface PageProgramOptions {
-  /** Sockets of members: where one does not answer the next one is asked. */
+  /** Control sockets of the nodes. If one does not respond, the next is tried. */
   readonly sockets: readonly string[];
   /** @default any free port */
   readonly port?: number;
-  /** Told each address that opens the page: the next one once it was used. */
+  /** Callback for each single-use dashboard URL. A new URL is issued once the previous one has been used. */
   readonly onAddress: (address: string) => void;
 }
 
 /**
- * Serves the page on a loopback port, with the rights that this user has at the sockets. It ends with this process at
- * the latest. Returns the process that serves. @throws HoldfastError NO_SUCH_OBJECT when the page was not built
+ * Spawns the dashboard on a loopback port, with this user's permissions on the sockets, and returns the child. The
+ * child never outlives this process. @throws HoldfastError NO_SUCH_OBJECT if the dashboard is not built
  */
 export function servePage({ sockets, port = 0, onAddress }: PageProgramOptions): ChildProcess {
   const args = sockets.flatMap((socket) => ['--socket', socket]);
   const child = spawn(process.execPath, [pageProgram(), ...args, '--port', String(port)], {
-    // It reads the end of this process from its standard input.
+    // The child detects the exit of this process by end-of-file on its standard input.
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   createInterface({ input: child.stdout }).on('line', onAddress);
   return child;
 }
 
-/** Found from this file upwards: bundles lie as deep as they are named. */
+/** Finds the dashboard bundle by searching upwards from this file, whose depth varies between bundles. */
 function pageProgram(): string {
   for (let folder = dirname(fileURLToPath(import.meta.url)); ; folder = dirname(folder)) {
     const program = join(folder, PROGRAM);

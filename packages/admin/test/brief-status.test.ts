@@ -13,14 +13,14 @@ const format = { paint: paint(false), nowMs: NOW_MS, width: 60 };
 
 const brief = (changes: Partial<StatusReport>): string => formatBrief(status(changes), format).join('\n');
 
-describe('a status in short', () => {
-  test('tells instants of members as the clock on the wall does, those to come too', () => {
+describe('the brief status', () => {
+  test('prints past and future timestamps in local time', () => {
     const at = (afterMs: number) => new Date(NOW_MS + afterMs).toISOString();
     const told = brief({ warnings: [`n1 waits since ${at(-5000)}, until ${at(34_000)}.`] });
     expect(told.replace(/\s+/g, ' ')).toContain('since 14:09:55 (5 s), until 14:10:34 (in 34 s).');
   });
 
-  test('is one sentence where all is well, however much there is', () => {
+  test('is one sentence for a healthy cluster of any size', () => {
     const many = Array.from({ length: 2000 }, (_none, index) => resource(`service-${index}`));
     const text = brief({ resources: many });
     expect(text).toMatchInlineSnapshot(`
@@ -38,7 +38,7 @@ describe('a status in short', () => {
     ]);
   });
 
-  test('names what is wrong, since when, why, and the command that helps', () => {
+  test('names each problem with its start time, its cause and a suggested command', () => {
     const sinceMs = NOW_MS - 130_000;
     const reason =
       'n1: failed 3 times there; n2: banned by loc-7; when that is put right: holdfast resource cleanup db';
@@ -112,7 +112,7 @@ describe('a status in short', () => {
     `);
   });
 
-  test('of a member without quorum begins with that', () => {
+  test('starts with the loss of quorum on a node without quorum', () => {
     const nodes = [node('n1'), node('n2', { state: 'unknown' }), node('n3', { state: 'unknown' })];
     const elsewhere = resource('db', { role: 'Unknown', nodes: [] });
     const text = brief({
@@ -137,7 +137,7 @@ describe('a status in short', () => {
     `);
   });
 
-  test('of one of two voters says what helps, in a line that can be copied', () => {
+  test('suggests a command on its own line when one of two voters is left', () => {
     const since = new Date(NOW_MS - 8000).toISOString();
     const text = brief({
       nodes: [node('n1', { state: 'pending' }), node('n2', { state: 'unknown' })],
@@ -173,7 +173,7 @@ describe('a status in short', () => {
     `);
   });
 
-  test('makes no alarm of a lost witness, which runs nothing', () => {
+  test('treats a lost witness as only a warning, because it runs no resources', () => {
     const nodes = [node('n1'), node('n2'), node('w', { state: 'unclean', witness: true })];
     const warnings = ['2 of 3 votes, without w: one more loss stops the cluster.'];
     expect(brief({ nodes, warnings })).toContain(
@@ -182,7 +182,7 @@ describe('a status in short', () => {
     expect(checkExit(status({ nodes, warnings }))).toBe(1);
   });
 
-  test('of a member that left names that, and not itself among those it misses', () => {
+  test('on a node that left does not list that node among the unreachable ones', () => {
     const nodes = [node('n1', { state: 'pending' }), node('n2', { state: 'unknown' })];
     const votes = { total: 2, present: 1, needed: 2 };
     const text = brief({ nodes, quorate: false, leader: null, votes, resources: [] });
@@ -191,7 +191,7 @@ describe('a status in short', () => {
     expect(text).toMatch(/^0 of 2 members online$/m);
   });
 
-  test('fits 60 columns, whatever the reasons are', () => {
+  test('fits in 60 columns however long the reasons are', () => {
     const reason = Array.from(
       { length: 30 },
       (_none, index) => `node-${index}: banned by location-${index}`,
@@ -205,7 +205,7 @@ describe('a status in short', () => {
   });
 });
 
-describe('a status for monitoring', () => {
+describe('the one-line status for monitoring', () => {
   test.each([
     ['OK: All 2 services run.', 0, {}],
     ['OK: All 2 services run.', 0, { warnings: ['Add a witness.'], advice: ['Add a witness.'] }],
@@ -222,7 +222,7 @@ describe('a status for monitoring', () => {
   });
 });
 
-describe('a condition to wait for', () => {
+describe('a wait condition', () => {
   const present = status({ resources: [resource('web'), resource('db', { role: 'Stopped', nodes: [] })] });
 
   test.each([
@@ -245,7 +245,7 @@ describe('a condition to wait for', () => {
     if (!met) expect(condition.problem(present)).not.toBe('');
   });
 
-  test('the stop of a resource that does not exist is refused, with the name that was meant', () => {
+  test('rejects waiting for a nonexistent resource to stop, and suggests a similar name', () => {
     const { isMet } = readCondition('wbe=stopped');
     const early = [{ quorate: false }, { resources: [], ageMs: null }];
     const changed = { transition: { id: '4.1', state: 'computing', done: 0, pending: 0 } } as const;
@@ -258,19 +258,19 @@ describe('a condition to wait for', () => {
     );
   });
 
-  test('a deleted resource has stopped when nothing of it is left', () => {
+  test('counts a deleted resource as stopped once no instance of it remains', () => {
     const { isMet } = readCondition('webs=stopped');
     const web = resource('web', { parents: ['webs'] });
     const found = [[web], [{ ...web, parents: [], removed: true as const }], []];
     expect(found.map((resources) => isMet(status({ resources })))).toEqual([false, false, true]);
   });
 
-  test('that is none is refused with those there are', () => {
+  test('that is invalid is rejected with a list of the valid forms', () => {
     expect(() => readCondition('web=fine')).toThrow(/RESOURCE=running/);
   });
 });
 
-describe('what is not well is not called well', () => {
+describe('a degraded cluster is not reported as healthy', () => {
   const check = (changes: Partial<StatusReport>) => {
     const report = status(changes);
     return [simpleLine(report), checkExit(report), readCondition('well').isMet(report)];
@@ -291,7 +291,7 @@ describe('what is not well is not called well', () => {
     );
   });
 
-  test('a globally-unique clone without one of its instances', () => {
+  test('a globally-unique clone with a missing instance', () => {
     const reason = 'n1: no more instances fit on the node; n2: no more instances fit on the node';
     const missing = [
       {
@@ -325,7 +325,7 @@ describe('what is not well is not called well', () => {
     expect(checkExit(status({ ...changes, warnings: [text] }))).toBe(2);
   });
 
-  test('a service that waits for its start', () => {
+  test('a service that is waiting to start', () => {
     const web = resource('web', {
       role: 'Stopped',
       nodes: [],
@@ -335,7 +335,7 @@ describe('what is not well is not called well', () => {
     expect(check({ resources: [web] })).toEqual(['WARNING: web does not run.', 1, false]);
   });
 
-  test('a member that has not heard from the leader', () => {
+  test('a node that has not received a report from the leader yet', () => {
     expect(simpleLine(status({ resources: [], ageMs: null, leader: 'n1' }))).toContain(
       'n1 leads since a moment ago',
     );
@@ -344,7 +344,7 @@ describe('what is not well is not called well', () => {
     expect(readCondition('idle').isMet(status(early))).toBe(false);
   });
 
-  test('how it was before a member stopped hearing the leader', () => {
+  test('a stale status on a node that has lost contact with the leader', () => {
     const forecast = ['n1', 'n2', 'n3'].map((member) => ({ member, quorum: true, proof: true, stops: [] }));
     const old = { resources: [resource('web')], forecast, leader: 'n2', ageMs: 40_000 };
     const line = 'UNKNOWN: n1 has heard nothing from the leader for a while, and knows only how it was then.';
@@ -352,7 +352,7 @@ describe('what is not well is not called well', () => {
     expect(check({ ...old, ageMs: 6_000 })).toEqual([expect.stringMatching(/^OK: /), 0, true]);
   });
 
-  test('everything kept stopped by an option is one problem, with its command', () => {
+  test('an option that stops all resources is reported as one problem, with the command that reverts it', () => {
     const stopped = { role: 'Stopped' as const, nodes: [], reason: 'n1: the resource is not to run' };
     const resources = [resource('power', { ...stopped, agent: 'stonith:x' }), resource('web', stopped)];
     const warnings = [
@@ -366,7 +366,7 @@ describe('what is not well is not called well', () => {
     expect(check({ resources, warnings })[1]).toBe(2);
   });
 
-  test('a forecast does not praise what lacks something already', () => {
+  test('the forecast does not claim full redundancy when a service already has a problem', () => {
     const forecast = ['n1', 'n2', 'n3'].map((member) => ({ member, quorum: true, proof: true, stops: [] }));
     expect(brief({ forecast })).toContain('All 2 services run. You can lose any 1 of 3 machines.');
     const db = resource('db', { role: 'Unpromoted', nodes: ['n2', 'n3'], lacksPromoted: true });
@@ -374,7 +374,7 @@ describe('what is not well is not called well', () => {
     expect(text).toContain('1 of 2 services has a problem. Losing any 1 of 3 machines stops nothing more.');
   });
 
-  test('the loss of the only copy that can be promoted, with its cause', () => {
+  test('the forecast names the loss of the only promotable instance, with its cause', () => {
     const stops = [
       { resource: 'db', unpromoted: true, reason: 'its agent lets no other copy be promoted now' } as const,
       { resource: 'ip', reason: 'n2, n3: banned by ip-with-db' },
@@ -386,7 +386,7 @@ describe('what is not well is not called well', () => {
     );
   });
 
-  test('the loss of several services, with the reason of the one that the others follow', () => {
+  test('the forecast for several services gives the reason of the one that the others depend on', () => {
     const stops = [
       { resource: 'db', reason: 'n1: the node is offline; n2: banned by loc-7' },
       { resource: 'ip', reason: 'n1: the node is offline; n2: banned by ip-with-db' },
@@ -399,7 +399,7 @@ describe('what is not well is not called well', () => {
     expect(lossOf({ ...loss, stops: alike })).toBe('Losing n1 stops db, ip: n2: the node is in standby.');
   });
 
-  test('a copy that starts, by its own machine', () => {
+  test('a starting instance is reported with its own node', () => {
     const copies = ['n1', 'n2'].map((on) => ({ id: 'web', node: on, failed: false }));
     const [first, second] = copies.map(
       (each, at) => ({ ...each, role: at === 0 ? 'Starting' : 'Stopping' }) as const,
@@ -410,18 +410,18 @@ describe('what is not well is not called well', () => {
     expect(check({ resources: both })).toEqual(['WARNING: web, db are starting on n1.', 1, false]);
   });
 
-  test('a warning that names a command is told without the words before that', () => {
+  test('the one-line status drops the lead-in of a suggested command', () => {
     const warnings = ['The whole cluster is in maintenance. To end that: holdfast maintenance off'];
     expect(check({ warnings })[0]).toBe('WARNING: The whole cluster is in maintenance.');
   });
 
-  test('several with the same trouble are told together in one line', () => {
+  test('resources with the same problem are reported in one line', () => {
     const idle = (id: string) => resource(id, { role: 'Stopped', nodes: [], reason: `banned by ${id}-home` });
     const resources = ['a', 'b', 'c', 'd', 'e'].map(idle);
     expect(check({ resources })[0]).toBe('CRITICAL: a, b, c and 2 more do not run.');
   });
 
-  test('power control that a machine does not reach', () => {
+  test('a fence device that some nodes cannot reach', () => {
     const unreached = ['n2', 'n3'].map((member) => ({ member, device: 'power', problem: 'timed out' }));
     const fencing = { configured: true, unsafe: false, pending: [], history: [], unreached };
     expect(brief({ fencing }).replace(/\n +/g, ' ')).toContain(
@@ -430,7 +430,7 @@ describe('what is not well is not called well', () => {
     expect(check({ fencing })[1]).toBe(0);
   });
 
-  test('a fence device that does not run is no outage, and without a failure not even a warning', () => {
+  test('a stopped fence device is not an outage, and is a warning only if it has failed', () => {
     const power = resource('power', { agent: 'stonith:fence_x', role: 'Stopped', nodes: [] });
     const ip = resource('ip');
     expect(check({ resources: [ip, power] })[1]).toBe(0);
@@ -441,13 +441,13 @@ describe('what is not well is not called well', () => {
     ]);
   });
 
-  test('a service that is not started before a lost member is proven off says so', () => {
+  test('a service that is waiting for a lost node to be fenced shows that reason', () => {
     const nodes = [node('n1'), node('n2'), node('n3', { state: 'unclean' })];
     const web = resource('web', { role: 'Stopped', nodes: [] });
     expect(brief({ nodes, resources: [web] })).toContain('waits for a proof that n3 is off');
   });
 
-  test('that no further machine may be lost is said once', () => {
+  test('the lack of redundancy is reported only once', () => {
     const warnings = warningFields([
       statusWarning('QUORUM_AT_RISK', '2 of 3 votes, without n3: one more loss stops the cluster.'),
     ]);
@@ -459,7 +459,7 @@ describe('what is not well is not called well', () => {
     expect(brief({ votes, ...warnings })).toContain('one more loss');
   });
 
-  test('services that nobody watches', () => {
+  test('services that are not monitored', () => {
     const web = resource('web', { managed: false, maintenance: true });
     const one = brief({ resources: [resource('ip'), web], nodes: [node('n1', { maintenance: true })] });
     expect(one).toContain('All 2 services run, as far as is known: nobody watches 1 of\nthem.');
@@ -467,7 +467,7 @@ describe('what is not well is not called well', () => {
     expect(brief({ resources: [web] })).toContain('The one service runs, as far as is known: nobody');
   });
 
-  test('a service that nobody starts, with the reason once for all machines', () => {
+  test('a stopped unmanaged service, with the reason given once for all nodes', () => {
     const why = 'it is not managed, so it stays where it is';
     const reason = ['n1', 'n2', 'n3'].map((name) => `${name}: ${why}`).join('; ');
     const byNode = reasonsByNode(['n1', 'n2', 'n3'].map((name) => ({ node: name, whyNot: why })));
@@ -483,7 +483,7 @@ describe('what is not well is not called well', () => {
     expect(text).not.toContain('- web');
   });
 
-  test('a service that nobody would restart', () => {
+  test('a running service that would not be restarted', () => {
     expect(brief({ resources: [resource('web', { managed: false })] })).toContain('web is not managed');
     expect(brief({ resources: [resource('web', { managed: false, maintenance: true })] })).toContain(
       'web is in maintenance',

@@ -15,7 +15,7 @@ const POOL: PoolView = {
   ],
 };
 
-test('a pool shows what balances, and of each server its state, since when, its connections, and why', () => {
+test("shows the backend of a pool and each server's state, age, connections and failure reason", () => {
   expect(formatPool(POOL, 40_000, paint(false))).toEqual([
     'balancer on n1: 10.0.0.100:80, 1 of 3 servers get clients by haproxy',
     '  web1  10.0.0.1:8000  weight 1   up for 40 s    12 connections',
@@ -24,7 +24,7 @@ test('a pool shows what balances, and of each server its state, since when, its 
   ]);
 });
 
-test('a pool of a version that told neither connections nor what balances is shown as before', () => {
+test('omits the connections and the backend for a pool state from an older version that lacks them', () => {
   const { backend: _, servers, ...older } = POOL;
   const plain = servers.slice(0, 1).map(({ connections: _connections, ...rest }) => rest);
   expect(formatPool({ ...older, servers: plain }, 40_000, paint(false))).toEqual([
@@ -33,7 +33,7 @@ test('a pool of a version that told neither connections nor what balances is sho
   ]);
 });
 
-test('the sorry server is none of the pool, and who is well without clients has the reason', () => {
+test('does not count the sorry server in the pool, and explains why a healthy server gets no clients', () => {
   const [up, off] = POOL.servers as [PoolServerState, PoolServerState];
   const servers = [
     off,

@@ -67,7 +67,7 @@ const STATUS: StatusReport = {
   warnings: ['n3 is lost'],
 };
 
-test('a status says what runs, what does not and why, quorum and fencing', () => {
+test('the status shows running resources, stopped resources with reasons, quorum and fencing', () => {
   const text = formatStatus(STATUS, { paint: paint(false), nowMs: 65_000 }).join('\n');
   expect(text).toMatchInlineSnapshot(`
     "Cluster Summary:
@@ -102,7 +102,7 @@ test('a status says what runs, what does not and why, quorum and fencing', () =>
   `);
 });
 
-test('a member without a report of its leader does not claim to know what runs', () => {
+test('a node without a report from the leader shows the resource state as unknown', () => {
   const early: StatusReport = { ...STATUS, resources: [], ageMs: null };
   const text = formatStatus(early, { paint: paint(false), nowMs: 65_000 }).join('\n');
   expect(text).toContain('* not known: n2 has heard nothing from a leader of term 4 yet');
@@ -118,7 +118,7 @@ test('colours do not change the text', () => {
   expect(coloured).not.toBe(plain);
 });
 
-test('ages are told in the largest fitting unit', () => {
+test('ages are printed in the largest suitable unit', () => {
   expect([1000, 119_000, 600_000, 10_800_000, 864_000_000].map(formatAge)).toEqual([
     '1 s',
     '119 s',
@@ -128,13 +128,13 @@ test('ages are told in the largest fitting unit', () => {
   ]);
 });
 
-test('a member that is not heard by the one asked, which has no leader, is not called online', () => {
+test('a node without a leader shows an unreachable node as unknown, not online', () => {
   const nodes = [{ ...STATUS.nodes[0]!, state: 'unknown' as const }];
   const lines = formatStatus({ ...STATUS, nodes }, { paint: paint(false), nowMs: 0 }).join('\n');
   expect(lines).toContain('Node n1: UNKNOWN (not heard from here)');
 });
 
-test('a member that is cut off says nothing about what others run', () => {
+test('a partitioned node does not report on the resources of other nodes', () => {
   const nodes = STATUS.nodes.map((each) =>
     each.name === 'n1' ? each : { ...each, state: 'unknown' as const },
   );

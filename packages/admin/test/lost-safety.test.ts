@@ -5,7 +5,7 @@ import { lostSafety } from '../src/configuration/lost-safety.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 
-/** Three nodes, of which the first runs `db` and `web`, and the others are in standby. */
+/** Three nodes: the first runs `db` and `web`, and the others are in standby. */
 const AFTER = `<cib validate-with="pacemaker-3.7" have-quorum="1" execution-date="1000"><configuration>
   <crm_config><cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set>
   </crm_config><nodes>${NODES.map(
@@ -29,14 +29,14 @@ function started(id: string): string {
     transition-magic="0:0;${key}" last-rc-change="900"/></lrm_resource>`;
 }
 
-test('before a change people hear what more the loss of a machine would stop, and not what it would anyway', async () => {
+test('a change warns only about the additional resources that a node failure would stop', async () => {
   const after = parseCib(AFTER);
   const forecast = NODES.map((member) => ({
     ...{ member, quorum: true, proof: true },
     stops: member === 'n1' ? [{ resource: 'db' }] : [],
   }));
   const client = { status: async () => ({ resources: [], forecast }) } as unknown as ControlClient;
-  // On a busy machine the command would rather go on than tell.
+  // Freeze the clock, because on a busy host the command would run out of time and skip the warnings.
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
   const told = await lostSafety(client, async () => ({ now: after, after }));
   clock.mockRestore();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { optionOrDefault } from '../src/configuration/option-defaults.ts';
 
-it('an option is found under its old name and the current one', () => {
+it('an option is found under both its legacy and its current name', () => {
   const options = [{ rules: [], pairs: [{ name: 'fencing-enabled', value: 'false' }] }];
   expect(optionOrDefault(options, 'stonith-enabled')).toBe('false');
   expect(optionOrDefault([], 'stonith-enabled')).toBe('true');

@@ -4,7 +4,7 @@ import { HoldfastError, revisionedConfiguration, revisionedConfigurationToJson }
 import { expect, test } from 'vitest';
 import { reportFiles } from '../src/history/report-files.ts';
 
-test('a report for others has neither passwords nor the address of a webhook', async () => {
+test('a support bundle contains neither passwords nor the full URL of a webhook', async () => {
   const configuration = readConfiguration(`primitive db ocf:acme:db params password=SECRET1
 alert chat webhook attributes token=SECRET2 to https://chat.example.com/hooks/SECRET3
 alert admins mail to ops@example.com`);

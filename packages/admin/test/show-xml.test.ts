@@ -12,7 +12,7 @@ const WHOLE = readConfiguration(
   ].join('\n'),
 );
 
-/** Ids of the outermost resources, and levels, that are shown. */
+/** Returns the ids of the top-level resources and fencing levels in the XML output. */
 function shown(...words: readonly string[]): string[] {
   const configuration = readXml(showXml(WHOLE, words)).children.find(({ name }) => name === 'configuration');
   const parts = configuration?.children ?? [];
@@ -23,7 +23,7 @@ function shown(...words: readonly string[]): string[] {
   );
 }
 
-test('changed chooses what the configuration before had otherwise', () => {
+test('the selector changed selects the objects that differ from the previous configuration', () => {
   const after = readConfiguration('primitive a Dummy\nprimitive b Dummy');
   const text = showXml(after, ['changed'], readConfiguration('primitive a Dummy'));
   expect([text.includes('id="a"'), text.includes('id="b"')]).toEqual([false, true]);
@@ -44,6 +44,6 @@ test.each([
   [['*'], ['c', 'g', 'fencing', 'fencing-0']],
   [['type:primitive'], ['c', 'g']],
   [['fencing_topology'], ['fencing', 'fencing-0']],
-])('%j as XML stands in what holds it', (words, ids) => {
+])('the XML for %j includes the enclosing objects', (words, ids) => {
   expect(shown(...words)).toEqual(ids);
 });

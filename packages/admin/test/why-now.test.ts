@@ -11,12 +11,12 @@ const EMPTY = { quorate: true, cluster: {}, failures: [], fencing: { pending: []
 interface Drawn {
   readonly constraints?: string;
   readonly meta?: string;
-  /** Node on which it runs; `failedOn`: the one on which its monitor failed. */
+  /** The node on which `web` runs. `failedOn` is the node on which its start failed. */
   readonly on?: string;
   readonly failedOn?: string;
   readonly warnings?: readonly StatusWarning[];
   readonly missing?: ResourceReport['missing'];
-  /** It is the second one of the group `site`. */
+  /** Whether `web` is the second member of the group `site`. */
   readonly inGroup?: boolean;
 }
 
@@ -27,7 +27,7 @@ function record(id: string, operation: string, code: number, callId: number): st
     exit-reason="${code === 1 ? 'no such file' : ''}" last-rc-change="900"/>`;
 }
 
-/** Explanation of `web` in a cluster of three. */
+/** Returns the placement explanation of `web` in a three-node cluster. */
 function why({
   constraints = '',
   meta = '',
@@ -67,8 +67,8 @@ function why({
 const ban = (node: string, resource = 'web'): string =>
   `<rsc_location id="no-${node}" rsc="${resource}" node="${node}" score="-INFINITY"/>`;
 
-describe('why a resource is where it is', () => {
-  test('names what speaks for its place, and against each other one', () => {
+describe('the placement explanation of a resource', () => {
+  test('gives the reasons for its current node and against each other node', () => {
     const constraints = `<rsc_location id="prefer-n1" rsc="web" node="n1" score="100"/>${ban('n2')}`;
     expect(why({ constraints, on: 'n1' })).toMatchInlineSnapshot(`
       "web runs on n1
@@ -78,7 +78,7 @@ describe('why a resource is where it is', () => {
     `);
   });
 
-  test('names everything that keeps it from running, and what lets it start', () => {
+  test('lists everything that prevents it from running, and how to let it start', () => {
     expect(why({ constraints: ban('n2') + ban('n3'), failedOn: 'n1' })).toMatchInlineSnapshot(`
       "web does not run
         not on n1: its start failed there: no such file
@@ -90,13 +90,13 @@ describe('why a resource is where it is', () => {
     `);
   });
 
-  test('says what keeps its group from a node, which is not its own', () => {
+  test('names the constraint on another group member that bans its group from a node', () => {
     expect(why({ constraints: ban('n2', 'site'), inGroup: true })).toContain(
       'not on n2: stays with the other members of its group (vip: banned by no-n2)',
     );
   });
 
-  test('says that nobody watches it, and what ends that', () => {
+  test('reports that it is in maintenance, and the command that turns maintenance off', () => {
     const meta = '<nvpair id="m1" name="maintenance" value="true"/>';
     const end = 'in maintenance: nobody looks whether it still runs. To end that:';
     expect(why({ meta, on: 'n1' })).toContain(`${end} holdfast resource maintenance web off`);
@@ -109,14 +109,14 @@ describe('why a resource is where it is', () => {
     expect(why({ meta, on: 'n1', warnings })).toContain(`${end} holdfast maintenance off`);
   });
 
-  test('says which instance of a globally-unique clone does not run', () => {
+  test('reports which instance of a globally-unique clone is not running', () => {
     const missing = [{ resource: 'web:2', reason: 'n1: no more instances fit on the node' }];
     expect(why({ on: 'n1', missing })).toContain(
       '\n  web:2 does not run: n1: no more instances fit on the node',
     );
   });
 
-  test('says when somebody wants it stopped', () => {
+  test('reports that its target-role is Stopped', () => {
     expect(why({ meta: '<nvpair id="t" name="target-role" value="Stopped"/>' })).toMatchInlineSnapshot(`
       "web does not run
         not on n1, n2, n3: is to be stopped (target-role)

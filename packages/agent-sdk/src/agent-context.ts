@@ -6,7 +6,7 @@ import { asIdentity } from './process/identity.ts';
 
 /** Result of a command. */
 export interface CommandResult {
-  /** Exit code; 127 when the command was not found, 128 when it was ended by a signal or timed out. */
+  /** Exit code; 127 if the command was not found, 128 if it was killed by a signal or timed out. */
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -18,12 +18,12 @@ export interface CommandOptions {
   readonly timeoutMs?: number;
   readonly uid?: number;
   readonly gid?: number;
-  /** All groups of that user. @default `gid` alone */
+  /** Supplementary groups of the process. @default `gid` alone */
   readonly groups?: readonly number[];
   readonly cwd?: string;
-  /** Beside the agent's own; undefined takes a variable away. */
+  /** Variables added to the agent's environment. A value of undefined unsets the variable. */
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** Text for its standard input, where other users of the machine do not see it. @default none */
+  /** Standard input of the command. Unlike arguments, it is hidden from other users. @default none */
   readonly input?: string;
 }
 
@@ -31,12 +31,12 @@ const COMMAND_TIMEOUT_MS = 10_000;
 const COMMAND_MAX_OUTPUT_BYTES = 4 * 1024 * 1024;
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** Facts and tools of an action. */
+/** The parameters, OCF environment and helper methods available to an agent's action. */
 export class AgentContext<P extends Parameters = Parameters> {
   readonly parameters: ParameterValues<P>;
   readonly operation: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** One line for the daemon's log. */
+  /** Writes one line to the daemon's log. */
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string) => void;
   readonly #startedAtMs = performance.now();
   readonly #pidFile: string | undefined;
@@ -46,7 +46,7 @@ export class AgentContext<P extends Parameters = Parameters> {
     operation: string;
     environment: Readonly<Record<string, string | undefined>>;
     log: (level: 'debug' | 'info' | 'warn' | 'error', message: string) => void;
-    /** As the agent defines it. */
+    /** The agent's `pidFile` template, with its variables not yet expanded. */
     pidFile?: string | undefined;
   }) {
     this.#pidFile = options.pidFile;
@@ -61,17 +61,17 @@ export class AgentContext<P extends Parameters = Parameters> {
     return this.environment.OCF_RESOURCE_INSTANCE ?? 'default';
   }
 
-  /** Name of the node the action runs on, as the cluster knows it. */
+  /** Cluster name of the node on which the action runs. */
   get nodeName(): string | undefined {
     return this.meta('on_node');
   }
 
-  /** Time the cluster gives this action. */
+  /** Timeout of this action. */
   get timeoutMs(): number {
     return Number(this.meta('timeout') ?? DEFAULT_TIMEOUT_MS);
   }
 
-  /** Time left of it, less a margin for the agent's own ending. */
+  /** Time left until the timeout, minus a margin that lets the agent exit. */
   get remainingMs(): number {
     const marginMs = Math.min(1000, this.timeoutMs / 10);
     return Math.max(0, Math.floor(this.timeoutMs - marginMs - (performance.now() - this.#startedAtMs)));
@@ -82,17 +82,17 @@ export class AgentContext<P extends Parameters = Parameters> {
     return Number(this.meta('interval') ?? 0);
   }
 
-  /** True for a monitor that only asks whether the resource is active here. */
+  /** Whether this action is a probe: a one-time monitor that checks if the resource is active here. */
   get isProbe(): boolean {
     return this.operation === 'monitor' && this.intervalMs === 0;
   }
 
-  /** Thoroughness asked of a monitor: 0, 10 or 20. */
+  /** Requested monitor depth (OCF_CHECK_LEVEL): 0, 10 or 20. */
   get checkLevel(): number {
     return Number(this.environment.OCF_CHECK_LEVEL ?? 0);
   }
 
-  /** Folder for state that must not outlive a reboot. */
+  /** Directory for state that must not survive a reboot. */
   get runFolder(): string {
     return this.environment.HA_RSCTMP ?? '/run/resource-agents';
   }
@@ -104,12 +104,12 @@ export class AgentContext<P extends Parameters = Parameters> {
     return expandVariables(this.#pidFile, { ...this.environment, ...own });
   }
 
-  /** A `CRM_meta_` value by its name without the prefix. */
+  /** Returns a `CRM_meta_` variable, given its name without the prefix. */
   meta(name: string): string | undefined {
     return this.environment[`OCF_RESKEY_CRM_meta_${name}`];
   }
 
-  /** Runs a command and waits for it. Never throws for a failed command: look at the code. */
+  /** Runs a command and waits for it. Does not throw if the command fails; check the exit code. */
   run(command: string, args: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     const { timeoutMs = COMMAND_TIMEOUT_MS, env, cwd, input = '' } = options;
     const { command: file, args: all, ...ids } = asIdentity(command, args, options);
@@ -126,13 +126,13 @@ export class AgentContext<P extends Parameters = Parameters> {
         const code = error === null ? 0 : typeof error.code === 'number' ? error.code : 128;
         resolve({ code: error?.code === 'ENOENT' ? 127 : code, stdout, stderr });
       });
-      // One that ends without reading all of it says by its code how it went.
+      // Ignore EPIPE: if the command exits without reading all its input, its exit code gives the result.
       child.stdin?.on('error', () => undefined);
       child.stdin?.end(input);
     });
   }
 
-  /** As run(), but a failure is thrown with what the command said. @throws AgentError */
+  /** Runs a command and returns its stdout. @throws AgentError with its last output line if it fails */
   async runChecked(command: string, args: readonly string[], options: CommandOptions = {}): Promise<string> {
     const result = await this.run(command, args, options);
     if (result.code === 0) return result.stdout;
@@ -142,13 +142,13 @@ export class AgentContext<P extends Parameters = Parameters> {
     );
   }
 
-  /** Asks again and again until the answer is true. @returns false when the time is over */
+  /** Polls `condition` until it is true. @returns false on timeout */
   async waitUntil(
     condition: () => boolean | Promise<boolean>,
     timeoutMs = this.remainingMs,
   ): Promise<boolean> {
     const endMs = performance.now() + timeoutMs;
-    // Short at first, since most things come up at once, and failover waits for them.
+    // Poll quickly at first, because most services start at once and a failover waits for them.
     for (let pauseMs = 10; ; pauseMs = Math.min(pauseMs * 1.5, 250)) {
       if (await condition()) return true;
       if (performance.now() + pauseMs > endMs) return false;

@@ -1,7 +1,7 @@
 import type { AgentContext, CommandOptions, CommandResult } from './agent-context.ts';
 import { AgentError } from './exit-code.ts';
 
-/** Exit codes of the cluster's commands. */
+/** Exit codes of Pacemaker's command-line tools. */
 export const CLUSTER_EXIT = {
   noSuchAttribute: 78,
   noContact: 102,
@@ -10,7 +10,7 @@ export const CLUSTER_EXIT = {
   timeout: 124,
 } as const;
 
-/** Runs one of the cluster's commands. @throws AgentError unless it ends with 0 or one of the `expected` codes */
+/** Runs a cluster tool such as `crm_attribute`. @throws AgentError unless it exits with 0 or `expected` */
 export async function askCluster(
   context: AgentContext,
   [command, ...args]: readonly [string, ...string[]],
@@ -22,7 +22,7 @@ export async function askCluster(
   throw notAsked(command, result);
 }
 
-/** The error for a command of the cluster that did not do what it was to do. */
+/** Builds the error for a cluster command that exited with an unexpected code. */
 export function notAsked(command: string, { code, stderr }: CommandResult): AgentError {
   const said = stderr.trim().split('\n').at(-1);
   return new AgentError(

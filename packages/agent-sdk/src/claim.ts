@@ -1,46 +1,47 @@
 import type { AgentContext } from './agent-context.ts';
 import { askCluster, CLUSTER_EXIT } from './ask-cluster.ts';
 
-/** The copy that has a claim. */
+/** The instance that holds a claim. */
 export interface ClaimOwner {
   readonly node: string;
-  /** Its word to the others. */
+  /** A value that the holder publishes to the other instances. */
   readonly value: string;
 }
 
-/** The cluster has no leader for the moment, or its daemon is being restarted. */
+/** Exit codes seen while the cluster has no leader or the local daemon is restarting. */
 const NO_ANSWER: readonly number[] = [CLUSTER_EXIT.noContact, CLUSTER_EXIT.timeout];
 
 /**
- * A name that one copy of a resource in the whole cluster has at a time, for copies that decide together which of them
- * does something. It ends with its copy, or with a boot of its machine, and goes to nobody else before that is
- * proven: so who has it may act on it without asking again. Holdfast alone has claims.
+ * A cluster-wide lock that one instance of a resource holds at a time, used to elect the instance that performs a task.
+ * It is released when that instance stops or its node reboots, and no other instance gets it before that is confirmed,
+ * so the holder can act without checking again. Pacemaker has no claims.
  */
 export class Claim {
   readonly #context: AgentContext;
   readonly #name: string;
 
-  /** @param name @default that of the resource */
+  /** @param name @default the resource name */
   constructor(context: AgentContext, name = context.instance.replace(/:\d+$/, '')) {
     this.#context = context;
     this.#name = name;
   }
 
   /**
-   * Takes it if no other copy has it. True: this one has it, and may say another value at any time. Undefined: the
-   * cluster cannot tell now, so that everything stays as it is. @throws AgentError where there are no claims
+   * Tries to acquire the claim. Returns true if this instance holds it; the holder can call again to change the value.
+   * Returns undefined if the cluster is unavailable, in which case ownership is unchanged. @throws AgentError if the
+   * cluster does not support claims
    */
   async take(value = ''): Promise<boolean | undefined> {
     const { code } = await this.#ask(['--update', value], [CLUSTER_EXIT.exists]);
     return NO_ANSWER.includes(code) ? undefined : code === 0;
   }
 
-  /** Lets another copy have it, while this one goes on. False: the cluster cannot be told now. */
+  /** Releases the claim while this instance keeps running. Returns false if the cluster is unavailable. */
   async release(): Promise<boolean> {
     return (await this.#ask(['--delete'])).code === 0;
   }
 
-  /** Undefined: nobody has it, or the cluster cannot tell now. */
+  /** Returns the holder, or undefined if the claim is free or the cluster is unavailable. */
   async owner(): Promise<ClaimOwner | undefined> {
     const { stdout } = await this.#ask(['--query'], [CLUSTER_EXIT.noSuchAttribute]);
     const [, node, value = ''] = /host="([^"]*)" value="(.*)"\n$/s.exec(stdout) ?? [];

@@ -1,10 +1,10 @@
 import type { AgentContext } from './agent-context.ts';
 import type { Parameters } from './parameter.ts';
 
-/** State that a monitor finds. A resource that is neither in order nor cleanly stopped is a thrown AgentError. */
+/** Result of a monitor. For a failed resource, the monitor throws AgentError instead. */
 export type AgentState = 'running' | 'stopped' | 'promoted';
 
-/** Times that the author advises, in milliseconds. */
+/** Timeout and interval that the agent recommends for an action, in milliseconds. */
 export interface ActionTimes {
   readonly timeoutMs: number;
   /** Recurring monitors only. */
@@ -21,45 +21,45 @@ export interface Agent<P extends Parameters = Parameters> {
   readonly shortText: string;
   readonly longText: string;
   readonly parameters: P;
-  /** Advised times by action. @default 20 s, monitors every 10 s */
+  /** Recommended timeouts and intervals by action. @default 20 s, monitors every 10 s */
   readonly times?: Readonly<Record<string, ActionTimes>>;
   /**
-   * File that begins with the id of the main process while the resource runs. Variables of the OCF environment are
-   * written as in a shell: `${HA_RSCTMP}/web-${OCF_RESOURCE_INSTANCE}.pid`. Holdfast runs a monitor as soon as that process
-   * ends, and the handlers have the path as `context.pidFile`. @default none
+   * File that starts with the pid of the main process while the resource runs. It can use OCF environment variables in
+   * shell syntax: `${HA_RSCTMP}/web-${OCF_RESOURCE_INSTANCE}.pid`. Holdfast runs a monitor as soon as that process
+   * exits. Handlers get the path as `context.pidFile`. @default none
    */
   readonly pidFile?: string;
   /**
-   * Holdfast may have the monitors of all its resources answered by one process that stays, which saves a start of Node
-   * each time. For monitors that look at the world anew each time, by `context` alone: neither `process.env` nor values kept
-   * in variables of the module. @default false
+   * Whether one long-lived process may run the monitors of all the agent's resources, which saves a Node.js startup per
+   * monitor. The monitor must then be stateless and use only `context`, not `process.env` or module-level variables.
+   * @default false
    */
   readonly hosted?: boolean;
   /**
-   * Holdfast keeps a few processes of the agent started, so that a failover does not wait for Node. Each runs one
+   * Whether Holdfast keeps a few agent processes started, so that a failover does not wait for Node.js. Each runs one
    * action. The agent's modules must not read the OCF environment while they load. @default false
    */
   readonly prestarted?: boolean;
-  /** Checks parameters and host. Runs before start and for validate-all. @throws AgentError */
+  /** Validates the parameters and the host. Runs before start and for validate-all. @throws AgentError */
   readonly validate?: Handler<P>;
-  /** Finds the state of the resource on this host, and changes nothing. @throws AgentError when it has failed */
+  /** Returns the resource's state on this node, without side effects. @throws AgentError if it has failed */
   readonly monitor: (context: AgentContext<P>) => Promise<AgentState>;
-  /** Brings the resource up and returns when it serves. Only called while it is stopped. */
+  /** Starts the resource and returns once it is ready. Only called while it is stopped. */
   readonly start: Handler<P>;
-  /** Brings it down, by force if it must be. Only called while it is not stopped. */
+  /** Stops the resource, by force if necessary. Not called if it is already stopped. */
   readonly stop: Handler<P>;
-  /** Only called while it runs unpromoted. */
+  /** Promotes the instance. Only called while it is running unpromoted. */
   readonly promote?: Handler<P>;
-  /** Only called while it is promoted or has failed. */
+  /** Demotes the instance. Only called while it is promoted or has failed. */
   readonly demote?: Handler<P>;
   readonly notify?: Handler<P>;
   readonly migrateTo?: Handler<P>;
   readonly migrateFrom?: Handler<P>;
-  /** Takes over changed reloadable parameters. */
+  /** Applies changes to reloadable parameters. */
   readonly reload?: Handler<P>;
 }
 
-/** Defines a resource agent; the types of its parameters follow from their definitions. */
+/** Defines a resource agent. Parameter types are inferred from their definitions. */
 export function defineAgent<const P extends Parameters>(agent: Agent<P>): Agent<P> {
   return agent;
 }

@@ -8,13 +8,13 @@ import { type Parameters, readParameters } from './parameter.ts';
 export interface ActionResult {
   /** OCF exit code. */
   readonly code: number;
-  /** Why it failed, for the operator. */
+  /** Exit reason of a failed action, shown to the operator. */
   readonly reason?: string;
   /** Text for standard output. */
   readonly output?: string;
 }
 
-/** Action to run, and its surroundings. */
+/** The action to run, with its environment and logger. */
 export interface ActionOptions {
   readonly action: string | undefined;
   /** The OCF environment. */
@@ -23,8 +23,8 @@ export interface ActionOptions {
 }
 
 /**
- * Runs one action of an agent in this process. Makes every action idempotent, and trusts none: what start, stop,
- * promote and demote claim is checked by a monitor before it is reported.
+ * Runs one action of an agent in this process. Makes start, stop, promote and demote idempotent, and verifies each with
+ * a monitor before reporting success.
  */
 export async function executeAction<P extends Parameters>(
   agent: Agent<P>,
@@ -48,7 +48,7 @@ export async function executeAction<P extends Parameters>(
     return { code: await perform(agent, action, context) };
   } catch (error) {
     if (action === 'stop' && error instanceof NotConfiguredError) {
-      // A start refuses these parameters before it does anything, so there is nothing that they could have started.
+      // A start rejects these parameters before doing anything, so nothing can be running with them.
       log('info', `nothing to stop: ${error.message}`);
       return { code: EXIT_CODE.ok };
     }

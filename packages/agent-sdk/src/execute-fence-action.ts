@@ -5,7 +5,7 @@ import { AgentError } from './exit-code.ts';
 import { fenceMetadataXml } from './metadata-xml.ts';
 import { type Parameters, readParameters } from './parameter.ts';
 
-/** Result of a fence action; code 2 of `status` means that the target is off. */
+/** Result of a fence action. For `status`, code 2 means that the target is off. */
 export interface FenceActionResult {
   readonly code: number;
   readonly output?: string;
@@ -14,7 +14,7 @@ export interface FenceActionResult {
 
 const FENCE_OFF = 2;
 
-/** Runs one action told by the lines of the standard input protocol: `name=value`, `#` starts a comment. */
+/** Runs the fence action given in the stdin protocol: `name=value` lines, where `#` starts a comment. */
 export async function executeFenceAction<P extends Parameters>(
   agent: FenceAgent<P>,
   input: string,
@@ -33,7 +33,7 @@ export async function executeFenceAction<P extends Parameters>(
   }
 }
 
-/** The main function of a fence agent: reads standard input, acts, exits with the code of the protocol. */
+/** Entry point of a fence agent. Reads stdin, runs the action and exits with its result code. */
 export async function runFenceAgent<P extends Parameters>(agent: FenceAgent<P>): Promise<never> {
   const byArgument = /^(-o|--action=)(.*)$/.exec(process.argv[2] ?? '');
   const asked = byArgument === null ? undefined : byArgument[2] || process.argv[3];
@@ -44,7 +44,7 @@ export async function runFenceAgent<P extends Parameters>(agent: FenceAgent<P>):
   process.exit(result.code);
 }
 
-/** Options by name, as told; the last of one name counts. */
+/** Parses the `name=value` lines. If a name is repeated, the last value wins. */
 function parseFenceInput(input: string): Map<string, string> {
   const options = new Map<string, string>();
   for (const line of input.split('\n')) {
@@ -88,7 +88,7 @@ async function perform<P extends Parameters>(
     case 'reboot':
       if (agent.on === undefined) throw new AgentError('this agent cannot reboot');
       await agent.off(context, targetOf(step));
-      // Off is what makes the target safe; that it comes back is welcome, but not needed for success.
+      // The target is fenced once it is off, so a failure to power it on again does not fail the reboot.
       await agent
         .on(context, targetOf(step))
         .catch((error: Error) => context.log(`not switched on: ${error.message}`));

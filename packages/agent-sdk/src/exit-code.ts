@@ -36,7 +36,7 @@ export class UnimplementedError extends AgentError {
   }
 }
 
-/** The arguments are wrong for this host; another may do (2). The resource leaves this host. */
+/** The parameters are invalid on this node only (2). The resource is moved off this node. */
 export class ArgumentError extends AgentError {
   override readonly name = 'ArgumentError';
   constructor(message: string) {
@@ -44,7 +44,7 @@ export class ArgumentError extends AgentError {
   }
 }
 
-/** The agent may not do what it should (4). The resource leaves this host. */
+/** The agent has insufficient privileges (4). The resource is moved off this node. */
 export class PermissionError extends AgentError {
   override readonly name = 'PermissionError';
   constructor(message: string) {
@@ -52,7 +52,7 @@ export class PermissionError extends AgentError {
   }
 }
 
-/** A program or device is missing on this host (5). The resource leaves this host. */
+/** A program or device is missing on this node (5). The resource is moved off this node. */
 export class NotInstalledError extends AgentError {
   override readonly name = 'NotInstalledError';
   constructor(message: string) {
@@ -60,7 +60,7 @@ export class NotInstalledError extends AgentError {
   }
 }
 
-/** The configuration is wrong on every host (6). The resource is stopped everywhere. */
+/** The configuration is invalid on every node (6). The resource is stopped everywhere. */
 export class NotConfiguredError extends AgentError {
   override readonly name = 'NotConfiguredError';
   constructor(message: string) {

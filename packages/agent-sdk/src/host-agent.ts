@@ -9,11 +9,11 @@ import { reasonLine } from './run-agent.ts';
 const ANSWERS = 3;
 
 /**
- * Answers for all resources of an agent until nobody asks any more. A question that hangs or ends this process is asked
- * again of a process of its own, so nothing is guarded here.
+ * Serves requests for all resources of an agent until stdin closes. No error handling is needed here: if a request
+ * hangs or crashes this process, the daemon retries it in a separate process.
  */
 export async function hostAgent<P extends Parameters>(agent: Agent<P>): Promise<never> {
-  // Loaded only here, so that single actions start faster.
+  // Loaded lazily so that one-shot actions start faster.
   const { createInterface } = process.getBuiltinModule('node:readline');
   const questions = createInterface({ input: process.stdin });
   questions.on('line', (line) => void answer(agent, JSON.parse(line) as HostedQuestion));

@@ -1,4 +1,4 @@
-/** @holdfast/agent-sdk: what an agent author imports. See README.md. */
+/** @holdfast/agent-sdk: the public API for writing resource agents and fence agents. See README.md. */
 export {
   type PoolServerState,
   type PoolState,

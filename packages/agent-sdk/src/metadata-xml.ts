@@ -6,8 +6,8 @@ const DEFAULT_TIMEOUT_MS = 20_000;
 const DEFAULT_INTERVAL_MS = 10_000;
 
 /**
- * The agent's meta-data. It is written in the form of OCF 1.0, with its DTD, where that can say everything, since the
- * usual tester knows no other; an agent that uses more is described in the form of 1.1.
+ * Returns the agent's meta-data XML. Uses OCF 1.0 with its DTD where possible, because `ocf-tester` supports no other
+ * version, and OCF 1.1 if the agent needs its features.
  */
 export function metadataXml<P extends Parameters>(agent: Agent<P>): string {
   const actions = actionNames(agent).map((name) => {
@@ -31,7 +31,7 @@ ${actions.join('\n')}
 `;
 }
 
-/** Facts for Holdfast alone, in an instruction: neither the DTD nor other managers have a place for them. */
+/** Encodes Holdfast's extensions as an XML processing instruction, since the DTD has no place for them. */
 function holdfastNote<P extends Parameters>({ pidFile, hosted, prestarted }: Agent<P>): string {
   const facts = [
     ...(pidFile === undefined ? [] : [`pid-file="${escapeXml(pidFile)}"`]),
@@ -41,7 +41,7 @@ function holdfastNote<P extends Parameters>({ pidFile, hosted, prestarted }: Age
   return facts.length === 0 ? '' : `\n<?holdfast ${facts.join(' ')}?>`;
 }
 
-/** The fence agent's metadata in the layout of the fence agent library. */
+/** Returns the fence agent's metadata XML in the format of the fence-agents library. */
 export function fenceMetadataXml<P extends Parameters>(agent: FenceAgent<P>): string {
   const actions = ['on', 'off', 'reboot', 'status', 'list', 'monitor', 'metadata', 'validate-all'];
   const offered = actions.filter((name) => {
@@ -80,7 +80,7 @@ ${offered.map((name) => `<action name="${name}"${name === 'on' ? ' automatic="0"
 `;
 }
 
-/** Names of the actions that an agent offers. */
+/** Returns the names of the actions that an agent supports. */
 export function actionNames<P extends Parameters>(agent: Agent<P>): string[] {
   const optional: [string, unknown][] = [
     ['promote', agent.promote],
@@ -94,7 +94,7 @@ export function actionNames<P extends Parameters>(agent: Agent<P>): string[] {
   return ['start', 'stop', 'monitor', ...offered, 'validate-all', 'meta-data'];
 }
 
-/** True if nothing is used that came with OCF 1.1: named groups of unique parameters, reloading, choices. */
+/** Returns true if the agent uses no OCF 1.1 feature: unique groups, reloading or select parameters. */
 function fitsOcf10<P extends Parameters>(agent: Agent<P>): boolean {
   if (agent.reload !== undefined) return false;
   return Object.entries<Parameter<unknown>>(agent.parameters).every(([name, { options, type }]) => {

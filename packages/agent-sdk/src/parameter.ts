@@ -1,16 +1,16 @@
 import { parseBoolean, parseDurationMs } from '@holdfast/model';
 import { NotConfiguredError } from './exit-code.ts';
 
-/** Facts that every kind of parameter may tell of itself. */
+/** Options common to all parameter types. */
 export interface ParameterOptions {
-  /** One line. */
+  /** One-line description. */
   readonly text: string;
-  /** The whole story. @default text */
+  /** Full description. @default text */
   readonly longText?: string;
   readonly required?: boolean;
-  /** Parameters of one unique group must, together, differ between resources. */
+  /** The combined values of the parameters in a unique group must differ between resources. */
   readonly uniqueGroup?: string;
-  /** A change needs `reload` only. */
+  /** Whether a change can be applied by `reload`, without a restart. */
   readonly reloadable?: boolean;
 }
 
@@ -19,10 +19,10 @@ export interface Parameter<Value> {
   readonly options: ParameterOptions;
   /** Type named in the meta-data. */
   readonly type: 'string' | 'integer' | 'boolean' | 'time' | 'select';
-  /** As written in the meta-data. */
+  /** Default value as written in the meta-data. */
   readonly default: string | undefined;
   readonly choices: readonly string[];
-  /** Reads a text. @throws NotConfiguredError without the name of the parameter */
+  /** Parses a value. @throws NotConfiguredError, to which the caller adds the parameter name */
   readonly read: (text: string) => Value;
 }
 
@@ -52,14 +52,14 @@ function make<Value>(
   };
 }
 
-/** Any text. */
+/** Defines a string parameter. */
 export function string(options: Given<string>): Parameter<string>;
 export function string(options: ParameterOptions): Parameter<string | undefined>;
 export function string(options: ParameterOptions): Parameter<string> {
   return make('string', options, { read: (text) => text });
 }
 
-/** A whole number, with bounds. */
+/** Defines an integer parameter with optional bounds. */
 export function integer(options: Given<number> & Bounds): Parameter<number>;
 export function integer(options: ParameterOptions & Bounds): Parameter<number | undefined>;
 export function integer(options: ParameterOptions & Bounds): Parameter<number> {
@@ -80,7 +80,7 @@ interface Bounds {
   readonly max?: number;
 }
 
-/** True or false, in any spelling the shell agents know. */
+/** Defines a boolean parameter that accepts the same spellings as the OCF shell agents. */
 export function boolean(options: Given<boolean>): Parameter<boolean>;
 export function boolean(options: ParameterOptions): Parameter<boolean | undefined>;
 export function boolean(options: ParameterOptions): Parameter<boolean> {
@@ -93,7 +93,7 @@ export function boolean(options: ParameterOptions): Parameter<boolean> {
   });
 }
 
-/** A duration such as `10s` or `500ms`; a bare number means seconds. The value is in milliseconds. */
+/** Defines a duration parameter (`10s`, `500ms`; a bare number is seconds). Its value is in milliseconds. */
 export function time(options: Given<number>): Parameter<number>;
 export function time(options: ParameterOptions): Parameter<number | undefined>;
 export function time(options: ParameterOptions): Parameter<number> {
@@ -107,12 +107,12 @@ export function time(options: ParameterOptions): Parameter<number> {
   });
 }
 
-/** Milliseconds as the meta-data writes them. */
+/** Formats a duration for the meta-data. */
 export function formatTime(ms: number): string {
   return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
 }
 
-/** One of some texts. */
+/** Defines a parameter whose value is one of the given strings. */
 export function select<const Choice extends string>(
   choices: readonly Choice[],
   options: Given<Choice>,
@@ -135,7 +135,7 @@ export function select<const Choice extends string>(
   });
 }
 
-/** Reads values from texts. Empty counts as absent. @throws NotConfiguredError that names the parameter */
+/** Parses all parameters. An empty string counts as unset. @throws NotConfiguredError naming the parameter */
 export function readParameters<P extends Parameters>(
   parameters: P,
   text: (name: string) => string | undefined,

@@ -8,8 +8,8 @@ import { hostAgent } from './host-agent.ts';
 import type { Parameters } from './parameter.ts';
 
 /**
- * The main function of an agent: the action is the first argument, everything else is in the environment (OCF
- * resource agent API 1.1). Sets the exit code, prints the exit reason, and ends the process.
+ * Entry point of a resource agent. The action is the first argument and everything else is in the environment (OCF
+ * resource agent API 1.1). Prints the exit reason and exits with the OCF code.
  */
 export async function runAgent<P extends Parameters>(agent: Agent<P>): Promise<never> {
   if (agent.hosted && process.argv[2] === HOST_ACTION) return hostAgent(agent);
@@ -22,13 +22,13 @@ export async function runAgent<P extends Parameters>(agent: Agent<P>): Promise<n
   if (result.output !== undefined) writeAll(result.output);
   const reason = reasonLine(result, process.env);
   if (reason !== '') writeSync(2, reason);
-  // Handles that the action left open may live on in this process; they must not keep the process.
+  // Exit explicitly, so that handles left open by the action do not keep the process alive.
   process.exit(result.code);
 }
 
-/** Waits for the action, and gives this process the argument and the environment that a new one would have had. */
+/** Waits for an action on stdin, then sets `argv` and the environment as if freshly started for it. */
 async function receiveAction(): Promise<void> {
-  // The first child process costs several milliseconds more than later ones, for code that Node loads on demand.
+  // Warm up: the first child process takes several milliseconds longer because Node loads code lazily.
   await new Promise((resolve) =>
     execFile('/bin/sh', ['-c', 'echo'], { timeout: 5000 }, resolve).stdin?.end(),
   );
@@ -40,7 +40,7 @@ async function receiveAction(): Promise<void> {
   Object.assign(process.env, environment);
 }
 
-/** The line of standard error that tells why an action failed; empty where it did not. */
+/** Returns the `ocf-exit-reason` line for stderr, or an empty string if the action succeeded. */
 export function reasonLine(
   { code, reason }: ActionResult,
   environment: Readonly<Record<string, string | undefined>>,
@@ -49,7 +49,7 @@ export function reasonLine(
   return `${environment.OCF_EXIT_REASON_PREFIX ?? 'ocf-exit-reason:'}${reason.replaceAll('\n', ' ')}\n`;
 }
 
-/** Writes without the event loop: exit() would lose what is still buffered. */
+/** Writes to stdout synchronously, because `process.exit` would discard buffered output. */
 function writeAll(text: string): void {
   const bytes = Buffer.from(text);
   for (let done = 0; done < bytes.length; ) {

@@ -5,9 +5,9 @@ import { EXIT_CODE } from './exit-code.ts';
 import { metadataXml } from './metadata-xml.ts';
 import type { Parameters } from './parameter.ts';
 
-/** One step of the harness. */
+/** Result of one step of `testAgent`. */
 export interface TestStep {
-  /** Name of what the step shows, for instance `start when running`. */
+  /** Description of the step, for example `start when running`. */
   readonly name: string;
   readonly passed: boolean;
   readonly code: number;
@@ -15,26 +15,26 @@ export interface TestStep {
   readonly reason?: string;
 }
 
-/** Settings of the harness. */
+/** Options of `testAgent`. */
 export interface TestAgentOptions {
-  /** Parameters as the configuration would give them. */
+  /** Resource parameters, as strings from the configuration. */
   readonly parameters: Readonly<Record<string, string>>;
   /** @default test */
   readonly instance?: string;
-  /** HA_RSCTMP. */
+  /** Value of HA_RSCTMP. */
   readonly runFolder: string;
-  /** Added to this process's own environment. */
+  /** Variables added to this process's environment. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Called once while the resource runs, to look at the real thing. */
+  /** Called once while the resource is running, so that the test can check the service itself. */
   readonly whileRunning?: () => void | Promise<void>;
 }
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
 /**
- * Takes an agent through its life in this process, in the order of ocf-tester, and says of each step whether it gave
- * an allowed exit code: meta-data, validation, clean state, start, monitors, start again, promotion where there is
- * any, stop, stop again. Leaves the resource stopped. Acts on the real host.
+ * Runs an agent's lifecycle in this process, in the same order as ocf-tester, and reports whether each step returned an
+ * allowed exit code: meta-data, validation, clean state, start, monitors, repeated start, promotion if supported, stop,
+ * repeated stop. Acts on the real host and leaves the resource stopped.
  */
 export async function testAgent<P extends Parameters>(
   agent: Agent<P>,

@@ -57,13 +57,13 @@ const fileAgent = defineAgent({
   },
 });
 
-test('what its parameters cannot have started is stopped already, and nothing else is hidden by that', async () => {
+test('with invalid parameters, stop succeeds while start and monitor report "not configured"', async () => {
   const run = (action: string) => executeAction(fileAgent, { action, environment: {}, log: () => {} });
   expect(await run('stop')).toEqual({ code: 0 });
   for (const action of ['start', 'monitor']) expect(await run(action)).toMatchObject({ code: 6 });
 });
 
-test('a command gets its input, else an end of it, so that none waits for more', async () => {
+test('a command receives its input, or end of file if there is none, so that it never blocks on a read', async () => {
   const context = new AgentContext({
     parameters: {},
     operation: 'start',
@@ -75,7 +75,7 @@ test('a command gets its input, else an end of it, so that none waits for more',
   expect(await context.run('true', [], { input: 'x'.repeat(1_000_000) })).toMatchObject({ code: 0 });
 });
 
-test('an agent keeps back a part of its timeout, so that it can say why it gives up', () => {
+test('an agent reserves part of its timeout for reporting why it gave up', () => {
   const environment = { OCF_RESKEY_CRM_meta_timeout: '6000' };
   const context = new AgentContext({ parameters: {}, operation: 'start', environment, log: () => {} });
   expect(context.remainingMs).toBeLessThanOrEqual(5400);
@@ -87,7 +87,7 @@ const act = (agent: Agent<(typeof fileAgent)['parameters']>, action: string) =>
   executeAction(agent, { action, environment: environment(), log: () => {} });
 
 describe('an agent', () => {
-  test("passes the harness in ocf-tester's order", async () => {
+  test('passes the test harness, which follows the sequence of ocf-tester', async () => {
     let seen = false;
     const steps = await testAgent(fileAgent, {
       parameters: { state: join(folder, 'state') },
@@ -101,7 +101,7 @@ describe('an agent', () => {
     expect(seen).toBe(true);
   });
 
-  test('that breaks a rule fails the step that shows it', async () => {
+  test('that violates an OCF rule fails the corresponding step', async () => {
     const stubborn = { ...fileAgent, stop: async () => {} };
     const steps = await testAgent(stubborn, {
       parameters: { state: join(folder, 'state') },
@@ -138,7 +138,7 @@ describe('an agent', () => {
     });
   });
 
-  test('that has failed is stopped by its handler, and not started over', async () => {
+  test('whose resource has failed runs its stop handler but refuses to start', async () => {
     let failed = true;
     const broken = {
       ...fileAgent,
@@ -156,7 +156,7 @@ describe('an agent', () => {
 });
 
 describe('meta-data', () => {
-  test('is read back as it was defined', () => {
+  test('round-trips through XML', () => {
     const parsed = parseAgentMetadata(metadataXml(fileAgent));
     expect(parsed).toMatchObject({ ok: true, metadata: { name: 'file', shortText: 'Keeps a file & more' } });
     if (!parsed.ok) return;
@@ -177,7 +177,7 @@ describe('meta-data', () => {
   });
 });
 
-test('as a program it takes the action as argument and says why it failed', () => {
+test('run as a program, an agent takes the action as its argument and prints an exit reason on failure', () => {
   const program = join(folder, 'agent.ts');
   const index = new URL('../src/index.ts', import.meta.url).pathname;
   writeFileSync(
@@ -200,7 +200,7 @@ await runAgent(defineAgent({ name: 'p', version: '1', shortText: 's', longText: 
   expect(() => execFileSync(process.execPath, ['--version'])).not.toThrow();
 });
 
-test('facts for Holdfast are noted where other managers do not look', () => {
+test('Holdfast extensions are written as a processing instruction, which other cluster managers ignore', () => {
   const path = '${HA_RSCTMP}/x-${OCF_RESOURCE_INSTANCE}.pid';
   const described = metadataXml({ ...fileAgent, pidFile: path, hosted: true });
   expect(described).toContain(`<?holdfast pid-file="${path}" hosted="1"?>`);

@@ -26,7 +26,7 @@ const agent = defineFenceAgent({
 
 const run = (...lines: string[]) => executeFenceAction(agent, lines.join('\n'));
 
-test('actions are told by lines; comments and unknown names are ignored; the last of a name counts', async () => {
+test('reads options line by line, ignores comments and unknown names, and uses the last value of a name', async () => {
   expect(await run('# comment', 'ip=1', 'action=off', 'action=on', 'plug=n1', 'unknown=x')).toEqual({
     code: 0,
   });
@@ -39,14 +39,14 @@ test('actions are told by lines; comments and unknown names are ignored; the las
   expect(power.get('n1')).toBe('on');
 });
 
-test('failures are code 1 with a reason', async () => {
+test('a failure returns exit code 1 and a reason', async () => {
   expect(await run('ip=1', 'action=off', 'plug=stuck')).toEqual({ code: 1, reason: 'the switch is stuck' });
   expect(await run('ip=1', 'action=off')).toEqual({ code: 1, reason: 'no target was named (plug)' });
   expect(await run('action=off', 'plug=n1')).toEqual({ code: 1, reason: 'parameter ip is required' });
   expect(await run('ip=1', 'action=explode')).toMatchObject({ code: 1 });
 });
 
-test('metadata names the target argument and the actions', async () => {
+test('the metadata declares the target parameter and the actions', async () => {
   const parsed = parseAgentMetadata((await run('action=metadata')).output ?? '');
   expect(parsed.ok && parsed.metadata.parameters.map((each) => each.name)).toEqual(['action', 'plug', 'ip']);
   expect(parsed.ok && parsed.metadata.actions.map((each) => each.name)).toContain('reboot');

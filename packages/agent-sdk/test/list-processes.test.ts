@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { findByEnvironment, findProcess, listProcesses } from '../src/index.ts';
 import { listByPs } from '../src/process/list-processes.ts';
 
-test('a process is found with its ids and by its environment, and not when it has ended', async () => {
+test('finds a process by pid and by environment variable, but not after it has exited', async () => {
   const value = `test-${process.pid}`;
   const child = spawn('sleep', ['30'], {
     detached: true,
@@ -13,7 +13,7 @@ test('a process is found with its ids and by its environment, and not when it ha
   const pid = child.pid!;
   expect(findProcess(pid)).toMatchObject({ pid, parentPid: process.pid, groupId: pid, sessionId: pid });
   expect(listProcesses().map((each) => each.pid)).toContain(pid);
-  // A spawn returns during the exec, before the kernel shows the new environment.
+  // Poll, because spawn returns during the exec, before the kernel exposes the new environment.
   await expect.poll(() => findByEnvironment('HOLDFAST_TEST_MARK', value)).toEqual([pid]);
   expect(findByEnvironment('TEST_MARK', value)).toEqual([]);
   expect(findByEnvironment('HOLDFAST_TEST_MARK', 'test')).toEqual([]);
@@ -24,7 +24,7 @@ test('a process is found with its ids and by its environment, and not when it ha
   expect(findByEnvironment('HOLDFAST_TEST_MARK', value)).toEqual([]);
 });
 
-test.skipIf(!existsSync('/bin/ps'))('ps tells the same where there is no /proc', async () => {
+test.skipIf(!existsSync('/bin/ps'))('ps provides the same information on hosts without /proc', async () => {
   const child = spawn('sleep', ['30'], { detached: true });
   const pid = child.pid!;
   const [found] = listByPs(pid);

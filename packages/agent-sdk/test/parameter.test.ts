@@ -13,7 +13,7 @@ const DEFINITIONS = {
 
 const read = (texts: Record<string, string>) => readParameters(DEFINITIONS, (name) => texts[name]);
 
-test('values have the types of their definitions, and defaults where nothing is given', () => {
+test('values are parsed to their declared types, with defaults for missing ones', () => {
   const values = read({ ip: '10.0.0.1' });
   const typed: { port: number; quick: boolean; mode: 'fast' | 'smart'; note: string | undefined } = values;
   expect(typed).toEqual({
@@ -34,7 +34,7 @@ test('values have the types of their definitions, and defaults where nothing is 
   });
 });
 
-test('what cannot be read names the parameter', () => {
+test('the error for an invalid value names the parameter', () => {
   expect(() => read({})).toThrow(new NotConfiguredError('parameter ip is required'));
   expect(() => read({ ip: '' })).toThrow('parameter ip is required');
   expect(() => read({ ip: 'x', port: '0' })).toThrow('parameter port: 0 is not between 1 and 65535');

@@ -32,7 +32,7 @@ const pidFrom = async (name: string) => {
   return Number(readFileSync(join(folder, name), 'utf8'));
 };
 
-test('a program goes on in the background, logs to its file, and is ended with all it started', async () => {
+test('a program runs in the background, logs to its file, and is stopped with all its descendants', async () => {
   expect(supervised.find()).toBeUndefined();
   await start(
     `echo hello; setsid sh -c "trap '' TERM; echo \\$\\$ > ${folder}/child; while :; do sleep 0.1; done" & sleep 60`,
@@ -46,30 +46,30 @@ test('a program goes on in the background, logs to its file, and is ended with a
   expect(existsSync(join(folder, 'pid'))).toBe(false);
 });
 
-test('a program is found again by its mark when the pid file was lost', async () => {
+test('a program is found by its environment marker if the pid file is lost', async () => {
   await start('sleep 60; true');
   const before = supervised.find();
   rmSync(join(folder, 'pid'));
-  // A start returns during the exec, before the kernel shows the new environment.
+  // Poll, because start returns during the exec, before the kernel exposes the new environment.
   await expect.poll(() => supervised.find()?.pid).toBe(before!.pid);
   expect(existsSync(join(folder, 'pid'))).toBe(true);
 });
 
-test('another process that got the pid meanwhile is not mistaken for the program, nor ended', async () => {
+test('a process that reused the pid is neither mistaken for the program nor killed', async () => {
   writeFileSync(join(folder, 'pid'), `${process.ppid}\nanother time\n`);
   expect(supervised.find()).toBeUndefined();
   await supervised.stop({ graceMs: 100 });
   expect(findProcess(process.ppid)).toBeDefined();
 });
 
-test('a pid file of an earlier boot says nothing, even where its ids are in use again', async () => {
+test('a pid file from an earlier boot is ignored, even if its pid and start time match', async () => {
   const [ticks] = findProcess(process.ppid)!.startedAt.split(' ');
   writeFileSync(join(folder, 'pid'), `${process.ppid}\n${ticks} 00000000-0000-0000-0000-000000000000\n`);
   expect(supervised.find()).toBeUndefined();
   expect(supervised.strays()).toEqual([]);
 });
 
-test('what the program left behind is found and ended when it has ended itself', async () => {
+test('leftover processes are found and killed after the program itself has exited', async () => {
   await start(`setsid sleep 60 & echo $! > ${folder}/child; exit 0`);
   const child = await pidFrom('child');
   await expect.poll(() => supervised.strays()).toEqual([child]);

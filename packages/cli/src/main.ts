@@ -1,21 +1,21 @@
-// The program `holdfast`. Everything else is loaded after the compile cache is on, so that it is compiled once only.
-// Taken as it is: importing a module of Node by name reads everything that it exports.
+// Entry point of `holdfast`. All other modules load after the compile cache is enabled, so they compile only once.
+// `getBuiltinModule` is used because importing a Node module would evaluate all of its exports.
 const cache = ownCacheFolder();
 if (cache !== undefined) process.getBuiltinModule('node:module').enableCompileCache(cache);
 const words = process.argv.slice(2);
-// Everybody on the machine can read the words of a running command; a token is as good as a key until it is used.
+// Hide the join token: any local user can read a process's arguments, and an unused token grants access.
 if (words.includes('join')) process.title = 'holdfast cluster join';
 void main(words);
 
 /**
- * In the home that the user database names. What is in the cache is run: in Node's default, a folder in /tmp, or one that
- * the environment names, somebody else may have prepared it for the administrator.
+ * Returns a cache directory in the home from the user database. Cached code is executed, and another user could plant
+ * code in Node's default under /tmp or in a directory named by the environment.
  */
 function ownCacheFolder(): string | undefined {
   try {
     return `${process.getBuiltinModule('node:os').userInfo().homedir}/.cache/holdfast`;
   } catch {
-    // A user without an entry has no home, and does without the cache.
+    // A user without a passwd entry has no home directory and runs without the cache.
     return undefined;
   }
 }
@@ -26,7 +26,7 @@ async function main(argv: readonly string[]): Promise<void> {
     const { quickStatus } = await import('./status/quick-status.ts');
     if (await quickStatus(argv)) return;
   }
-  // By that name it is asked for every question a script has, so it starts without the rest.
+  // Scripts call `crm_simulate` very often, so it starts without loading the rest of the CLI.
   if (process.env.HOLDFAST_CALLED_AS === 'crm-simulate') {
     const { quickCrmSimulate } = await import('./simulate/quick-crm-simulate.ts');
     return quickCrmSimulate(argv);

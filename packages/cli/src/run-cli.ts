@@ -2,14 +2,14 @@ import { execute, settings } from '@oclif/core';
 import { takeLeadingFile } from './command/chosen-file.ts';
 import { endQuietlyWithoutReader } from './command/end-quietly.ts';
 
-/** Runs a command through oclif; it ends the process with the exit code itself when something fails. */
+/** Runs a command through oclif, which exits the process itself on failure. */
 export async function runCli(argv: readonly string[]): Promise<void> {
-  // Commands are bundled; there are no sources to look for beside them.
+  // Commands are bundled, so oclif need not search for TypeScript sources.
   settings.enableAutoTranspile = false;
-  // Set by the launchers of `crm` and others, which are this program with a first word.
+  // Launchers such as `crm` set this variable to the command that they stand for.
   const calledAs = process.env.HOLDFAST_CALLED_AS;
   endQuietlyWithoutReader();
-  // There `--file` is a script, as in crmsh.
+  // Under a launcher, `--file` is left alone because in crmsh it names a script.
   const args = calledAs ? [calledAs, ...argv] : [...takeLeadingFile(argv)];
   await execute({ args, dir: import.meta.url });
 }

@@ -21,7 +21,7 @@ const METADATA = `<resource-agent name="flag" version="1.0"><version>1.1</versio
 <actions><action name="start" timeout="5s"/><action name="stop" timeout="5s"/>
 <action name="monitor" timeout="5s" interval="10s"/><action name="meta-data" timeout="5s"/></actions></resource-agent>`;
 
-/** An agent in shell; some of its actions may be others. */
+/** Writes a shell script agent and returns its path. `actions` overrides individual actions. */
 function agent(name: string, actions: Readonly<Record<string, string>> = {}): string {
   const all = {
     'meta-data': `cat <<'END'\n${METADATA}\nEND`,
@@ -39,7 +39,7 @@ function agent(name: string, actions: Readonly<Record<string, string>> = {}): st
 
 const tryAgent = (...words: string[]): Promise<Outcome> => runById('agent:test', words);
 
-test('an agent in any language that keeps the rules passes, and nothing is left', async () => {
+test('an OCF-compliant agent in any language passes and leaves nothing behind', async () => {
   const { out, code } = await tryAgent(agent('good'), `path=${flag}`);
   expect(out).toContain(' 0 broken');
   expect(out).not.toContain('FAILED');
@@ -47,7 +47,7 @@ test('an agent in any language that keeps the rules passes, and nothing is left'
   expect(existsSync(flag)).toBe(false);
 });
 
-test('each broken rule is named, with what was expected and what the agent said', async () => {
+test("reports each violated OCF rule with the expected result and the agent's exit reason", async () => {
   const broken = {
     start:
       '[ -e "$OCF_RESKEY_path" ] && { echo ocf-exit-reason:it is there >&2; exit 1; }; touch "$OCF_RESKEY_path"',
@@ -62,7 +62,7 @@ test('each broken rule is named, with what was expected and what the agent said'
   expect(existsSync(flag)).toBe(false);
 });
 
-test('what runs already is not touched, and mistyped parameters are told', async () => {
+test('leaves an already running resource alone, and reports misspelt parameters', async () => {
   writeFileSync(flag, '');
   expect((await tryAgent(agent('good'), `path=${flag}`)).err).toContain('runs here already');
   expect(existsSync(flag)).toBe(true);
@@ -70,7 +70,7 @@ test('what runs already is not touched, and mistyped parameters are told', async
   expect((await tryAgent(join(folder, 'missing'))).out).toContain('is missing, or not executable');
 });
 
-test('a page is made of what the agent says', async () => {
+test("generates Markdown documentation from the agent's metadata", async () => {
   const { out } = await runById('agent:docs', [agent('good'), '--provider', 'acme']);
   expect(out).toContain('# ocf:acme:good\n\nA \\| file.\n');
   expect(out).toContain('| `path` (required) | Where |');
@@ -79,7 +79,7 @@ test('a page is made of what the agent says', async () => {
   );
 });
 
-test('a page names no folder of the moment, and a file that is missing', async () => {
+test('the documentation contains no temporary directory, and a missing agent is reported', async () => {
   const state = METADATA.replace(
     '<content type="string"/>',
     '<content type="string" default="$HA_RSCTMP/x"/>',

@@ -2,7 +2,7 @@ import { parseAgentMetadata } from '@holdfast/formats';
 import { expect, test } from 'vitest';
 import { agentPage } from '../src/agents/agent-page.ts';
 
-/** The example on the page about an agent with these actions. */
+/** Returns the configuration example in the Markdown documentation of an agent with these actions. */
 function exampleFor(...actions: string[]): string {
   const read =
     parseAgentMetadata(`<resource-agent name="x"><longdesc>Text</longdesc><shortdesc>Text</shortdesc>
@@ -14,7 +14,7 @@ function exampleFor(...actions: string[]): string {
 const MONITOR = '<action name="monitor" timeout="20s" interval="10s"/>';
 const PROMOTE = '<action name="promote" timeout="10s"/>';
 
-test('the example about an agent watches it, and each role of one that can be promoted', () => {
+test('the example has a monitor operation, and one per role for a promotable agent', () => {
   expect(exampleFor(MONITOR)).toBe('primitive NAME ocf:acme:x \\\n  op monitor interval=10s timeout=20s');
   expect(exampleFor(MONITOR, PROMOTE)).toBe(
     [

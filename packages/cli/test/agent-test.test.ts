@@ -16,10 +16,10 @@ afterEach(() => {
   process.exitCode = 0;
 });
 
-test('an agent is tried by the name that a configuration has for it', async () => {
+test('an agent can be tested by its class:provider:type name', async () => {
   const folder = join(root, 'resource.d/acme');
   mkdirSync(folder, { recursive: true });
-  // Not executable, so that nothing is run.
+  // The file is not executable, so nothing is run.
   writeFileSync(join(folder, 'web'), '#!/bin/sh\n', { mode: 0o644 });
   const { out } = await runAt(join(root, 'no.sock'), AgentTest, ['ocf:acme:web']);
   expect(out).toContain(`${folder}/web is missing, or not executable`);

@@ -8,10 +8,10 @@ import { answerHere } from '../src/tool/answer-here.ts';
 let folder: string;
 let socket: string;
 let server: ReturnType<typeof createServer>;
-/** Facts that the daemon tells of itself. */
+/** The daemon's response to `/v1/daemon`. */
 let told: { readonly commands?: string };
 
-/** A daemon without a leader: it knows only itself. */
+/** Start a fake daemon without a leader, which can only report on itself. */
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'holdfast-answer-'));
   socket = join(folder, 's');
@@ -31,20 +31,20 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test.skipIf(process.getuid?.() !== 0)('without a leader the daemon of the machine answers root', async () => {
-  told = { commands: folder };
-  const answer = await answerHere('crm_mon', ['-1', 'a b'], { socket });
-  expect(answer).toEqual({ code: 7, stdout: 'crm_mon -1 a b\n', stderr: 'late\n' });
-});
-
 test.skipIf(process.getuid?.() !== 0)(
-  'a program of the same name in the path is never run for it',
+  "without a leader, root's command is served by the local daemon",
   async () => {
-    told = {};
-    const answer = await answerHere('crm_resource', ['--force-stop', '-r', 'web'], { socket });
-    expect(answer).toEqual({ code: 69, stdout: '', stderr: 'crm_resource: no leader is known yet\n' });
+    told = { commands: folder };
+    const answer = await answerHere('crm_mon', ['-1', 'a b'], { socket });
+    expect(answer).toEqual({ code: 7, stdout: 'crm_mon -1 a b\n', stderr: 'late\n' });
   },
 );
+
+test.skipIf(process.getuid?.() !== 0)('never falls back to a program of the same name in PATH', async () => {
+  told = {};
+  const answer = await answerHere('crm_resource', ['--force-stop', '-r', 'web'], { socket });
+  expect(answer).toEqual({ code: 69, stdout: '', stderr: 'crm_resource: no leader is known yet\n' });
+});
 
 test('the daemon runs the agent and the caller writes the file of --output-to', async () => {
   told = { commands: folder };

@@ -9,7 +9,7 @@ import { awaitStart } from '../src/command/await-start.ts';
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-start-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('a command typed right after the start of the daemon waits for its socket', async () => {
+test('a command run right after the daemon is started waits for its socket', async () => {
   const socket = join(folder, 'holdfast.sock');
   const daemon = spawn('sh', ['-c', 'sleep 0.3; touch "$0"', socket], { stdio: 'ignore' });
   awaitStart(socket, { isInstalled: true, longestMs: 60_000 });
@@ -17,7 +17,7 @@ test('a command typed right after the start of the daemon waits for its socket',
   await once(daemon, 'exit');
 });
 
-test('where none is to run nobody waits', () => {
+test('does not wait if no daemon is expected to run', () => {
   const longestMs = 600_000;
   const beganMs = performance.now();
   awaitStart(join(folder, 'gone/holdfast.sock'), { isInstalled: true, longestMs });

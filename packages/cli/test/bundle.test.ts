@@ -18,7 +18,7 @@ interface Ended {
   readonly err: string;
 }
 
-/** Runs a program to its end. */
+/** Runs a program until it exits. */
 function run(program: string, args: readonly string[], socket = '/nonexistent'): Promise<Ended> {
   const env = { ...process.env, HOLDFAST_SOCKET: socket, NO_COLOR: '1' };
   return new Promise((resolve) => {
@@ -28,7 +28,7 @@ function run(program: string, args: readonly string[], socket = '/nonexistent'):
   });
 }
 
-/** Processor time of what a shell ran, from the second line of its `times`. */
+/** Returns the CPU time of a shell's child processes, from the second line of the output of `times`. */
 function childrenMs(text: string): number {
   const [, children = ''] = text.trim().split('\n');
   return [...children.matchAll(/(\d+)m([\d.]+)s/g)].reduce(
@@ -44,7 +44,7 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
   beforeAll(() => server.listen());
   afterAll(() => server.close());
 
-  test('starts what is asked most without the frame of the other commands', async () => {
+  test('starts the most frequent commands without loading oclif', async () => {
     for (const name of ['quick-status.mjs', 'quick-crm-simulate.mjs', 'quick-complete.mjs'])
       expect(readFileSync(join(ROOT, 'dist/bundle', name), 'utf8').includes('@oclif/core/lib'), name).toBe(
         false,
@@ -59,7 +59,7 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
     });
   });
 
-  test('configures and shows, also by the words of crmsh', async () => {
+  test('configures and shows resources, also with crmsh syntax', async () => {
     expect(
       await run(program('holdfast'), ['configure', 'primitive', 'web', 'Dummy'], server.socket),
     ).toMatchObject({ code: 0 });
@@ -70,7 +70,7 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
     ).toContain('asked to stop');
   });
 
-  test('a script is carried out line by line, and ends at the first mistake; with crm it goes on', async () => {
+  test('a script runs line by line and stops at the first error, except under crm, which continues', async () => {
     const lines = [
       'configure',
       'primitive s Dummy op monitor interval=5s',
@@ -89,18 +89,18 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
     expect(err).toContain('the id is missing');
     const all = await played(program('crm'));
     expect(all.code).toBe(1);
-    // The line behind the mistake was carried out, but nothing is committed that the script does not commit.
+    // The line after the error was executed, but only an explicit commit in the script applies changes.
     expect(all.err).toContain('what is not committed is not applied');
   });
 
-  test('completes names of the cluster', async () => {
+  test('completes the names of cluster objects', async () => {
     const { out } = await run(program('holdfast'), ['complete', 'crm resource stop '], server.socket);
     expect(out.split('\n')).toContain('web');
     const nobody = await run(program('holdfast'), ['complete', 'crm resource stop ']);
     expect(nobody).toEqual({ code: 0, out: '', err: '' });
   });
 
-  test('a mistyped command is answered with what was probably meant', async () => {
+  test('suggests the intended command for a misspelt one', async () => {
     const { err, code } = await run(program('holdfast'), ['resource', 'strat', 'web'], server.socket);
     expect([code, err.split('\n')[0]]).toEqual([
       64,
@@ -110,7 +110,7 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
     expect(topic.err).toContain('there are check, init, join, recover, remove, stop, token');
   });
 
-  test('ends with the exit codes of the catalogue', async () => {
+  test('exits with the codes of the error catalogue', async () => {
     const codes = [
       await run(program('holdfast'), ['status']),
       await run(program('holdfast'), ['nonsense']),
@@ -118,12 +118,12 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
       await run(program('crm'), ['script', 'list']),
       await run(program('crm_simulate'), ['-x', '/nonexistent.xml']),
     ].map(({ code }) => code);
-    // Scripts for crmsh know 1 alone.
+    // crmsh exits with 1 on any error, and scripts rely on that.
     expect(codes).toEqual([102, 64, 64, 1, 66]);
   });
 
-  test('status answers within 150 ms of processor time above that of Node itself', async () => {
-    // Processor time and not the clock: other work on the machine must not decide.
+  test('status needs less than 150 ms more CPU time than an empty Node process', async () => {
+    // Measure CPU time, not wall-clock time, so that other load on the host does not affect the result.
     const best = async (command: string): Promise<number> => {
       const times: number[] = [];
       for (let round = 0; round < 6; round++) {

@@ -41,15 +41,15 @@ function found(
 const textsOf = (findings: readonly Finding[], subject: string): string[] =>
   findings.filter((each) => each.subject === subject).map(({ level, text }) => `${level}: ${text}`);
 
-describe('the check of a cluster', () => {
-  test('finds nothing wrong where nothing is', () => {
+describe('cluster check', () => {
+  test('finds no problems in a healthy cluster', () => {
     const history = ['a', 'b'].map((target) => ({ target, state: 'done', device: 'power', atMs: 0 }));
     const findings = found([machine('a'), machine('b')], undefined, { history });
     expect(findings.filter(({ level }) => level !== 'good')).toEqual([]);
     expect(textsOf(findings, 'fencing')).toContain('good: of b worked on 1970-01-01 00:00 UTC (power)');
   });
 
-  test('says that nobody is told of a failure', () => {
+  test('advises configuring an alert when there is none', () => {
     const input = { status: statusOf([LINK], {}), machines: { machines: [machine('a')], unheard: [] } };
     const [finding] = checkCluster({ ...input, alerts: 0 }).filter(({ subject }) => subject === 'alerts');
     expect(finding?.level).toBe('advice');
@@ -58,14 +58,14 @@ describe('the check of a cluster', () => {
     expect(textsOf(checkCluster({ ...input, alerts: 1 }), 'alerts')).toEqual([]);
   });
 
-  test('says without a quorum what is missing, and nothing of agents that nobody asked for', () => {
+  test('without quorum reports the missing votes and omits the agents, which were not checked', () => {
     const status = { ...statusOf([LINK], {}), quorate: false, votes: { total: 3, present: 1, needed: 2 } };
     const findings = checkCluster({ status, machines: { machines: [machine('a')], unheard: ['b'] } });
     expect(textsOf(findings, 'members')[0]).toMatch(/^problem: there is no quorum: 1 of 3 votes are present/);
     expect(textsOf(findings, 'agents')).toEqual([]);
   });
 
-  test('does not say of machines that were not heard that all is well', () => {
+  test('qualifies good results with the nodes that did not respond', () => {
     const machines = [machine('a'), machine('b')];
     const findings = checkCluster({ status: statusOf([LINK], {}), machines: { machines, unheard: ['c'] } });
     const facts = ['versions', 'clocks', 'agents'].flatMap((subject) => textsOf(findings, subject));
@@ -76,7 +76,7 @@ describe('the check of a cluster', () => {
     ]);
   });
 
-  test('names the command of the firewall that runs where a link is silent', () => {
+  test('suggests the command for the firewall of a node whose link is down', () => {
     const findings = found(
       [machine('a'), machine('b', { firewall: 'ufw' })],
       [LINK, { ...LINK, link: 1, up: false }],
@@ -86,7 +86,7 @@ describe('the check of a cluster', () => {
     expect(link?.action).toContain('on b: ufw allow 7420/tcp');
   });
 
-  test('who hears nobody on a link has a fault of its own, and the others are not blamed', () => {
+  test('blames the local node, not its peers, when it reaches none of them on a link', () => {
     const status = statusOf([LINK, { ...LINK, link: 1, up: false }], {});
     const [, b] = status.nodes;
     const nodes = [...status.nodes, { ...b!, name: 'c' }];
@@ -101,7 +101,7 @@ describe('the check of a cluster', () => {
     ]);
   });
 
-  test('a machine that nothing comes from is not called old', () => {
+  test('does not report an unreachable node as running an old version', () => {
     const machines = { machines: [machine('a')], unheard: ['b'] };
     const membersOf = (up: boolean) =>
       textsOf(checkCluster({ status: statusOf([{ ...LINK, up }], {}), machines }), 'members');
@@ -109,7 +109,7 @@ describe('the check of a cluster', () => {
     expect(membersOf(false)).toEqual(['good: a and b: all online, with 2 votes']);
   });
 
-  test('compares clocks only as exactly as they could be read', () => {
+  test('compares clocks only within the measurement error', () => {
     const ahead = (clockErrorMs: number) => [
       machine('a'),
       machine('b', { clockAheadMs: 1500, clockErrorMs }),
@@ -121,7 +121,7 @@ describe('the check of a cluster', () => {
     ]);
   });
 
-  test('finds members that judge each other by other times', () => {
+  test('reports nodes with different failure detection timeouts', () => {
     const timed = (node: string, detectionTimeoutMs: number) =>
       machine(node, { timing: { heartbeatIntervalMs: 200, detectionTimeoutMs } });
     expect(textsOf(found([timed('a', 1000), timed('b', 1000), machine('old')]), 'timing')).toEqual([]);
@@ -130,7 +130,7 @@ describe('the check of a cluster', () => {
     ]);
   });
 
-  test('goes by the newest fencing, which a leader reports first', () => {
+  test('uses the most recent fencing result, which the leader lists first', () => {
     const history = [
       { target: 'b', state: 'failed', device: 'power', error: 'no answer', atMs: 60_000 },
       { target: 'b', state: 'done', device: 'power', atMs: 0 },
@@ -140,14 +140,14 @@ describe('the check of a cluster', () => {
     );
   });
 
-  test('names who does not reach a fence device', () => {
+  test('names the nodes that cannot reach a fence device', () => {
     const unreached = [{ member: 'b', device: 'power', problem: 'timed out' }];
     expect(textsOf(found([machine('a'), machine('b')], undefined, { unreached }), 'fencing')).toContain(
       'advice: b does not reach power: timed out',
     );
   });
 
-  test('knows before any try which machine nobody can reset, and that fencing is switched off', () => {
+  test('reports nodes that no device can fence, and disabled fencing, without a fencing test', () => {
     const machines = { machines: [machine('a'), machine('b')], unheard: [] };
     const forecast = ['a', 'b'].map((member) => ({ member, quorum: true, proof: member === 'a', stops: [] }));
     const findings = checkCluster({ status: { ...statusOf([LINK], {}), forecast }, machines });
@@ -164,7 +164,7 @@ describe('the check of a cluster', () => {
     expect(textsOf(off, 'fencing')).toEqual([expect.stringMatching(/^problem: switched off/)]);
   });
 
-  test('counts armed watchdogs where there is no fencing', () => {
+  test('counts armed watchdogs when no fence device is configured', () => {
     const machines = { machines: [machine('a'), machine('b')], unheard: [] };
     const status = { ...statusOf([LINK], { configured: false }), resources: [] };
     const levels = [true, false].map((proof) => {
@@ -175,7 +175,7 @@ describe('the check of a cluster', () => {
     expect(levels).toEqual(['good', 'problem']);
   });
 
-  test('tells agents that nobody has from those that one machine lacks', () => {
+  test('distinguishes agents that are missing on all nodes from those missing on one', () => {
     const missing = ['ocf:x:y'];
     const one = found([machine('a'), machine('b', { missing })]);
     expect(textsOf(one, 'agents')).toEqual(['advice: ocf:x:y is not installed on b']);

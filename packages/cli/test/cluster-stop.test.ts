@@ -15,13 +15,16 @@ test.each([
   [[], ''],
   [['n2'], 'warning: until n1 is back n2 cannot be lost: the rest would have no quorum\n'],
   [['n2', 'n3'], 'warning: until n1 is back no other member can be lost: the rest would have no quorum\n'],
-])('who leaves hears that %j are bound by that, as the cluster says', async (left, told) => {
-  const loss = { quorum: true, proof: true, stops: [] };
-  server.forecast = ['n1', 'n2', 'n3'].map((member) => ({
-    ...loss,
-    member,
-    ...(member === 'n1' ? { binds: { left, fenced: [] } } : {}),
-  }));
-  expect((await runAt(server.socket, ClusterStop, [])).err).toBe(told);
-  expect((await runAt(server.socket, NodeFence, ['n1', '--dry-run'])).err).toBe('');
-});
+])(
+  "stopping a node warns that %j can no longer be lost, according to the cluster's forecast",
+  async (left, told) => {
+    const loss = { quorum: true, proof: true, stops: [] };
+    server.forecast = ['n1', 'n2', 'n3'].map((member) => ({
+      ...loss,
+      member,
+      ...(member === 'n1' ? { binds: { left, fenced: [] } } : {}),
+    }));
+    expect((await runAt(server.socket, ClusterStop, [])).err).toBe(told);
+    expect((await runAt(server.socket, NodeFence, ['n1', '--dry-run'])).err).toBe('');
+  },
+);

@@ -30,7 +30,7 @@ const type = (...words: string[]) => runAt(server.socket, ClusterWitness, words)
 const option = (name: string) => findInBlocks(server.state.configuration.options, name);
 const options = () => ['', '-key-id', '-secret'].map((end) => option(`witness-object${end}`));
 
-test('a store is tried by both machines, set, shown and removed, and other options stay', async () => {
+test('an object store is tested from both nodes, then set, shown and removed without affecting other options', async () => {
   await runAt(server.socket, Configure, ['property', 'fencing-watchdog-timeout=5s']);
   const set = await type(STORE, '--key-file', file);
   expect(set).toMatchObject({ code: 0, err: '' });
@@ -43,7 +43,7 @@ test('a store is tried by both machines, set, shown and removed, and other optio
   const shown = await type();
   expect(shown.out).toContain(`${STORE}, key ID\n`);
   expect(shown.out + set.out).not.toContain('CRET');
-  // Another folder with the same key.
+  // Changing only the URL keeps the access key.
   await type('https://store.example/other');
   expect(options()).toEqual(['https://store.example/other', key.keyId, key.secret]);
   expect((await type('--remove')).out).toContain('there is no witness object');
@@ -52,7 +52,7 @@ test('a store is tried by both machines, set, shown and removed, and other optio
   expect((await type()).out).toContain('There is no witness object.');
 });
 
-test('a store that a machine cannot use is not set, and one that is set is told', async () => {
+test('an object store that a node cannot use is rejected, and reported if it is already set', async () => {
   server.storeProblem = 'it answers 403 SignatureDoesNotMatch';
   const refused = await type(STORE, '--key-file', file);
   expect(refused.code).toBe(69);
@@ -65,7 +65,7 @@ test('a store that a machine cannot use is not set, and one that is set is told'
   expect(shown.out).toContain('It decides nothing now');
 });
 
-test('nothing is set by a trial', async () => {
+test('a dry run sets nothing', async () => {
   expect((await type(STORE, '--dry-run')).out).toContain('n2: can use it');
   expect(options()).toEqual([undefined, undefined, undefined]);
 });
@@ -74,6 +74,8 @@ test.each([
   ['ID SECRET', 'ID', 'SECRET'],
   [' ID\n SECRET+/=\n', 'ID', 'SECRET+/='],
   ['[default]\naws_access_key_id = ID\naws_secret_access_key=SEC=RET\nregion = x\n', 'ID', 'SEC=RET'],
-])('%j is a key', (text, keyId, secret) => expect(keyIn(text)).toEqual({ keyId, secret }));
+])('parses %j as an access key', (text, keyId, secret) => expect(keyIn(text)).toEqual({ keyId, secret }));
 
-test.each(['', 'ID', 'ID SECRET more'])('%j is none', (text) => expect(keyIn(text)).toBeUndefined());
+test.each(['', 'ID', 'ID SECRET more'])('rejects %j as an access key', (text) =>
+  expect(keyIn(text)).toBeUndefined(),
+);

@@ -7,13 +7,13 @@ test.each([
   [['configure', 'primitive p fence_x params passwd="s3cret x" ip=1']],
   [['configure', 'xml', '<nvpair id="i" name="passwd" value="s3cret"/>']],
   [['resource', 'param', 'p', 'set', 'passwd', 's3cret']],
-])('%j is on record without its password', (words) => {
+])('%j is recorded without its password', (words) => {
   const told = commandLine(words);
   expect(told).not.toContain('s3cret');
   expect(told).toContain('(hidden)');
 });
 
-test('a statement without secrets is told whole, as it can be typed again', () => {
+test('a command without secrets is recorded in full, quoted so that it can be run again', () => {
   expect(commandLine(['configure', 'primitive p Dummy params fake="a b"'])).toBe(
     `holdfast configure 'primitive p Dummy params fake="a b"'`,
   );

@@ -46,7 +46,7 @@ afterEach(async () => {
   process.exitCode = 0;
 });
 
-/** Runs a command as the program does; returns what it printed and its exit code. */
+/** Runs a command against the fake server and returns its output and exit code. */
 function run(command: Runnable, ...argv: string[]): Promise<Outcome> {
   return runAt(server.socket, command, argv);
 }
@@ -54,7 +54,7 @@ function run(command: Runnable, ...argv: string[]): Promise<Outcome> {
 const words = (line: string): string[] => line.split(' ');
 const configured = (): string => printConfiguration(server.state.configuration);
 
-test('a statement is committed at once, and shown again', async () => {
+test('a statement is committed immediately and appears in configure show', async () => {
   expect(
     await run(Configure, ...words('primitive web ocf:heartbeat:nginx op monitor interval=10s')),
   ).toMatchObject({
@@ -64,7 +64,7 @@ test('a statement is committed at once, and shown again', async () => {
   expect((await run(ConfigureShow)).out).toBe('primitive web nginx \\\n\top monitor interval=10s\n');
 });
 
-test('status shows the scores of promotion and placement where they are asked for', async () => {
+test('status --scores shows promotion and placement scores', async () => {
   const score = '<nvpair id="s1" name="master-db" value="10"/>';
   server.information = parseCib(`<cib validate-with="pacemaker-3.9"><configuration>
     <crm_config/><nodes><node id="1" uname="n1"/></nodes><resources><clone id="dbs">
@@ -81,19 +81,19 @@ test('status shows the scores of promotion and placement where they are asked fo
   expect((await run(Status, '--scores')).out).toContain('the cluster does not tell its scores');
 });
 
-test('an agent that is not installed is told, and no obstacle', async () => {
+test('an agent that is not installed causes a warning, not an error', async () => {
   const missing = 'web: the agent ocf:heartbeat:Missing is not installed on n1';
   const statement = words('primitive web ocf:heartbeat:Missing op monitor interval=10s');
   const first = await run(Configure, ...statement);
   expect([first.code, first.err + first.out]).toEqual([0, expect.stringContaining(missing)]);
-  // Faults that are there already are told by verify alone.
+  // Only `verify` reports problems that existed before the change.
   const second = await run(Configure, ...words('primitive db ocf:heartbeat:Missing op monitor interval=10s'));
   expect(second.err + second.out).not.toContain('not installed');
   const verified = await run(Verify);
   expect([verified.code, verified.out]).toEqual([0, expect.stringContaining(missing)]);
 });
 
-test('a mistake is shown where it is, and nothing is changed', async () => {
+test('a syntax error is shown with its position, and nothing is changed', async () => {
   const { err, code } = await run(Configure, ...words('primitive web Dummy op'));
   expect(code).toBe(65);
   expect(err).toContain(
@@ -103,12 +103,12 @@ test('a mistake is shown where it is, and nothing is changed', async () => {
   expect(server.state.counter).toBe(0);
 });
 
-test('a change that would leave a dangling reference is refused before it is sent', async () => {
+test('a change that would leave a dangling reference is rejected before it is sent', async () => {
   const { err, code } = await run(Configure, ...words('location l nothing 100: n1'));
   expect([code, err.includes('l refers to resource nothing')]).toEqual([78, true]);
 });
 
-test('an error as JSON has the code and what to do', async () => {
+test('an error in JSON output has its code and position', async () => {
   const { out, code } = await run(Configure, ...words('primitive web Dummy op'), '--json');
   expect(JSON.parse(out)).toMatchObject({
     error: { code: 'CONFIG_SYNTAX', position: { line: 1, column: 23 } },
@@ -136,18 +136,18 @@ test('a file of statements is one transaction', async () => {
   expect(configured()).toBe('primitive c Dummy\n');
 });
 
-test('a file that is not there has its own exit code', async () => {
+test('a missing file has its own exit code', async () => {
   expect((await run(ConfigureLoad, '/nonexistent')).code).toBe(66);
 });
 
-test('somebody else wrote another object meanwhile: both changes stay', async () => {
+test('a concurrent change to another object preserves both changes', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   server.beforeChange = () => otherOperator('primitive other Dummy');
   await run(Configure, ...words('primitive b Dummy'));
   expect(configured()).toBe('primitive a Dummy\nprimitive b Dummy\nprimitive other Dummy\n');
 });
 
-test('somebody else wrote the same object meanwhile: the edit is made again on what is there now', async () => {
+test('after a concurrent change to the same object, the edit is retried on the new state', async () => {
   await run(Configure, ...words('property no-quorum-policy=stop'));
   server.beforeChange = () => otherOperator('property batch-limit=5');
   await run(Configure, ...words('property cluster-delay=30s'));
@@ -156,7 +156,7 @@ test('somebody else wrote the same object meanwhile: the edit is made again on w
   );
 });
 
-/** Commits a statement once, between what the command read and what it writes. */
+/** Commits a statement once, as a concurrent operator, between the command's read and its write. */
 function otherOperator(statement: string): void {
   server.beforeChange = undefined;
   const draft = new ConfigurationDraft(server.state.configuration);
@@ -169,7 +169,7 @@ function otherOperator(statement: string): void {
   server.state = next;
 }
 
-test('deleting tells what else goes', async () => {
+test('delete reports the dependent objects that it also removes', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   await run(Configure, ...words('location l a 100: n1'));
   const { out } = await run(ConfigureDelete, 'a');
@@ -177,7 +177,7 @@ test('deleting tells what else goes', async () => {
   expect(configured()).toBe('');
 });
 
-test('the text in an editor becomes one change', async () => {
+test('an editor session becomes one change', async () => {
   await run(Configure, ...words('primitive a Dummy meta priority=1'));
   vi.stubEnv('VISUAL', 'sed -i s/priority=1/priority=2/');
   await run(ConfigureEdit, 'a');
@@ -185,7 +185,7 @@ test('the text in an editor becomes one change', async () => {
   expect(configured()).toContain('priority=2');
 });
 
-test('an object that somebody else changed while the editor was open is not overwritten', async () => {
+test('an object that another operator changed while the editor was open is not overwritten', async () => {
   await run(Configure, ...words('primitive a Dummy meta priority=1'));
   vi.stubEnv('VISUAL', 'sed -i s/priority=1/priority=2/');
   server.beforeChange = () => {
@@ -208,7 +208,7 @@ test('an object that somebody else changed while the editor was open is not over
   ]);
 });
 
-test('start, stop and restart wait until it is done', async () => {
+test('start, stop and restart wait for completion', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   expect((await run(ResourceStop, 'a')).out).toContain('a is stopped');
   expect((await run(ResourceLocate, 'a')).out).toBe(
@@ -219,7 +219,7 @@ test('start, stop and restart wait until it is done', async () => {
   expect(configured()).toContain('target-role=Started');
 });
 
-test('a wait that is in vain says why, with the exit code of a timeout', async () => {
+test('a wait that times out reports the reason and exits with the timeout code', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   for (const node of ['n1', 'n2']) await run(Configure, ...words(`location no-${node} a -inf: ${node}`));
   await run(ResourceStop, 'a');
@@ -227,7 +227,7 @@ test('a wait that is in vain says why, with the exit code of a timeout', async (
   expect([code, err.includes('a is Stopped: no node may run it')]).toEqual([124, true]);
 });
 
-test('a move keeps its constraint where the cluster cannot tell that the resource would stay', async () => {
+test('a move keeps its constraint if the cluster cannot predict that the resource would stay', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   await run(Configure, ...words('rsc_defaults resource-stickiness=100'));
   const { out } = await run(ResourceMove, 'a', 'n2');
@@ -235,7 +235,7 @@ test('a move keeps its constraint where the cluster cannot tell that the resourc
   expect(configured()).toContain('cli-prefer');
 });
 
-test('a move that does not come about takes its constraint back', async () => {
+test('a failed move removes its constraint', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   await run(Configure, ...words('location cli-prefer-a a inf: n1'));
   await run(Configure, ...words('location never a -inf: n2'));
@@ -248,20 +248,20 @@ test('a move that does not come about takes its constraint back', async () => {
   expect(configured()).toBe(before);
 });
 
-test('a text without statements does not replace a configuration by accident', async () => {
+test('an empty file does not replace the configuration without confirmation', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   const file = join(mkdtempSync(join(tmpdir(), 'holdfast-load-')), 'empty.crm');
   writeFileSync(file, '\n');
   const refused = await run(ConfigureLoad, 'replace', file);
   expect([refused.code, refused.err]).toEqual([107, expect.stringContaining('--yes')]);
   expect(configured()).toBe('primitive a Dummy\n');
-  // A person who loads this means it, and so does one who says so.
+  // Loading /dev/null is clearly intentional, so it needs no `--yes`.
   await run(ConfigureLoad, 'replace', '/dev/null');
   expect(configured()).toBe('');
   expect((await run(ConfigureLoad, 'replace', file)).out).toContain('nothing to change');
 });
 
-test('what agents say cannot work is refused, and told where it is forced', async () => {
+test('parameters that contradict the agent metadata are rejected, or cause a warning with --force', async () => {
   const statement = words(
     'primitive web ocf:acme:vip params address=192.0.2.1 op monitor interval=10s timeout=20s',
   );
@@ -278,13 +278,13 @@ test('what agents say cannot work is refused, and told where it is forced', asyn
     0,
     expect.stringContaining('warning: forced: web: parameter ip is required'),
   ]);
-  // Old faults keep nobody from changing something else, or from taking them away.
+  // Existing errors block neither unrelated changes nor their own removal.
   expect((await run(Configure, ...words('property batch-limit=3'))).code).toBe(0);
   expect((await run(ResourceParam, 'web', 'set', 'nic', 'eth0')).code).toBe(0);
   expect((await run(ConfigureDelete, 'web')).code).toBe(0);
 });
 
-test('statements from standard input are read to their end', async () => {
+test('statements from standard input are read until end of file', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   const shown = (await run(ConfigureShow)).out;
   const input = new PassThrough();
@@ -297,7 +297,7 @@ test('statements from standard input are read to their end', async () => {
   expect(configured()).toBe('primitive a Dummy\nprimitive b Dummy\n');
 });
 
-test('without stickiness the constraint stays, and the command says how to remove it', async () => {
+test('without stickiness a move keeps its constraint and prints how to remove it', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   expect((await run(ResourceMove, 'a')).out).toContain('holdfast resource clear a');
   expect(configured()).toContain('location cli-ban-a-on-n1 a role=Started -inf: n1');
@@ -311,7 +311,7 @@ test('parameters are set, shown and deleted', async () => {
   expect((await run(ResourceParam, ...words('a show state'))).code).toBe(105);
 });
 
-test('maintenance of the cluster is one option', async () => {
+test('cluster maintenance sets the maintenance-mode option', async () => {
   await run(Maintenance, 'on');
   expect(configured()).toContain('maintenance-mode=true');
   await run(Maintenance, 'off');
@@ -319,7 +319,7 @@ test('maintenance of the cluster is one option', async () => {
   expect((await run(Maintenance, 'on')).code).toBe(0);
 });
 
-test('promoting what a clone multiplies asks the clone', async () => {
+test('promoting a cloned primitive sets the target role of its clone', async () => {
   await run(
     Configure,
     'primitive s ocf:pacemaker:Stateful op monitor interval=5s\nclone c s meta promotable=true',
@@ -328,17 +328,17 @@ test('promoting what a clone multiplies asks the clone', async () => {
   expect(configured()).toContain('clone c s \\\n\tmeta promotable=true target-role=Promoted');
 });
 
-test('a node without a name is the asked one; one that does not exist is refused', async () => {
+test('the node defaults to the local one, and an unknown node is rejected', async () => {
   expect((await run(NodeStandby)).out).toBe('n1: standby\n');
   expect((await run(NodeStandby, 'n9')).code).toBe(105);
 });
 
-test('fencing is asked of the cluster', async () => {
+test('node fence sends a fencing request to the cluster', async () => {
   await run(NodeFence, 'n2', '--off');
   expect(server.requests).toMatchObject([{ path: '/v1/fence', body: { node: 'n2', action: 'off' } }]);
 });
 
-test('status as JSON is what the member reports', async () => {
+test("status --json prints the node's status report", async () => {
   await run(Configure, ...words('primitive a Dummy'));
   expect(JSON.parse((await run(Status, '--json')).out)).toMatchObject({
     answeredBy: 'n1',
@@ -346,7 +346,7 @@ test('status as JSON is what the member reports', async () => {
   });
 });
 
-test('the short way of status prints what the command prints', async () => {
+test('the fast path of status prints the same output as the full command', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   for (const flags of [[], ['--json']]) {
     const written: string[] = [];
@@ -376,7 +376,7 @@ test.each(['--all', '--json', '--simple', '--exit-code', '--simple --json'])(
   },
 );
 
-test('a location on an unknown node is told at commit and by verify', async () => {
+test('a location constraint on an unknown node is reported at commit and by verify', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   const { err } = await run(Configure, ...words('location l a 100: n7'));
   expect(err).toContain('warning: l: there is no node n7');
@@ -384,12 +384,12 @@ test('a location on an unknown node is told at commit and by verify', async () =
   expect((await run(Verify)).out).toContain('warning: l: there is no node n7');
 });
 
-test('no daemon: says so, with the exit code of the reference', async () => {
+test("reports a missing daemon with Pacemaker's exit code", async () => {
   const { err, code } = await runAt('/nonexistent/socket', Status, []);
   expect([code, err.includes('do:   start holdfastd')]).toEqual([102, true]);
 });
 
-test('a mistyped flag is told with the one that was meant, or with those that there are', async () => {
+test('a misspelt flag gets a suggestion or a list of the valid flags', async () => {
   expect((await run(Status, '--wathc')).err).toContain(
     'error: there is no flag --wathc; did you mean --watch?',
   );
@@ -398,7 +398,7 @@ test('a mistyped flag is told with the one that was meant, or with those that th
   expect(code).toBe(64);
 });
 
-test('an address of a member may be given as in its local configuration, without a port', () => {
+test('a node address may omit the port, as in the local configuration', () => {
   expect(['10.0.0.2', 'fd00::2', 'm2.example.com:7000', '[fd00::2]:7000'].map(linkAddress)).toEqual([
     '10.0.0.2:7420',
     '[fd00::2]:7420',
@@ -407,7 +407,7 @@ test('an address of a member may be given as in its local configuration, without
   ]);
 });
 
-test('an address at which nobody listens yet is told to all, with what is left to do', async () => {
+test('a node address without a listener is still set, with a warning', async () => {
   const elsewhere = createServer().listen(0, '127.0.0.1');
   await once(elsewhere, 'listening');
   const address = `127.0.0.1:${(elsewhere.address() as AddressInfo).port}`;
@@ -419,7 +419,7 @@ test('an address at which nobody listens yet is told to all, with what is left t
   expect(server.requests.at(-1)?.body).toMatchObject({ addresses: [address] });
 });
 
-test('a removed member is not made the only one while the others are there', async () => {
+test('cluster recover is rejected on a possibly removed node while other nodes accept connections', async () => {
   const other = createServer().listen(0, '127.0.0.1');
   await once(other, 'listening');
   server.reach = [
@@ -436,7 +436,7 @@ test('a removed member is not made the only one while the others are there', asy
   expect(server.requests.map(({ path }) => path)).toContain('/v1/recover');
 });
 
-test('a status is waited for although the daemon is only starting', async () => {
+test('waiting for a status continues while the daemon is still starting', async () => {
   const late = new ControlServer();
   const options = { timeoutMs: 60_000, operation: 'the start', problem: () => 'it has not started' };
   const client = new ControlClient({ socketPath: late.socket, origin: 'test' });
@@ -451,7 +451,7 @@ test('a status is waited for although the daemon is only starting', async () => 
   await late.close();
 });
 
-test('all tickets can be seen without knowing their names', async () => {
+test('ticket list shows all tickets', async () => {
   const file = join(mkdtempSync(join(tmpdir(), 'holdfast-tickets-')), 'cib.xml');
   const tickets = '<tickets><ticket_state id="berlin" granted="true" last-granted="1"/></tickets>';
   const parts = '<crm_config/><nodes/><resources/><constraints/>';

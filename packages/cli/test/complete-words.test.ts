@@ -47,7 +47,7 @@ test.each([
   expect(await completeWords(line.split(' '), NAMES)).toEqual(found);
 });
 
-test('the commands of pcs are its own, and each is understood', async () => {
+test('completes the commands of pcs, and each of them can be translated', async () => {
   expect(await completeWords(['resource', 'un'], NAMES, 'pcs')).toEqual(['unclone', 'ungroup', 'unmanage']);
   const isUnderstood = (words: readonly string[]): boolean => {
     try {
@@ -58,7 +58,7 @@ test('the commands of pcs are its own, and each is understood', async () => {
     }
   };
   const commands = Object.entries(PCS_COMMANDS).flatMap(([level, each]) => each.map((word) => [level, word]));
-  // Some have commands of their own.
+  // Some of these commands need a subcommand.
   const unknown = commands.filter(
     (words) =>
       !['a', 'add', 'create', 'fence', 'restore', 'remove'].some((next) =>

@@ -37,27 +37,27 @@ const VIP: AgentDescription = {
 };
 
 /**
- * A control API over a Unix socket with a real configuration behind it, and a cluster that does at once what the
- * configuration asks: a resource runs where it is preferred, else on the first node that is not forbidden.
+ * A fake control API on a Unix socket, backed by a real configuration. Resources follow it immediately: each runs on
+ * its preferred node, or else on the first node from which it is not banned.
  */
 export class ControlServer {
   readonly socket: string;
-  /** Bodies of the requests other than changes, by path. */
+  /** The path and body of each request other than a configuration change. */
   readonly requests: { readonly path: string; readonly body: unknown }[] = [];
-  /** Called before a change is applied; lets a test play another operator. */
+  /** Called before a change is applied, so that a test can simulate a concurrent operator. */
   beforeChange: (() => void) | undefined;
-  /** Input that the policy engine would get; absent: the cluster does not tell. */
+  /** The input of the policy engine. If undefined, the cluster does not expose it. */
   information: ClusterInformation | undefined;
   history: HistoryReport = { events: [], heard: ['n1'], unheard: [], isCut: false };
-  /** Any version that is asked for. */
+  /** The response to a request for any configuration version. */
   version: { readonly base: RevisionedConfiguration; readonly changes: readonly unknown[] } | undefined;
-  /** The authority for the certificates of pages. */
+  /** The CA that signs dashboard certificates. */
   pageAuthority: PageAuthorityReport | null = null;
-  /** Members and their addresses, as the daemon reaches them. */
+  /** The nodes, their addresses, and whether the daemon is connected to each. */
   reach: readonly MemberReach[] = [];
-  /** Forecast of the loss of members. */
+  /** The forecast for the loss of each node. */
   forecast: readonly LossForecast[] | undefined;
-  /** Why a store for witness objects is refused, by member. */
+  /** The error that each node reports when it tests the witness object store, or null for success. */
   storeProblem: string | null = null;
   state: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
   readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-cli-'));
@@ -188,7 +188,7 @@ export class ControlServer {
   }
 }
 
-/** True for a rule whose time has not ended. */
+/** Returns true if a rule has not expired. */
 function isNow({ expressions }: Rule): boolean {
   return expressions.every((each) => each.kind !== 'date' || Date.parse(each.end ?? '') > Date.now());
 }

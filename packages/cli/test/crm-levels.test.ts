@@ -22,33 +22,33 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Calls `crm` with lines piped in. */
+/** Runs `crm` with the given lines on standard input. */
 async function piped(lines: readonly string[], ...words: readonly string[]): Promise<Outcome> {
   const input = Readable.from([Buffer.from(lines.map((each) => `${each}\n`).join(''))]);
   vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as unknown as typeof process.stdin);
   return runCommand(Crm, words);
 }
 
-test('crm configure takes a session that is piped in, deletions and all', async () => {
+test('crm configure runs a piped session, including deletions', async () => {
   const outcome = await piped(['primitive db Dummy', 'delete web', 'commit', 'show'], 'configure');
   expect(outcome).toMatchObject({ code: 0, err: '', out: expect.stringContaining('primitive db Dummy') });
   expect(text()).toBe('primitive db Dummy\n');
 });
 
-test('crm configure commits statements that are piped in as one', async () => {
+test('crm configure commits piped statements as one transaction', async () => {
   expect(await piped(['primitive db Dummy', 'clone c nobody'], 'configure')).not.toMatchObject({ code: 0 });
   expect(text()).toBe('primitive web Dummy\n');
   expect(await piped(['primitive db Dummy', 'clone c db'], 'configure')).toMatchObject({ code: 0 });
   expect(text()).toContain('clone c db');
 });
 
-test('a script that says itself when to commit is typed line by line where it cannot be committed whole', async () => {
+test('a script with an explicit commit runs line by line if it cannot be committed as a whole', async () => {
   const lines = ['configure', 'primitive web Stateful', 'primitive db Dummy', 'clone c', 'commit'];
   expect(await piped(lines, 'configure')).toMatchObject({ code: 1 });
   expect(text()).toBe('primitive db Dummy\nprimitive web Dummy\n');
 });
 
-test('crm -f makes what a script makes, and puts nothing in the place of what is there', async () => {
+test('crm -f creates the objects of a script and does not replace existing ones', async () => {
   const script = join(folder, 'more.crm');
   writeFileSync(script, 'configure\nprimitive web Stateful\nprimitive db Dummy\n');
   const refused = await runCommand(Crm, ['-f', script]);
@@ -59,20 +59,20 @@ test('crm -f makes what a script makes, and puts nothing in the place of what is
   expect(text()).toContain('primitive db Dummy');
 });
 
-test('whatever is refused ends with 1, as scripts for crmsh know it', async () => {
+test('any error exits with 1, as crmsh scripts expect', async () => {
   for (const line of ['configure primitive', 'resource stop nobody', 'nonsense'])
     expect((await runCommand(Crm, line.split(' '))).code).toBe(1);
 });
 
-test('an answer does not make up for a line that was refused before', async () => {
+test('a successful line does not reset the exit code of an earlier error', async () => {
   expect(await piped(['stop nobody', 'status web'], 'resource')).toMatchObject({ code: 1 });
 });
 
-test('crm -w does not wait for what a file would do', async () => {
+test('crm -w does not wait when it operates on a file', async () => {
   expect(await runCommand(Crm, ['-w', 'configure', 'primitive', 'db', 'Dummy'])).toMatchObject({ code: 0 });
 });
 
-test('a level without a command is entered', async () => {
+test('naming a level without a command enters that level', async () => {
   expect(await piped(['meta web set priority 5', 'stop web'], 'resource')).toMatchObject({
     code: 0,
     err: '',

@@ -3,7 +3,7 @@ import { DashboardAuthority } from '../src/commands/dashboard/authority.ts';
 import { ControlServer } from './control-server.ts';
 import { runAt } from './run-command.ts';
 
-/** One that a cluster had made, without its key. */
+/** A CA certificate that a real cluster generated, without its key. */
 const CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIIBqzCCAVKgAwIBAgIQXmUIPS0+BN9uDVsujfJM9DAKBggqhkjOPQQDAjAaMRgw
 FgYDVQQDDA9Ib2xkZmFzdCA0MDRiOTMwHhcNMjYxMjIyMjAyNTM2WhcNMzYxMjIw
@@ -24,14 +24,14 @@ beforeEach(async () => {
 });
 afterEach(() => server.close());
 
-test('the certificate alone goes to a file, and what it is to the terminal', async () => {
+test('prints only the CA certificate to stdout and its description to stderr', async () => {
   server.pageAuthority = { certificate: CERTIFICATE, names: ['10.77.0.1'], signsUntilMs: 0 };
   const { out, err } = await runAt(server.socket, DashboardAuthority, []);
   expect(out).toBe(CERTIFICATE);
   expect(err).toMatch(/^Holdfast 404b93, until 2036-12-20, for 10\.77\.0\.1; SHA-256 20:32:9B/);
 });
 
-test('there is nothing to replace before somebody has opened a page', async () => {
+test('there is no CA to replace before a dashboard has been started', async () => {
   const replace = () => runAt(server.socket, DashboardAuthority, ['replace']);
   expect((await replace()).err).toContain('there is none yet');
   expect(server.requests).toEqual([]);

@@ -16,7 +16,7 @@ afterEach(async () => {
   process.exitCode = 0;
 });
 
-/** A cluster with a clone of one resource, an option, and attributes of its nodes until the next boot. */
+/** Builds a cluster with one cloned resource, a property set, and transient and permanent node attributes. */
 function cluster(
   agent: string,
   option: string,
@@ -46,7 +46,7 @@ function cluster(
     </resources><constraints/></configuration><status>${states.join('')}</status></cib>`);
 }
 
-test('a database is shown with what its copies and its record say', async () => {
+test('shows a database from the reports of its replicas and its replication record', async () => {
   const position = (at: bigint) => ({ 7: { at, branches: [{ name: '1', from: 0n }] } });
   const atMs = Date.now();
   const report = (text: string) => ({ 'private:replication-of-pg': text });
@@ -87,7 +87,7 @@ test('a database is shown with what its copies and its record say', async () => 
   expect(await runAt(server.socket, DbStatus, ['web'])).toMatchObject({ code: 105 });
 });
 
-test('a database of the unchanged agent is shown as far as its attributes tell', async () => {
+test('shows a database of the stock pgsql agent from its node attributes', async () => {
   const primary = { 'pg-status': 'PRI', 'pg-master-baseline': '0000000003000148' };
   const states = { n1: primary, n2: { 'pg-status': 'HS:sync' }, n3: { 'pg-status': 'HS:alone' } };
   const lasting = { n1: 'LATEST', n2: 'STREAMING|SYNC', n3: 'DISCONNECT' };
@@ -99,7 +99,7 @@ test('a database of the unchanged agent is shown as far as its attributes tell',
   expect(out).toContain('safe to lose: any one of n1, n2, n3');
 });
 
-test('a standby that has said nothing for long is not counted on to take over', async () => {
+test('a standby with a stale report does not count as a failover target', async () => {
   const atMs = Date.now();
   const position = { 7: { at: 9000n, branches: [{ name: '1', from: 0n }] } };
   const record = replicationRecordToText({
@@ -125,7 +125,7 @@ test('a standby that has said nothing for long is not counted on to take over', 
   expect(silent).toContain('safe to lose: n2\n');
 });
 
-test('a node is not safe to lose if the cluster would then have no quorum, or promote no replica', () => {
+test('a node is not safe to lose if the cluster would then lack quorum or a promotable replica', () => {
   const database = { id: 'pg', copies: [], safeToLose: ['n1', 'n2', 'n3'] };
   const loss = { quorum: true, proof: true, stops: [] };
   const forecast = [

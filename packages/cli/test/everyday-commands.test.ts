@@ -53,7 +53,7 @@ async function type(line: string, ...to: readonly string[]): Promise<Outcome> {
   }
 }
 
-/** Commands of ours are run from their sources, as there is no bundle in a test. */
+/** Runs a pcs command. Holdfast commands run from source, because tests have no bundle. */
 async function runPcs(words: readonly string[], to: readonly string[]): Promise<Outcome> {
   const meaning = translatePcs(words);
   return 'id' in meaning && !meaning.view && !meaning.counts && !meaning.call
@@ -61,7 +61,7 @@ async function runPcs(words: readonly string[], to: readonly string[]): Promise<
     : runById('pcs', [...words, ...to]);
 }
 
-/** Lines that operators type every day, and a part of what each prints. */
+/** Each case is a common operator command and a fragment of its expected output. */
 test.each([
   ['crm status', 'web'],
   ['crm st', 'web'],
@@ -179,7 +179,7 @@ test.each([
   expect(outcome.out).toContain(printed);
 });
 
-test('crm cib: copies of the configuration', async () => {
+test('crm cib manages shadow CIBs', async () => {
   process.env['CIB_shadow_dir'] = join(folder, 'copies');
   try {
     const made = await type('crm cib new sandbox', '--file', file);
@@ -198,7 +198,7 @@ test('crm cib: copies of the configuration', async () => {
   }
 });
 
-test('pcs stonith level: levels of one node after the other', async () => {
+test('pcs stonith level adds, lists and removes the fencing levels of each node', async () => {
   await type('pcs stonith create f fence_ipmilan ip=10.0.0.9', '--file', file);
   await type('pcs stonith create g fence_ipmilan ip=10.0.0.8', '--file', file);
   for (const line of ['add 1 p1 f', 'add 2 p1 g', 'add 1 p2 f,g'])
@@ -213,7 +213,7 @@ test('pcs stonith level: levels of one node after the other', async () => {
   expect(await shown()).toBe('');
 });
 
-test('pcs cluster cib-push diff-against: what others have changed meanwhile stays', async () => {
+test('pcs cluster cib-push diff-against preserves concurrent changes', async () => {
   const [original, changed] = [join(folder, 'original.xml'), join(folder, 'changed.xml')];
   for (const copy of [original, changed]) writeFileSync(copy, CIB);
   await type('pcs resource create db ocf:heartbeat:Dummy', '--file', changed);
@@ -232,7 +232,7 @@ test('pcs cluster cib-push diff-against: what others have changed meanwhile stay
   expect(missing.err).toContain('none.xml');
 });
 
-/** Words that say how far a command reaches. */
+/** These cases check the arguments that limit the scope of a command. */
 test.each([
   ['cluster stop', 'cluster:stop', []],
   ['cluster stop --all', 'cluster:stop', ['--all']],
@@ -255,20 +255,20 @@ test.each([
   ['pcs resource status nobody', 'there is no such resource'],
   ['pcs resource cleanup web operation=start', 'leave out "operation=start"'],
   ['pcs resource move web p2 --promoted', 'move-with-constraint'],
-])('%s is refused: it would do more than it says', async (line, reason) => {
+])('%s is rejected because it would affect more than requested', async (line, reason) => {
   const { code, err } = await type(line, '--file', file);
   expect(code).toBe(64);
   expect(err).toContain(reason);
 });
 
-test.each(['move', 'ban'])('crm resource %s: no force brings a node that does not exist', async (command) => {
+test.each(['move', 'ban'])('crm resource %s rejects an unknown node even with force', async (command) => {
   const { code, err } = await type(`crm resource ${command} web p9 PT5M force`, '--file', file);
   expect(code).not.toBe(0);
   expect(err).toContain('no node p9');
   expect(readFileSync(file, 'utf8')).not.toContain('p9');
 });
 
-test('pcs stonith config shows fence devices alone', async () => {
+test('pcs stonith config shows only fence devices', async () => {
   expect(await type('pcs stonith config', '--file', file)).toMatchObject({ code: 0, out: '', err: '' });
   await type('pcs stonith create f fence_ipmilan ip=10.0.0.9', '--file', file);
   const { out } = await type('pcs stonith config', '--file', file);
@@ -276,7 +276,7 @@ test('pcs stonith config shows fence devices alone', async () => {
   expect(out).not.toContain('web');
 });
 
-test('a password that is typed twice is not repeated', async () => {
+test('the error for a duplicate password parameter does not print the values', async () => {
   const { err } = await type(
     'pcs stonith create f fence_ipmilan password=Q1w2 password=E3r4',
     '--file',
@@ -286,7 +286,7 @@ test('a password that is typed twice is not repeated', async () => {
   expect(err).not.toMatch(/Q1w2|E3r4/);
 });
 
-test('several nodes, or all, are put in standby and online in one change', async () => {
+test('several or all nodes are put in standby or online in one change', async () => {
   const count = (value: string): number =>
     readFileSync(file, 'utf8').split(`name="standby" value="${value}"`).length - 1;
   const epoch = (): string | undefined => / epoch="(\d+)"/.exec(readFileSync(file, 'utf8'))?.[1];
@@ -305,7 +305,7 @@ test('several nodes, or all, are put in standby and online in one change', async
   expect([count('on'), count('off')]).toEqual([2, 2]);
 });
 
-test('pcs resource ban --promoted is about the promoted copy alone', async () => {
+test('pcs resource ban --promoted applies only to the promoted role', async () => {
   await type('pcs resource promotable web all --force', '--file', file);
   expect(await type('pcs resource ban all p1 --promoted', '--file', file)).toMatchObject({
     code: 0,
@@ -314,7 +314,7 @@ test('pcs resource ban --promoted is about the promoted copy alone', async () =>
   expect(readFileSync(file, 'utf8')).toMatch(/<rsc_location [^>]*role="Promoted"/);
 });
 
-test('pcs resource disable --simulate changes nothing, and --safe only what is named', async () => {
+test('pcs resource disable --simulate changes nothing, and --safe stops only the named resources', async () => {
   const isStopped = (): boolean => readFileSync(file, 'utf8').includes('"Stopped"');
   const told = await type('pcs resource disable web --simulate', '--file', file);
   expect(told).toMatchObject({ code: 0, out: expect.stringMatching(/nothing was applied[\s\S]*web/) });
@@ -328,7 +328,7 @@ test('pcs resource disable --simulate changes nothing, and --safe only what is n
   expect(isStopped()).toBe(true);
 });
 
-/** Lines without a counterpart, and a part of the name of what replaces each. */
+/** Each case is an unsupported command and a fragment of the suggested replacement. */
 test.each([
   ['crm cib use sandbox', 'crm -c NAME'],
   ['crm configure template list', 'holdfast configure load FILE'],
@@ -339,7 +339,7 @@ test.each([
   ['crm corosync show', '/etc/holdfast/holdfast.json'],
   ['crm corosync get totem.version', '/etc/holdfast/holdfast.json'],
   ['pcs host auth n1', 'holdfast cluster init'],
-])('%s names what replaces it', async (line, replacement) => {
+])('%s suggests a replacement', async (line, replacement) => {
   const { code, err } = await type(line, '--file', file);
   expect(code).toBe(64);
   expect(err).toContain(replacement);
@@ -348,13 +348,13 @@ test.each([
 test.each([
   ['save x.crm', 'holdfast configure show > FILE'],
   ['set web.target-role Stopped', 'holdfast crm configure set'],
-])('holdfast configure %s names what does the same', async (words, replacement) => {
+])('holdfast configure %s suggests the equivalent command', async (words, replacement) => {
   const { code, err } = await runById('configure', [...words.split(' '), '--file', file]);
   expect(code).toBe(64);
   expect(err).toContain(replacement);
 });
 
-/** These ask a daemon, about agents, the past, or what runs. */
+/** These commands query a daemon for agents, history or resource state. */
 test.each([
   ['crm resource cleanup v', 'failures of v on all nodes are forgotten'],
   ['pcs resource cleanup node=n1', 'failures of all resources on n1 are forgotten'],
@@ -380,7 +380,7 @@ test.each([
   }
 });
 
-test('crm site ticket grants, shows and revokes, and asks for force as the reference does', async () => {
+test('crm site ticket grants, shows and revokes tickets, and requires force as Pacemaker does', async () => {
   const ticket = (words: string) => type(`crm ${words}`, '--file', file);
   expect(await ticket('site ticket grant siteA')).toMatchObject({ code: 1 });
   expect(await ticket('site ticket show siteA')).toMatchObject({ code: 105 });
@@ -391,7 +391,7 @@ test('crm site ticket grants, shows and revokes, and asks for force as the refer
   expect((await ticket('site ticket show siteA')).out).toBe('ticket siteA is revoked\n');
 });
 
-test('questions of programs are commands of ours, in every spelling of their options', () => {
+test('Pacemaker tool invocations translate to Holdfast commands in every option spelling', () => {
   const asked = (line: string) => translateTool(line.split(' '));
   expect(asked('crm_node --remove=p2 --force')).toEqual({ id: 'cluster:remove', argv: ['p2'] });
   expect(asked('crm_resource --restart -r web')).toEqual({ id: 'resource:restart', argv: ['web'] });

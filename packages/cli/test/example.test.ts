@@ -22,13 +22,13 @@ const write = (name: string, machines: string, ...pairs: readonly string[]): Pro
 
 const PAIR = ['address=192.0.2.10', 'unit=nginx'];
 
-test('examples are listed, without the one for development', async () => {
+test('lists the examples, except the one for development', async () => {
   const { out } = await runCommand(Example, []);
   expect(out).toMatch(/^hot-standby +Hot standby pair: /m);
   expect(out).not.toContain('first-cluster');
 });
 
-test('one is written for machines of your own, and says what runs where', async () => {
+test('generates an example for the given nodes, with a placement forecast', async () => {
   const power = ['power=192.0.2.101,192.0.2.102', 'power_password=a "b" {unit} #c\\'];
   const { out, code } = await write('hot-standby', 'a1,a2', ...PAIR, ...power);
   expect(code).toBe(0);
@@ -38,7 +38,7 @@ test('one is written for machines of your own, and says what runs where', async 
   expect(out).toMatch(/^# {3}a1 lost +address, server$/m);
 });
 
-test('what there need not be is left out, with what depends on it', async () => {
+test('omits optional parts and everything that depends on them', async () => {
   const { out } = await write('hot-standby', 'a1 a2', ...PAIR, 'power=none');
   expect(out).not.toContain('stonith');
   expect(out).not.toContain('switched off');
@@ -84,13 +84,13 @@ test.each<[string, string, readonly string[], string]>([
   ['hot-standby', 'a1,a2', ['address'], 'a value is given as NAME=VALUE'],
   ['standby', 'a1,a2', PAIR, 'there is no example "standby" (balancer-pair, haproxy-pair,'],
   ['health-check', 'a1,a2', ['check=true\nproperty x=y'], 'check is not a command'],
-])('%s for %s with %j is refused', async (name, machines, pairs, problem) => {
+])('%s for %s with %j is rejected', async (name, machines, pairs, problem) => {
   const { out, err, code } = await write(name, machines, ...pairs);
   expect([out, code]).toEqual(['', 64]);
   expect(err).toContain(problem);
 });
 
-test('a person is asked for what is missing, and passwords are not shown', async () => {
+test('prompts for missing values and does not echo passwords', async () => {
   const input = new PassThrough();
   let screen = '';
   const output = new Writable({
@@ -100,7 +100,7 @@ test('a person is asked for what is missing, and passwords are not shown', async
     },
   });
   const dialogue = new Dialogue(input, output);
-  // Pasted at once, with a mistake in the first line.
+  // Paste all input at once, with an invalid address in the first line.
   input.write('192.0.2\r192.0.2.10\r192.0.2.101\r192.0.2.102\r\rs3cret\r');
   const example = loadExample('hot-standby');
   const machines = ['a1', 'a2'];
@@ -117,7 +117,7 @@ test('a person is asked for what is missing, and passwords are not shown', async
   await unanswered;
 });
 
-test('one is loaded for all members after its plan was told, and never over what is there', async () => {
+test('loads an example for all nodes and never overwrites existing objects', async () => {
   const server = new ControlServer();
   await server.listen();
   try {
@@ -135,7 +135,7 @@ test('one is loaded for all members after its plan was told, and never over what
   }
 });
 
-test('one that is loaded runs on the named machines alone, which are members', async () => {
+test('a loaded example runs only on the named nodes, which must belong to the cluster', async () => {
   const server = new ControlServer();
   await server.listen();
   try {
@@ -165,7 +165,7 @@ test('one that is loaded runs on the named machines alone, which are members', a
   }
 });
 
-test('a password given by --set is not on record', () => {
+test('a password passed with --set is not recorded', () => {
   for (const words of [['--set', 'power_password=s3cret'], ['--set=power_password=s3cret']])
     expect(commandLine(['example', 'redis', ...words])).not.toContain('s3cret');
 });

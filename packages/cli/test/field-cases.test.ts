@@ -14,7 +14,7 @@ const CASES = join(SHARED, 'field-cases');
 const available = existsSync(CASES);
 if (!available) console.log(`field cases are skipped: ${CASES} is not there`);
 
-/** Texts that people brought, with what has to come of them. */
+/** Configuration files that users supplied, with the expected results. */
 describe.skipIf(!available)('field cases', () => {
   let server: ControlServer;
 
@@ -51,7 +51,7 @@ describe.skipIf(!available)('field cases', () => {
     expect(server.state.counter).toBe(0);
   });
 
-  test('every line about options and defaults counts', async () => {
+  test('every property and defaults statement takes effect', async () => {
     const name = 'several-property-lines.crm';
     await load(name);
     expect(configured()).toMatch(/symmetric-cluster=false[\s\S]*stonith-enabled=false/);
@@ -59,7 +59,7 @@ describe.skipIf(!available)('field cases', () => {
     expect((await simulate(name)).out).not.toContain('Start      d1');
   });
 
-  test('an old option does what the same option does in an old CIB, and that is told', async () => {
+  test('a legacy option has the same effect as in an old CIB, and its conversion is reported', async () => {
     const name = 'old-options.crm';
     const told =
       'default-resource-stickiness is an old option: rsc_defaults resource-stickiness=100 is set instead';
@@ -68,7 +68,7 @@ describe.skipIf(!available)('field cases', () => {
     expect(out).toContain('d1 allocation score on n2: 100');
   });
 
-  test('a template and its last user go together', async () => {
+  test('a template and the last resource that uses it can be removed together', async () => {
     await load('replace-template-1.crm');
     expect(await load('replace-template-2.crm')).toMatchObject({ code: 0 });
     expect(configured()).toContain('primitive d2 ');
@@ -77,12 +77,12 @@ describe.skipIf(!available)('field cases', () => {
     expect(configured()).not.toContain('d1');
   });
 
-  test('fence devices made from a template are fence devices', async () => {
+  test('a resource based on a stonith template counts as a fence device', async () => {
     const { out, code } = await run(Verify, join(CASES, 'fence-template.crm'));
     expect([code, out]).toEqual([0, 'the configuration is valid\n']);
   });
 
-  test('XML is read in the encoding that it declares, statements in UTF-16', async () => {
+  test('reads XML in its declared encoding, and statements in UTF-16', async () => {
     await load('latin1.xml');
     expect(configured()).toContain('fake="Tür"');
     expect(await load('utf16.crm')).toMatchObject({ code: 0 });

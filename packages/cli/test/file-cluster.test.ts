@@ -20,7 +20,7 @@ import { Status } from '../src/commands/status.ts';
 import { type Outcome, type Runnable, runCommand } from './run-command.ts';
 
 const KEY = '1:1:0:11111111-2222-3333-4444-555555555555';
-/** A web server that runs on n1, where its last monitor failed. */
+/** A CIB with a web server on n1 whose last monitor failed. */
 const CIB = `<?xml version="1.0"?>
 <cib validate-with="pacemaker-3.9" epoch="4" num_updates="7" admin_epoch="0" have-quorum="1" dc-uuid="1">
   <configuration>
@@ -41,7 +41,7 @@ const CIB = `<?xml version="1.0"?>
   </status>
 </cib>`;
 
-describe('commands on a file', () => {
+describe('commands on a CIB file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-file-'));
   const file = join(folder, 'cib.xml');
   const text = (): string => readFileSync(file, 'utf8');
@@ -55,7 +55,7 @@ describe('commands on a file', () => {
   });
   afterEach(() => rmSync(file, { force: true }));
 
-  it('take the words of crmsh, and leave its words behind', async () => {
+  it('accept crmsh syntax and write the same attributes as crmsh', async () => {
     const crm = async (line: string): Promise<string> => {
       const { out, err } = await run(Crm, ...line.split(' '));
       return out + err;
@@ -78,7 +78,7 @@ describe('commands on a file', () => {
     expect(await crm('resource untrace web start')).toContain('there is no start of web');
   });
 
-  it('switch all nodes with one line of pcs', async () => {
+  it('put all nodes in standby and back with one pcs command', async () => {
     expect(await run(Pcs, 'node', 'standby', '--all')).toMatchObject({ code: 0 });
     expect(text().match(/name="standby" value="on"/g)).toHaveLength(2);
     expect(await run(Pcs, 'node', 'unstandby', 'n1', '--all')).toMatchObject({ code: 64 });
@@ -86,7 +86,7 @@ describe('commands on a file', () => {
     expect(text()).not.toContain('standby');
   });
 
-  it('change it at once, and keep its schema, its state and who may read it', async () => {
+  it('change the file immediately and preserve its schema, status section and permissions', async () => {
     chmodSync(file, 0o640);
     expect(await run(Configure, 'primitive', 'db', 'ocf:heartbeat:Dummy')).toMatchObject({ code: 0 });
     expect(await run(NodeStandby, 'n2')).toMatchObject({ code: 0 });
@@ -96,7 +96,7 @@ describe('commands on a file', () => {
     expect(statSync(file).mode & 0o777).toBe(0o640);
   });
 
-  it('tell the state that it holds', async () => {
+  it('report the state stored in the file', async () => {
     const { out } = await run(Status, '--all');
     expect(out).toContain('Node n2: online');
     expect(out).toContain('web monitor on n1 returned 7 (not running)');
@@ -105,7 +105,7 @@ describe('commands on a file', () => {
     expect((await run(ResourceWhy, 'web')).out).toContain('web');
   });
 
-  it('wait for nothing, and refuse what needs something that runs', async () => {
+  it('do not wait, and reject operations that need a running cluster', async () => {
     expect(await run(ResourceStart, 'web')).toEqual({ out: 'web: asked to start\n', err: '', code: 0 });
     const before = text();
     for (const refused of [
@@ -119,7 +119,7 @@ describe('commands on a file', () => {
     expect(text()).toBe(before);
   });
 
-  it('are those of crm too, with the file in the environment', async () => {
+  it('work through crm, with the file in CIB_file', async () => {
     process.env.CIB_file = file;
     expect(await runCommand(Crm, ['resource', 'param', 'web', 'set', 'fake', '1 2'])).toMatchObject({
       code: 0,
@@ -127,28 +127,28 @@ describe('commands on a file', () => {
     expect((await runCommand(Crm, ['configure', 'show', 'web'])).out).toContain('params fake="1 2"');
   });
 
-  it('take values that begin with a hyphen, in whatever place flags are', async () => {
+  it('accept values that start with a hyphen, wherever the flags are', async () => {
     const set = (...argv: string[]) => run(ResourceParam, 'web', 'set', 'options', ...argv);
     expect(await set('-c work_mem=8MB', '--timeout', '5')).toMatchObject({ code: 0, err: '' });
     expect((await run(ResourceParam, 'web', 'show', 'options')).out).toBe('-c work_mem=8MB\n');
     expect((await set('--dry-rum', 'x')).err).toContain('did you mean --dry-run?');
   });
 
-  it('work on a text of statements in the same way', async () => {
+  it('also work on a file in crm syntax', async () => {
     writeFileSync(file, '# the shop\nprimitive web Dummy\n');
     await run(Configure, 'group', 'g', 'web');
     expect(text()).toBe('# the shop\nprimitive web Dummy\ngroup g web\n');
     expect((await run(ConfigureShow, 'g')).out).toBe('group g web\n');
   });
 
-  it('say what is wrong with the file', async () => {
+  it('report a malformed or missing file', async () => {
     writeFileSync(file, '<cib><configuration>');
     expect((await run(ConfigureShow)).err).toContain(file);
     rmSync(file);
     expect((await run(ConfigureShow)).err).toContain(`cannot read ${file}`);
   });
 
-  it('take a file that is named before the command', () => {
+  it('accept --file before the command name', () => {
     process.env.CIB_shadow = 'sandbox';
     expect(cibFileOf({})).toMatch(/\/shadow\.sandbox$/);
     expect(takeLeadingFile(['--file', file, 'status'])).toEqual(['status']);

@@ -20,7 +20,7 @@ const role = () => server.status().resources[0]?.role;
 const meta = () => server.state.configuration.resources[0]?.meta ?? [];
 const held = () => new HeldStop(new ControlClient({ socketPath: server.socket }), 'web');
 
-test('a stop ends by its time, or before, and leaves no trace then', async () => {
+test('a temporary stop expires, or is released earlier without leaving a trace', async () => {
   const stop = held();
   await stop.begin(60_000);
   expect(role()).toBe('Stopped');
@@ -30,7 +30,7 @@ test('a stop ends by its time, or before, and leaves no trace then', async () =>
   expect(role()).toBe('Started');
 });
 
-test('what is released while its stop is on the way is not stopped after that', async () => {
+test('a release while the stop is in flight leaves the resource started', async () => {
   const stop = held();
   const begun = stop.begin(60_000);
   await stop.release();
@@ -38,14 +38,14 @@ test('what is released while its stop is on the way is not stopped after that', 
   expect([role(), meta()]).toEqual(['Started', []]);
 });
 
-test('a start by somebody else ends it too', async () => {
+test('a start by another operator cancels the stop', async () => {
   await held().begin(60_000);
   await runAt(server.socket, ResourceStart, ['web']);
   expect(role()).toBe('Started');
 });
 
 test.each([null, 'Started'])(
-  'who may only ask for a role stops by that, and gives back %s',
+  'a user who may only set target-role stops the resource that way and restores %s',
   async (before) => {
     if (before) await runAt(server.socket, ResourceStart, ['web']);
     const stop = held();

@@ -24,7 +24,7 @@ afterEach(async () => {
 const run = (command: Runnable, line: string): Promise<Outcome> =>
   runAt(server.socket, command, line.split(' '));
 
-describe('times', () => {
+describe('parsing times', () => {
   const now = new Date(2026, 2, 10, 9, 30).getTime();
   test.each([
     ['2h', new Date(2026, 2, 10, 7, 30)],
@@ -41,7 +41,7 @@ describe('times', () => {
     ['2026-03-01T22:30:00Z', new Date(Date.UTC(2026, 2, 1, 22, 30))],
   ])('%s', (text, expected) => expect(new Date(readTime(text, now))).toEqual(expected));
 
-  test.each(['', 'soon', '25:00', '12:61', '2026-13-40', '1x', '-2h'])('"%s" is none', (text) =>
+  test.each(['', 'soon', '25:00', '12:61', '2026-13-40', '1x', '-2h'])('rejects "%s"', (text) =>
     expect(() => readTime(text, now)).toThrow('is no time'),
   );
 });
@@ -51,7 +51,7 @@ function lost(node: string, atMs: number): HistoryEvent {
   return { id: `n1.1.${atMs}`, from: 'n1', atMs, event: 'member-lost', level: 'warn', message: '', fields };
 }
 
-test('the history says who has not answered, and what happened again and again once', async () => {
+test('history names the nodes that did not respond and collapses repeated events', async () => {
   const nowMs = Date.now();
   const events = [1, 2, 3].map((hours) => lost('n2', nowMs - hours * 3_600_000));
   server.history = {
@@ -71,7 +71,7 @@ test('the history says who has not answered, and what happened again and again o
   expect((await runAt(server.socket, HistoryShow, [])).out).toContain('n3 was lost');
 });
 
-test('a version is compared and restored; nobody sees a password', async () => {
+test('a version can be compared and restored without showing passwords', async () => {
   await run(Configure, 'primitive db ocf:x:db params password=old port=1');
   const base = server.state;
   await run(Configure, 'primitive web ocf:x:web');
@@ -88,7 +88,7 @@ test('a version is compared and restored; nobody sees a password', async () => {
   expect(await run(ConfigureDiff, 'x')).toMatchObject({ code: 64 });
 });
 
-test('a restore removes the first attribute of a node although the history no longer lists the version', async () => {
+test('a restore removes the first attribute of a node even if the history no longer lists the version', async () => {
   const base = server.state;
   await run(Configure, 'node n2 attributes standby=on');
   server.version = { base, changes: [] };
@@ -96,7 +96,7 @@ test('a restore removes the first attribute of a node although the history no lo
   expect(server.state.configuration.nodes).toMatchObject([{ name: 'n2', attributes: [] }]);
 });
 
-test('nobody sees what an agent calls private either', async () => {
+test('parameters that an agent marks as private are also masked', async () => {
   const base = server.state;
   await run(Configure, 'primitive ip ocf:acme:vip params ip=192.0.2.1 vault=old');
   server.version = { base, changes: [] };

@@ -26,7 +26,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 describe('import pacemaker', () => {
-  test('a folder gets the statements, the list, and a file for each machine, for their owner only', async () => {
+  test('--out writes the statements, the import report and one file per node, readable only by the owner', async () => {
     const out = join(folder, 'moved');
     const corosync = file('corosync.conf', COROSYNC);
     const told = await runCommand(ImportPacemaker, [
@@ -40,7 +40,7 @@ describe('import pacemaker', () => {
     expect(readFileSync(join(out, 'cluster.crm'), 'utf8')).toContain('hunter2');
     expect(statSync(join(out, 'cluster.crm')).mode & 0o777).toBe(0o600);
     expect(told.out + readFileSync(join(out, 'list.txt'), 'utf8')).not.toContain('hunter2');
-    // The name of this machine for itself is no address for others.
+    // localhost is not resolved, because a loopback address is useless to other nodes.
     expect(JSON.parse(readFileSync(join(out, 'n1/holdfast.json'), 'utf8')).links).toEqual(['localhost']);
     expect(told.out).toMatch(/nobody here knows the address of localhost/);
     const again = await runCommand(ImportPacemaker, [join(folder, 'cib.xml'), '--out', out]);
@@ -48,13 +48,13 @@ describe('import pacemaker', () => {
     expect(again.err).toMatch(/there already, and may have been changed/);
   });
 
-  test('without a folder the statements are the output, and the list goes beside it', async () => {
+  test('without --out the statements go to stdout and the import report to stderr', async () => {
     const { out, err } = await runCommand(ImportPacemaker, [file('cib.xml', CIB)]);
     expect(out).toMatch(/^primitive power.*maintenance-mode=true\n/s);
     expect(err).toMatch(/^changed +\S+cib.xml:1 +resource-stickiness/);
   });
 
-  test('a machine whose name would lead out of the folder gets no file', async () => {
+  test('writes no file for a node whose name would escape the output directory', async () => {
     const corosync = file('corosync.conf', COROSYNC.replace('name: n1', 'name: ../../evil'));
     const out = join(folder, 'a/b');
     const told = await runCommand(ImportPacemaker, [
@@ -70,7 +70,7 @@ describe('import pacemaker', () => {
 });
 
 describe('import keepalived', () => {
-  test('each machine has its own file, with what that includes', async () => {
+  test('reads one file per node, with its includes', async () => {
     file('n1/conf.d/a.conf', VIP);
     const n1 = file('n1/keepalived.conf', 'include conf.d/*.conf\n');
     const { out, err } = await runCommand(ImportKeepalived, [`n1=${n1}`, `n2=${file('n2.conf', VIP)}`]);
@@ -82,7 +82,7 @@ describe('import keepalived', () => {
     [[], 'name each machine'],
     [['keepalived.conf'], 'NODE=FILE'],
     [['n1=/nowhere'], 'cannot read /nowhere'],
-  ])('%j is told what is missing', async (argv, problem) => {
+  ])('%j reports what is missing', async (argv, problem) => {
     const { err, code } = await runCommand(ImportKeepalived, argv);
     expect(err).toContain(problem);
     expect(code).toBeGreaterThan(0);

@@ -35,7 +35,7 @@ async function pcs(line: string): Promise<{ readonly code: number; readonly err:
   return runById('pcs', ['-f', file, ...line.split(' ')]);
 }
 
-test('on a file the agents of this machine say what they advise', async () => {
+test('on a file, operations get the timeouts that the locally installed agent advises', async () => {
   expect(await pcs('resource create web thing port=80')).toMatchObject({ code: 0 });
   const written = readFileSync(file, 'utf8');
   expect(written).toMatch(/class="ocf" provider="acme" type="thing"/);
@@ -46,7 +46,7 @@ test('on a file the agents of this machine say what they advise', async () => {
   );
 });
 
-test('on a file the agents of this machine are listed and described', async () => {
+test('on a file, the locally installed agents are listed and described', async () => {
   const list = await runById('agent:list', ['acme', '--file', file]);
   expect(list).toEqual({ code: 0, out: 'ocf:acme:thing\n', err: '' });
   expect((await runById('agent:show', ['ocf:acme:thing', '--file', file])).out).toContain('port* (integer)');
@@ -58,14 +58,14 @@ test.each([
   ['resource create web ocf:acme:thing port=80 colour=red', 'colour'],
   ['resource create web ocf:acme:thing', 'port'],
   ['resource create web ocf:acme:thin port=80', 'ocf:acme:thin is not installed'],
-])('%s is refused, unless it is forced', async (line, problem) => {
+])('%s is rejected without --force', async (line, problem) => {
   const refused = await pcs(line);
   expect(refused.code).not.toBe(0);
   expect(refused.err).toContain(problem);
   expect((await pcs(`${line} --force`)).code).toBe(0);
 });
 
-test('a statement behind crm configure is compared with its agent in a file, too', async () => {
+test('on a file, crm configure also checks a statement against the agent metadata', async () => {
   const crm = (line: string): ReturnType<typeof pcs> =>
     runById('crm', ['configure', ...line.split(' '), '--file', file]);
   const refused = await crm('primitive web ocf:acme:thing params port=80 colour=red');
@@ -76,11 +76,11 @@ test('a statement behind crm configure is compared with its agent in a file, too
   expect(await crm('primitive f stonith:external/ssh params hostlist=n1')).toMatchObject({ code: 0 });
 });
 
-test('agents of a provider that this machine does not know may be there elsewhere', async () => {
+test('accepts agents of a provider that is not installed locally, since other hosts may have it', async () => {
   expect(await pcs('resource create web ocf:elsewhere:thing a=b')).toMatchObject({ code: 0 });
 });
 
-test('an agent that is killed while it describes itself keeps nobody waiting', async () => {
+test('an agent that is killed during meta-data does not block the command', async () => {
   const agent = join(folder, 'resource.d/acme/stuck');
   writeFileSync(agent, '#!/bin/sh\nsleep 30 &\necho $! >> "$OCF_ROOT/pids"\nkill -9 $$\n', { mode: 0o755 });
   const beganMs = performance.now();

@@ -3,7 +3,7 @@ import type { HoldfastError } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { explainError } from '../src/command/explain-error.ts';
 
-/** Words that a person reads who works on a cluster with `web` and `database`. */
+/** Returns the error message that `work` produces on a configuration with `web` and `database`. */
 function told(work: (draft: ConfigurationDraft) => void): string {
   const draft = new ConfigurationDraft();
   const text = 'primitive web ocf:x:web\nprimitive database ocf:x:database';
@@ -16,7 +16,7 @@ function told(work: (draft: ConfigurationDraft) => void): string {
   return 'done';
 }
 
-test('a name that nothing has is told with the one that was meant', () => {
+test('an unknown name is reported with a suggestion', () => {
   expect(told((draft) => setTargetRole(draft, 'wbe', 'Stopped'))).toMatch(
     /no resource wbe(.|\n)*did you mean web\?/,
   );

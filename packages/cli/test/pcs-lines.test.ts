@@ -21,7 +21,7 @@ const CIB = `<cib validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-pcs-lines-'));
 const file = join(folder, 'cib.xml');
 const before = process.env['OCF_ROOT'];
-// Without agents, whatever this machine has.
+// Use an empty `OCF_ROOT`, so that the agents installed on this host do not matter.
 process.env['OCF_ROOT'] = folder;
 beforeEach(() => writeFileSync(file, CIB));
 afterAll(() => {
@@ -35,7 +35,7 @@ async function pcs(line: string): Promise<string> {
   return out + err;
 }
 
-/** The statements that the lines have added. */
+/** Returns the statements that the commands have added to the CIB file. */
 function added(): string[] {
   const shown = (text: string): string[] =>
     printConfiguration(parseCib(text, { keepsRules: true }).configuration, { oneLine: true }).split('\n');
@@ -73,7 +73,7 @@ test.each([
   expect(added()).toEqual(statements);
 });
 
-/** Conditions with parentheses around each group that is in another one. */
+/** Formats a rule with parentheses around each nested rule. */
 function ruleText({ booleanOp = 'and', expressions }: Pick<Rule, 'booleanOp' | 'expressions'>): string {
   const text = (each: RuleExpression): string => {
     if (each.kind === 'rule') return `(${ruleText(each)})`;
@@ -89,7 +89,7 @@ test.each([
   ['(defined x and defined y) and defined z', 'x and y and z'],
   ['defined x and ( defined y or defined z )', 'x and (y or z)'],
   ['defined x and ((defined y))', 'x and y'],
-])('the conditions %s are joined from left to right', async (conditions, meaning) => {
+])('the conditions %s associate from left to right', async (conditions, meaning) => {
   await pcs(`constraint location b rule ${conditions}`);
   await pcs(`resource op defaults set create meta timeout=9 rule ${conditions}`);
   const { constraints, operationDefaults } = parseCib(readFileSync(file, 'utf8'), {
@@ -99,7 +99,7 @@ test.each([
   expect(rules.map(ruleText)).toEqual([meaning, meaning]);
 });
 
-test('a value of a rule may have blanks', async () => {
+test('a value in a rule may contain spaces', async () => {
   await runById('pcs', ['-f', file, ...'constraint location b rule rack eq'.split(' '), 'a b']);
   expect(added()).toEqual(['location location-b b rule rack eq "a b"']);
 });
@@ -120,7 +120,7 @@ test.each([
   'status nodes x',
   'status resources node=n1 node=n2',
   'constraint ref',
-])('%s is refused', async (line) => {
+])('%s is rejected', async (line) => {
   expect(await pcs(line)).toContain('error: ');
   expect(added()).toEqual([]);
 });
@@ -144,12 +144,12 @@ test.each([
   ['resource bundle update bu port-map add range=80', 'range is PORT-PORT'],
   ['resource bundle update bu port-map add port=80 id=p port-map add port=81 id=p', 'already an object p'],
   ['stonith level remove 2 n1 f', 'there is no fencing level 2'],
-])('%s is refused', async (line, problem) => {
+])('%s is rejected with a specific error', async (line, problem) => {
   expect(await pcs(line)).toContain(problem);
   expect(readFileSync(file, 'utf8')).toBe(CIB);
 });
 
-test('a rule is added to a location, and both stay one constraint', async () => {
+test('rules added to a location constraint remain part of that one constraint', async () => {
   await pcs('constraint rule add l #uname eq n2');
   await pcs('constraint rule add l defined rack');
   await pcs('resource disable b');
@@ -158,21 +158,21 @@ test('a rule is added to a location, and both stay one constraint', async () => 
   expect(readFileSync(file, 'utf8')).not.toContain('rsc_location');
 });
 
-test('the same rule twice is refused, and forced', async () => {
+test('a duplicate rule is rejected without --force', async () => {
   await pcs('constraint location b rule #uname eq n1');
   expect(await pcs('constraint location b rule score=5 #uname eq n1')).toContain('says this already');
   await pcs('constraint location b rule #uname eq n1 --force');
   expect(added()).toHaveLength(2);
 });
 
-test('an operation is removed by its name, or by all that it says', async () => {
+test('removing an operation with attributes requires all of them to match', async () => {
   await pcs('resource op add a monitor interval=10s timeout=5s');
   expect(await pcs('resource op remove a monitor interval=10s')).toContain('there is no operation');
   await pcs('resource op remove a monitor interval=10s timeout=5s');
   expect(added()).toEqual([]);
 });
 
-test('an operation for another role leaves the first one', async () => {
+test('updating an operation for another role keeps the existing one', async () => {
   await pcs('resource op add a monitor interval=10s');
   await pcs('resource update a op monitor interval=5s role=Promoted');
   await pcs('resource update a op monitor interval=20s');
@@ -181,7 +181,7 @@ test('an operation for another role leaves the first one', async () => {
   ]);
 });
 
-test('config and status tell fence devices from other resources', async () => {
+test('config and status separate fence devices from other resources', async () => {
   const config = await pcs('resource config');
   expect(config).toContain('Group: g\n  Resource: g1 ');
   expect(config).not.toContain('class=stonith');

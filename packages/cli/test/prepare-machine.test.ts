@@ -7,11 +7,11 @@ import { isSettled } from '../src/cluster/prepare-machine.ts';
 const report = (state: DaemonReport['state'], addresses = ['10.0.0.1:7420']): DaemonReport =>
   ({ name: 'a', state, addresses }) as unknown as DaemonReport;
 
-test('a member keeps what it is, whatever is said of it', () => {
+test('a cluster member keeps its configuration, whatever name or addresses are given', () => {
   expect(isSettled(report('member'), { name: 'b', addresses: ['10.0.0.9'] })).toBe(true);
 });
 
-test('a daemon that waits as it was told to needs no other configuration', () => {
+test('a waiting daemon needs no reconfiguration if it already has the requested name and addresses', () => {
   expect(isSettled(report('waiting'), {})).toBe(true);
   expect(isSettled(report('waiting'), { name: 'a', addresses: ['10.0.0.1'] })).toBe(true);
   expect(isSettled(report('waiting', ['[fd00::1]:7420']), { addresses: ['fd00::1'] })).toBe(true);
@@ -20,7 +20,7 @@ test('a daemon that waits as it was told to needs no other configuration', () =>
   expect(isSettled(report('waiting'), { addresses: ['10.0.0.1', '10.0.1.1'] })).toBe(false);
 });
 
-test('an own address may be spelled in any way', () => {
+test('a local address is accepted in any notation', () => {
   const own = Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address));
   for (const each of [...own, ...(own.includes('::1') ? ['0:0::1', '[::1]:7420'] : [])])
     expect(() => demandOwn(each)).not.toThrow();

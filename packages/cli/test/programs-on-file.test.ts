@@ -27,7 +27,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const verify = (...args: readonly string[]) => answerHere('crm_verify', args, { file });
 
-test('crm_verify is silent about what can be used, and names the rest with an exit code for it', async () => {
+test('crm_verify prints nothing for a valid configuration, and otherwise exits with a specific code', async () => {
   const silent = { code: 0, stdout: '', stderr: '' };
   expect(await verify('-x', file)).toEqual(silent);
   expect(await verify('-L')).toEqual(silent);
@@ -39,7 +39,7 @@ test('crm_verify is silent about what can be used, and names the rest with an ex
   expect(await verify()).toMatchObject({ code: 1 });
 });
 
-test('crm_mon tells of a file who led the cluster that wrote it, and nothing of a clone that is stopped', async () => {
+test('crm_mon shows the DC recorded in a file and omits a stopped clone', async () => {
   const { stdout } = await answerHere('crm_mon', ['-1'], { file });
   expect(stdout).toContain(
     '  * Stack: corosync\n  * Current DC: n1 (version 2.1.5) - partition with quorum\n',
@@ -47,7 +47,7 @@ test('crm_mon tells of a file who led the cluster that wrote it, and nothing of 
   expect(stdout).toContain('Active Resources:\n  * No active resources\n');
 });
 
-test('crm_mon leaves out other resources in a document, too', async () => {
+test('crm_mon --resource also filters the XML output', async () => {
   const { stdout } = await answerHere('crm_mon', ['--output-as=xml', '--resource=other'], { file });
   expect(stdout).toContain('<pacemaker-result');
   expect(stdout).not.toContain('id="web"');

@@ -3,7 +3,7 @@ import { vi } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '..');
 
-/** A command of the program. */
+/** A CLI command class. */
 export interface Runnable {
   run(argv: string[], options: { root: string }): Promise<unknown>;
 }
@@ -14,19 +14,19 @@ export interface Outcome {
   readonly code: number;
 }
 
-/** The same against a daemon. */
+/** Runs a command against the daemon at `socket`. */
 export function runAt(socket: string, command: Runnable, argv: readonly string[]): Promise<Outcome> {
   return runCommand(command, [...argv, '--socket', socket]);
 }
 
-/** Runs a command as the program does; returns what it printed and its exit code. */
+/** Runs a command in this process and returns its output and exit code. */
 export async function runCommand(command: Runnable, argv: readonly string[]): Promise<Outcome> {
   const out: string[] = [];
   const err: string[] = [];
   process.exitCode = 0;
   const stdout = vi.spyOn(console, 'log').mockImplementation((text) => void out.push(`${text}\n`));
   const stderr = vi.spyOn(console, 'error').mockImplementation((text) => void err.push(`${text}\n`));
-  // Programs of Pacemaker's write as they are.
+  // The Pacemaker-compatible tools write directly to stdout.
   const written = vi.spyOn(process.stdout, 'write').mockImplementation((text) => out.push(String(text)) > 0);
   try {
     await command.run([...argv], { root: ROOT });

@@ -25,7 +25,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Types lines as a script of crmsh does, which goes on behind a refusal; returns the refusals. */
+/** Executes lines as a crmsh script, which continues after an error, and returns the errors. */
 async function typed(lines: readonly string[], begin?: string): Promise<string[]> {
   const refused: string[] = [];
   const session = await openSession(connectHere({ file: cluster }), {
@@ -45,7 +45,7 @@ async function typed(lines: readonly string[], begin?: string): Promise<string[]
   return refused;
 }
 
-test('what is typed behind "cib new" changes the copy, and the cluster only when that is committed', async () => {
+test('commands after "cib new" change the shadow CIB, and reach the cluster only when it is committed', async () => {
   const lines = [
     'cib new try',
     'configure',
@@ -62,7 +62,7 @@ test('what is typed behind "cib new" changes the copy, and the cluster only when
   expect(read(cluster)).toMatch(/^primitive db Dummy[\s\S]*target-role=Stopped/);
 });
 
-test('a script whose copy cannot be had does not change the cluster instead', async () => {
+test('a script whose shadow CIB is missing does not change the live cluster instead', async () => {
   const refused = await typed([
     'cib use nobody',
     'configure',
@@ -82,7 +82,7 @@ test('a script whose copy cannot be had does not change the cluster instead', as
   expect(read(cluster)).toBe('');
 });
 
-test('words of a level that is not here do not reach the configuration', async () => {
+test('commands within an unsupported level do not affect the configuration', async () => {
   const refused = await typed(['configure', 'template', 'delete web', 'up', 'show', 'commit']);
   expect(refused).toHaveLength(2);
   expect([read(cluster), printed]).toEqual([
@@ -91,19 +91,19 @@ test('words of a level that is not here do not reach the configuration', async (
   ]);
 });
 
-test('a script goes on behind a level that it could not leave with all changes', async () => {
+test('a script continues after leaving a level whose changes could not be committed', async () => {
   const refused = await typed(['configure', 'node 1: a', 'node 1: b', 'up', 'resource stop web']);
   expect(refused).toEqual([expect.stringContaining('up: the configuration is not valid')]);
   expect(read(cluster)).toMatch(/^primitive web [^#]*target-role=Stopped\n$/);
 });
 
-test('levels within configure leave its draft as it is', async () => {
+test('entering levels within configure preserves its draft', async () => {
   const lines = ['configure', 'delete web', 'ra', 'up', 'history', 'up', 'cib list', 'show', 'commit'];
   expect(await typed(lines)).toEqual([]);
   expect(read(cluster)).toBe('');
 });
 
-test('a draft comes along to a copy that says the same, and else stays where it is', async () => {
+test('a draft carries over to an identical shadow CIB, and otherwise blocks the switch', async () => {
   await typed(['cib new same', 'cib new other empty', 'cib use live']);
   expect(copy('other')).toBe('');
   expect(await typed(['configure', 'delete web', 'cib use same', 'commit'])).toEqual([]);
@@ -113,7 +113,7 @@ test('a draft comes along to a copy that says the same, and else stays where it 
   expect(read(cluster)).toBe('primitive web Dummy\n');
 });
 
-test('a file becomes a copy, and one in use is not deleted', async () => {
+test('a file can be imported as a shadow CIB, and a shadow CIB in use cannot be deleted', async () => {
   writeFileSync(join(folder, 'old.crm'), 'primitive old Dummy\n');
   const refused = await typed([`cib import ${join(folder, 'old.crm')}`, 'configure show', 'cib delete old']);
   expect([printed.slice(0, 2), refused]).toEqual([

@@ -79,7 +79,7 @@ const type = async (...lines: readonly string[]): Promise<void> => {
 };
 const configured = (): string => printConfiguration(state.configuration);
 
-test('nothing is applied until commit, and the prompt says that something is pending', async () => {
+test('nothing is applied before commit, and the prompt marks pending changes', async () => {
   await type('configure', 'primitive a Dummy', 'primitive b Dummy');
   expect([configured(), session.prompt]).toEqual(['', 'crm(shop)configure*# ']);
   await type('show');
@@ -92,14 +92,14 @@ test('nothing is applied until commit, and the prompt says that something is pen
   ]);
 });
 
-test('a statement may go over several lines', async () => {
+test('a statement may span several lines', async () => {
   await type('configure', 'primitive a Dummy \\');
   expect(session.prompt).toBe('   > ');
   await type('  op monitor interval=10s', 'commit');
   expect(configured()).toContain('op monitor interval=10s');
 });
 
-test('leaving with changes asks; only a yes commits', async () => {
+test('leaving with pending changes prompts, and commits only on yes', async () => {
   await type('configure', 'primitive a Dummy', 'up');
   expect(configured()).toBe('');
   confirmed = true;
@@ -108,7 +108,7 @@ test('leaving with changes asks; only a yes commits', async () => {
   expect(configured()).toBe('primitive a Dummy\n');
 });
 
-test('a mistake leaves what was collected as it was', async () => {
+test('an error leaves the pending changes intact', async () => {
   await type('configure', 'primitive a Dummy');
   await expect(session.execute('primitive')).rejects.toThrow('the id is missing');
   await expect(session.execute('delete nothing')).rejects.toThrow('there is no object nothing');
@@ -116,7 +116,7 @@ test('a mistake leaves what was collected as it was', async () => {
   expect(configured()).toBe('primitive a Dummy\n');
 });
 
-test('what somebody else changed meanwhile is not overwritten', async () => {
+test('a concurrent change is not overwritten', async () => {
   await type('configure', 'primitive a Dummy', 'commit', 'delete a');
   const draft = new ConfigurationDraft(state.configuration);
   draft.rename('a', 'b');
@@ -128,7 +128,7 @@ test('what somebody else changed meanwhile is not overwritten', async () => {
   expect(printed.at(-1)).toBe('primitive b Dummy');
 });
 
-test('other levels run commands, by their level or at once', async () => {
+test('other levels run commands, either within the level or prefixed with its name', async () => {
   await type('resource', 'stop web', 'up', 'node standby n1', 'status', 'cd node', 'online n1');
   await type('attribute n1 set place "row 7"', 'up', 'configure primitive a Dummy params x="1 2"');
   expect(commands).toEqual([
@@ -146,12 +146,12 @@ test.each([
   ["set x 'a \\n'", 'set x a \\n'],
   ['set x a\\ b"\\d"', 'set x a b\\d'],
   ['set x ""', 'set x '],
-])('quotes and backslashes are read as a shell does: %s', async (typed, words) => {
+])('quotes and backslashes are parsed as in a shell: %s', async (typed, words) => {
   await type(`node attribute n1 ${typed}`);
   expect(commands).toEqual([`node:attribute n1 ${words}`]);
 });
 
-test('history has a timeframe, and words of the root go on working behind it', async () => {
+test('history keeps a time range, and top-level commands still work within that level', async () => {
   await type('history', 'limit 2h', 'node n1', 'status', 'limit "yesterday 22:30" 6:00', 'events');
   expect(commands).toEqual([
     'history',
@@ -161,7 +161,7 @@ test('history has a timeframe, and words of the root go on working behind it', a
   ]);
 });
 
-test('words are completed from the level and from what is configured', async () => {
+test('completes the commands of the current level and the configured ids', async () => {
   expect(session.complete('conf')).toEqual(['configure']);
   await type('cib');
   expect(session.complete('u')).toEqual(['use', 'up']);
@@ -171,14 +171,14 @@ test('words are completed from the level and from what is configured', async () 
   expect(session.complete('delete web')).toEqual(['webserver']);
 });
 
-test('everything but the nodes, or the nodes alone, is erased', async () => {
+test('erase removes everything except the nodes, and erase nodes removes the nodes', async () => {
   await type('configure', 'node n1', 'primitive a Dummy', 'erase', 'show', 'erase nodes');
   expect(printed).toEqual(['node n1']);
   await type('commit');
   expect(configured()).toBe('');
 });
 
-test('objects go through a filter or an editor, into a file and back', async () => {
+test('objects can be filtered, edited, saved to a file and loaded again', async () => {
   await type(
     'configure',
     'primitive a Dummy',
@@ -190,7 +190,7 @@ test('objects go through a filter or an editor, into a file and back', async () 
   expect(printed).toEqual(['primitive a Delay', 'primitive b Stateful']);
 });
 
-test('a mistake in the editor does not cost what was typed', async () => {
+test('a syntax error in the editor preserves the edited file', async () => {
   await type('configure', 'primitive a Dummy', 'edit a');
   expect(removed).toEqual(['kept.crm']);
   editor = () => 'primitif a Dummy';
@@ -212,12 +212,12 @@ test('single values are set by their path', async () => {
   await expect(session.execute('set a.monitor.timeout 1')).rejects.toThrow('there are several');
 });
 
-test('what is not committed is shown by itself', async () => {
+test('show changed lists only uncommitted objects', async () => {
   await type('configure', 'primitive a Dummy', 'commit', 'primitive b Dummy', 'show changed');
   expect(printed.at(-1)).toBe('primitive b Dummy');
 });
 
-test('preferences hold for the session', async () => {
+test('preferences last for the session', async () => {
   await type('options', 'sort-elements false', 'show sort-elements', 'up');
   await type('configure', 'primitive b Dummy', 'primitive a Dummy', 'show');
   expect(printed).toEqual(['sort-elements "no"', 'primitive b Dummy', 'primitive a Dummy']);
@@ -225,7 +225,7 @@ test('preferences hold for the session', async () => {
   await expect(session.execute('set nothing 1')).rejects.toThrow('there is no option "nothing"');
 });
 
-test('words may be shortened where only one can be meant', async () => {
+test('commands may be abbreviated if the abbreviation is unambiguous', async () => {
   await type('conf', 'prim a Dummy', 'prim b Dummy', 'del b', 'com');
   expect(configured()).toBe('primitive a Dummy\n');
   await expect(session.execute('p c Dummy')).rejects.toThrow('"p" is no statement');
@@ -234,7 +234,7 @@ test('words may be shortened where only one can be meant', async () => {
   expect(commands).toEqual(['configure property x=1', 'resource:stop a']);
 });
 
-test('a slip does not empty the configuration, or leave the level', async () => {
+test('a mistyped command neither empties the configuration nor leaves the level', async () => {
   await type('configure', 'primitive a Dummy');
   await expect(session.execute('erase a')).rejects.toThrow('erase nodes');
   await expect(session.execute('node')).rejects.toThrow('the name of the node is missing');
@@ -243,7 +243,7 @@ test('a slip does not empty the configuration, or leave the level', async () => 
 });
 
 test.each(['quit', 'up', 'resource'])(
-  'a script with a refused line commits only by its own word: %s',
+  'a script with a failed line does not commit implicitly on %s',
   async (leave) => {
     const warnings: string[] = [];
     const script = new ShellSession({ ...host, isScript: true, warn: (line) => void warnings.push(line) });
@@ -255,7 +255,7 @@ test.each(['quit', 'up', 'resource'])(
   },
 );
 
-test('node server names the machines', async () => {
+test('node server lists the host names', async () => {
   await session.execute('node server');
   await session.execute('node');
   await session.execute('server n1');
@@ -263,7 +263,7 @@ test('node server names the machines', async () => {
   await expect(session.execute('server n9')).rejects.toThrow('n9');
 });
 
-test.each(['filter', 'filter ""'])('%s without a program leaves everything', async (line) => {
+test.each(['filter', 'filter ""'])('%s without a program changes nothing', async (line) => {
   await session.execute('configure');
   await session.execute('primitive web Dummy');
   await expect(session.execute(line)).rejects.toThrow('the program is missing');
@@ -272,7 +272,7 @@ test.each(['filter', 'filter ""'])('%s without a program leaves everything', asy
 });
 
 test.each(['add b after', 'add b c', 'remove a b', 'add b after a c'])(
-  'modgroup g %s is refused',
+  'modgroup g %s is rejected',
   async (words) => {
     await session.execute('configure');
     for (const id of ['a', 'b']) await session.execute(`primitive ${id} Dummy`);
@@ -281,7 +281,7 @@ test.each(['add b after', 'add b c', 'remove a b', 'add b after a c'])(
   },
 );
 
-test('a group of groups is refused at once, and the draft goes on', async () => {
+test('a group of groups is rejected immediately, and the draft stays usable', async () => {
   await session.execute('configure');
   for (const line of ['primitive a Dummy', 'primitive b Dummy', 'group g a']) await session.execute(line);
   await expect(session.execute('group h g b')).rejects.toThrow('groups and bundles hold primitives only');
@@ -289,7 +289,7 @@ test('a group of groups is refused at once, and the draft goes on', async () => 
   expect(printed.at(-1)).toBe('group g a');
 });
 
-test('events are tried out where crmsh has them, and count in simulations until they are dropped', async () => {
+test('events injected at the cibstatus level apply to simulations until they are reset', async () => {
   const lines = [
     'cib',
     'cibstatus',
@@ -306,7 +306,7 @@ test('events are tried out where crmsh has them, and count in simulations until 
   expect(commands.slice(1)).toEqual([`simulate ${events}`, 'simulate']);
 });
 
-test('the level assist works on the draft around it', async () => {
+test('the assist level operates on the enclosing draft', async () => {
   const lines = [
     'configure',
     'primitive a Dummy',

@@ -35,7 +35,7 @@ function requestOf(argv: readonly string[]): SimulationRequest {
 }
 
 describe('arguments of crm_simulate', () => {
-  test('short options may be joined, values attached or apart', () => {
+  test('short options may be combined, and values may be attached or separate', () => {
     const request = requestOf(['-sSQ', '-xfile.xml', '-t', '2005-020', '--node-down=a', '-d', 'b']);
     expect(request).toMatchObject({
       input: { kind: 'file', path: 'file.xml' },
@@ -47,7 +47,7 @@ describe('arguments of crm_simulate', () => {
     });
   });
 
-  test('what is not known is refused', () => {
+  test('unknown options and invalid values are rejected', () => {
     expect(() => parseCrmSimulate(['-Z'])).toThrow(new CommandFailure(64, 'Unknown option -Z'));
     expect(() => parseCrmSimulate(['-x'])).toThrow(new CommandFailure(64, 'Missing argument for -x'));
     expect(() => parseCrmSimulate(['--nonsense=1'])).toThrow('Unknown option --nonsense');
@@ -56,7 +56,7 @@ describe('arguments of crm_simulate', () => {
     expect(() => parseCrmSimulate(['--output-as=json'])).toThrow(new CommandFailure(105, format));
   });
 
-  test('what asks for a graph makes one, and helps come in parts', () => {
+  test('options that need a transition imply -R, and help is available by section', () => {
     for (const option of ['-R', '-S', '-X', '-s', '-U', '-Gfile', '-Dfile'])
       expect(requestOf(['-x', 'f', option]).run).toBe(true);
     expect(requestOf(['-x', 'f', '-A', '-c', '-Ofile'])).toMatchObject({
@@ -71,7 +71,7 @@ describe('arguments of crm_simulate', () => {
 });
 
 describe('a simulation', () => {
-  test('shows the cluster alone, the decisions with -R, the outcome with -S', async () => {
+  test('shows only the cluster by default, the transition with -R and the resulting state with -S', async () => {
     expect((await simulated()).text).not.toContain('Transition Summary');
     expect((await simulated('-R')).text).not.toContain('Revised Cluster Status');
     const { text } = await simulated('-S');
@@ -80,7 +80,7 @@ describe('a simulation', () => {
     expect(text).toMatch(/Revised Cluster Status[\s\S]*web\s+\(ocf:heartbeat:Dummy\):\s+Started/);
   });
 
-  test('events come first, and what cannot be injected is told', async () => {
+  test('applies injected events first and reports those that are invalid', async () => {
     const { text } = await simulated('-S', '-d', 'n1');
     expect(text).toContain('Performing Requested Modifications:\n  * Taking node n1 offline');
     expect(text).toMatch(/Started n2/);
@@ -89,7 +89,7 @@ describe('a simulation', () => {
     ]);
   });
 
-  test('files are written where they are asked for', async () => {
+  test('writes the requested output files', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
     const files = { D: 'g.dot', G: 'g.xml', I: 'in.xml', O: 'out.xml' };
     await simulated(
@@ -102,7 +102,7 @@ describe('a simulation', () => {
     expect(readFileSync(join(folder, 'out.xml'), 'utf8')).toContain('web_start_0');
   });
 
-  test('a batch does every document of a folder, with the arguments of its case', () => {
+  test('a batch simulates every CIB in a directory with the arguments of its case', () => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-batch-'));
     writeFileSync(join(folder, 'good.xml'), CIB);
     writeFileSync(join(folder, 'bad.xml'), '<cib');

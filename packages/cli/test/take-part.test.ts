@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { untilItTakesPart } from '../src/cluster/take-part.ts';
 import { ControlServer } from './control-server.ts';
 
-test('a machine that has joined is waited for, and what keeps it away is told', async () => {
+test('waits for a joined node to come online and reports why it does not', async () => {
   const server = new ControlServer();
   await server.listen();
   const client = new ControlClient({ socketPath: server.socket, origin: 'test' });

@@ -12,7 +12,7 @@ interface Now {
   readonly life?: number;
 }
 
-/** Status of a cluster in which `b` may be fenced. */
+/** Builds the status of a cluster in which node `b` may be fenced. */
 function status({ leader = 'a', ended, isBusy, state = 'online', life = 3 }: Now = {}): StatusReport {
   const about = { target: 'b', targetIncarnation: 3, device: 'power', atMs: 1 };
   return {
@@ -26,7 +26,7 @@ function status({ leader = 'a', ended, isBusy, state = 'online', life = 3 }: Now
   } as unknown as StatusReport;
 }
 
-/** A member that tells these statuses, the last one for good, and answers the request as `fence` does. */
+/** Fakes a client that returns these statuses in order, repeats the last one, and uses `fence` for fencing requests. */
 function member(seen: readonly StatusReport[], fence: () => Promise<unknown>): ControlClient {
   let next = 0;
   return {
@@ -44,7 +44,7 @@ const lost = (): Promise<never> =>
     new HoldfastError('TIMEOUT', { operation: 'x', timeoutMs: 1, problem: 'the leader changed' }),
   );
 
-test('a machine is back when its next life is online, not while the one before is still on the list', async () => {
+test('a fenced node counts as back only when its next incarnation is online', async () => {
   const ended = 'done';
   const next = [status({ state: 'pending', life: 4, ended }), status({ life: 4, ended })];
   const seen = [status(), status(), status({ ended }), status({ state: 'fenced', ended }), ...next];
@@ -60,7 +60,7 @@ test('a machine is back when its next life is online, not while the one before i
   expect(isBack).toBe(true);
 });
 
-test('fencing is followed to the next leader when the answer is lost with the one that was asked', async () => {
+test('follows fencing to the next leader if the response is lost with the previous leader', async () => {
   const away = status({ leader: null });
   const proven = member(
     [status(), away, status({ leader: 'c' }), status({ leader: 'c', ended: 'done' })],
@@ -74,7 +74,7 @@ test('fencing is followed to the next leader when the answer is lost with the on
   });
 });
 
-test('a device that is slow is waited for, and people are told so', async () => {
+test('waits for a slow fence device and prints progress', async () => {
   const said: string[] = [];
   let confirm = (_answer: null): void => undefined;
   const slow = () =>
@@ -90,13 +90,13 @@ test('a device that is slow is waited for, and people are told so', async () => 
   expect(said).toEqual([expect.stringMatching(/^fencing b for \d+ s; a leads$/)]);
 }, 60_000);
 
-test('whoever says for how long waits no longer', async () => {
+test('stops waiting after the given timeout', async () => {
   const client = member([status({ isBusy: true })], () => new Promise(() => undefined));
   const waiting = followFencing(client, b, { say: () => undefined, timeoutMs: 1 });
   await expect(waiting).rejects.toMatchObject({ code: 'TIMEOUT', details: { problem: 'it goes on' } });
 });
 
-test('what the cluster refuses is told as it is', async () => {
+test('passes on an error from the cluster unchanged', async () => {
   const refused = new HoldfastError('NO_SUCH_OBJECT', { kind: 'member', id: 'b' });
   const client = member([status()], () => Promise.reject(refused));
   await expect(followFencing(client, b, { say: () => undefined })).rejects.toBe(refused);

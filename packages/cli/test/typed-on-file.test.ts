@@ -8,7 +8,7 @@ import { answerHere } from '../src/tool/answer-here.ts';
 import { runCommand } from './run-command.ts';
 
 const dummy = (id: string): string => `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"/>`;
-/** `web` has failed on n1, and a user of the system is called like it. */
+/** A CIB in which `web` has failed on n1 and an ACL user is also named `web`. */
 const CIB = `<cib validate-with="pacemaker-3.9" epoch="4" num_updates="7" admin_epoch="0" have-quorum="1">
   <configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="o-f" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
@@ -28,7 +28,7 @@ const CIB = `<cib validate-with="pacemaker-3.9" epoch="4" num_updates="7" admin_
   </status>
 </cib>`;
 
-describe('lines typed for a file', () => {
+describe('crm and pcs commands on a CIB file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-typed-file-'));
   const file = join(folder, 'cib.xml');
   const text = (): string => readFileSync(file, 'utf8');
@@ -41,7 +41,7 @@ describe('lines typed for a file', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  test('crm resource failcount sets the count of each operation that has failed', async () => {
+  test('crm resource failcount sets the fail count of each failed operation', async () => {
     expect(await type(Crm, 'resource failcount web set n1 5')).toMatchObject({ code: 0 });
     expect(text()).toContain('name="fail-count-web#monitor_10000" value="5"');
     expect((await type(Crm, 'resource failcount web set n1 much')).err).toContain('"much" is no count');
@@ -49,7 +49,7 @@ describe('lines typed for a file', () => {
     expect(err).toContain('db has not failed on n1; "holdfast tool crm_resource --fail -r db -N n1"');
   });
 
-  test('crm configure assist makes a template, and a bond that restarts nothing', async () => {
+  test('crm configure assist creates a template and a weak bond', async () => {
     expect(await type(Crm, 'configure assist template db mail')).toMatchObject({ code: 0 });
     expect(text()).toContain(
       '<template id="template-dummy-1" class="ocf" provider="pacemaker" type="Dummy"/>',
@@ -61,7 +61,7 @@ describe('lines typed for a file', () => {
     expect(text()).toMatch(/<resource_ref id="db"\/>\s*<resource_ref id="mail"\/>/);
   });
 
-  test('crm cibstatus tries events out without a change', async () => {
+  test('crm cibstatus simulates events without changing the file', async () => {
     expect((await type(Crm, 'cib cibstatus node n1 burning')).err).toContain(
       'node NODE online|offline|unclean',
     );
@@ -69,7 +69,7 @@ describe('lines typed for a file', () => {
     expect(text()).toBe(CIB);
   });
 
-  test('a user who is called like a resource stays beside it', async () => {
+  test('an ACL user with the same name as a resource is preserved', async () => {
     expect(await type(Crm, 'resource meta web set priority 5')).toMatchObject({ code: 0 });
     expect(text()).toContain('<acl_target id="web">');
     expect(text()).toContain('name="priority"');
@@ -77,7 +77,7 @@ describe('lines typed for a file', () => {
     expect((await type(Pcs, 'acl user create db ops')).err).toContain('a group of the system');
   });
 
-  test('what a tool prints goes to the file that --output-to names', async () => {
+  test('the output of a tool goes to the file named by --output-to', async () => {
     const answer = await answerHere('crm_attribute', ['-n', 'stonith-enabled', '--output-to=out.txt'], {
       file,
     });

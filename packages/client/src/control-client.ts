@@ -43,50 +43,51 @@ import { readEvents } from './event-stream.ts';
 import { readBody, socketRequest } from './socket-request.ts';
 import { partsOf } from './staged-change.ts';
 
-/** Socket of a daemon started with its default configuration. */
+/** The control socket of a daemon with the default configuration. */
 export const DEFAULT_SOCKET = '/run/holdfast/holdfast.sock';
-/** Largest answer a client takes: 64 MiB. */
+/** Maximum response size: 64 MiB. */
 const ANSWER_LIMIT_BYTES = 64 * 1024 * 1024;
 /**
- * Default wait for an answer. A change is answered when a majority has it on disk; during an election that is one
- * election timeout later, so 10 s never ends a request that would still have succeeded.
+ * The default request timeout. A change is acknowledged once a majority has it on disk, which takes one election
+ * timeout longer during an election, so 10 s does not cut off a request that would have succeeded.
  */
 export const DEFAULT_TIMEOUT_MS = 10_000;
 
 const JOIN_TIMEOUT_MS = 30_000;
-/** Longer than the daemon waits for a program that tells nobody. */
+/** Longer than the daemon's timeout for an unresponsive alert agent. */
 const ALERT_TEST_TIMEOUT_MS = 70_000;
 const DRILL_TIMEOUT_MS = 70_000;
-/** Longer than a daemon waits for another one that asks the store. */
+/** Longer than the daemon's timeout for a peer that is testing the object store. */
 const STORE_TIMEOUT_MS = 10_000;
-/** Attempts to send one part of a large change: a leader that is lost in the middle is replaced within seconds. */
+/** Attempts to send one part of a large change. A leader that fails meanwhile is replaced within seconds. */
 const STAGE_ATTEMPTS = 5;
 const STAGE_PAUSE_MS = 500;
 
-/** Ways to reach the daemon, and limits for its answers. */
+/** Connection settings and defaults of a `ControlClient`. */
 export interface ControlClientOptions {
   /** @default DEFAULT_SOCKET */
   readonly socketPath?: string;
   /** @default DEFAULT_TIMEOUT_MS */
   readonly timeoutMs?: number;
-  /** The deed, for the audit record, e.g. the command line without secrets. @default `client` */
+  /** A description for the audit record, e.g. the command line without secrets. @default `client` */
   readonly origin?: string;
-  /** Token of the page (`holdfast dashboard token`): the rights are those of its owner. @default this user's own */
+  /** A dashboard token, whose owner's permissions then apply. @default the permissions of the OS user */
   readonly token?: string | undefined;
   /**
-   * Answers in place of a daemon, such as from a file: gets a route of CONTROL_PATHS with its query, and the body.
-   * @default the daemon at the socket answers
+   * Handles requests instead of a daemon, e.g. from a file. Receives a CONTROL_PATHS route with its query, and the
+   * body.
+   * @default requests go to the daemon's socket
    */
   readonly answer?: (route: string, body: unknown) => Promise<unknown>;
 }
 
-/** Limits of one call. */
+/** The timeout and abort signal of one call. */
 export interface CallOptions {
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
 
-/** One item of a watch: the whole status when it changed, or something that happened. */
+/** One item of a watch stream: the full status after a change, or an event. */
 export type WatchItem =
   | { readonly kind: 'status'; readonly status: StatusReport }
   | { readonly kind: 'event'; readonly event: ClusterEvent };
@@ -94,8 +95,8 @@ export type WatchItem =
 type Body<K extends ApiRequest['kind']> = Omit<Extract<ApiRequest, { kind: K }>, 'kind' | 'origin' | 'by'>;
 
 /**
- * Typed control API of one daemon. Every method rejects with a HoldfastError: NOT_CONNECTED when the daemon cannot
- * be reached, TIMEOUT when it does not answer in time, else the error the cluster gave.
+ * A typed client for a daemon's control API. Every method rejects with a HoldfastError: NOT_CONNECTED if the daemon is
+ * unreachable, TIMEOUT if it does not respond in time, or else the error that the cluster returned.
  */
 export class ControlClient {
   readonly socketPath: string;
@@ -112,44 +113,44 @@ export class ControlClient {
     this.#token = options.token;
   }
 
-  /** State of the cluster as this member knows it; says how fresh it is. */
+  /** Returns the cluster status as known to this node, including its age. */
   status(options?: CallOptions): Promise<StatusReport> {
     return this.#call(CONTROL_PATHS.status, undefined, options) as Promise<StatusReport>;
   }
 
-  /** Facts of the daemon itself; answered also when it belongs to no cluster. */
+  /** Returns the daemon's own state, even if it is not in a cluster. */
   daemon(options?: CallOptions): Promise<DaemonReport> {
     return this.#call(CONTROL_PATHS.daemon, undefined, options) as Promise<DaemonReport>;
   }
 
-  /** Asks which of these agents are not installed on the machine of the daemon. */
+  /** Reports which of the given agents are not installed on the daemon's host. */
   agents(agents: readonly string[], options?: CallOptions): Promise<AgentsReport> {
     return this.#call(CONTROL_PATHS.agents, { agents }, options) as Promise<AgentsReport>;
   }
 
-  /** The same, with what the agents say about themselves, asked of any member that has them. */
+  /** Works like `agents`, but also returns each agent's metadata from any node that has it installed. */
   describeAgents(agents: readonly string[], options?: CallOptions): Promise<AgentsReport> {
     return this.#call(CONTROL_PATHS.agents, { agents, describe: true }, options) as Promise<AgentsReport>;
   }
 
-  /** Facts of every machine: versions, clocks, watchdogs, firewalls, and which of these agents it does not have. */
+  /** Returns each host's version, clock, watchdog and firewall, and which of the given agents it lacks. */
   machines(agents: readonly string[], options?: CallOptions): Promise<MachinesReport> {
     return this.#call(CONTROL_PATHS.machines, { agents }, options) as Promise<MachinesReport>;
   }
 
-  /** The committed configuration and its revisions. */
+  /** Returns the committed configuration and its revisions. */
   configuration(options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.configuration, undefined, options);
   }
 
   /**
-   * One transaction of puts and deletes (ConfigurationChange); resolves when a majority has it on disk. A large one is
-   * sent in parts, and the wait given is for each of them.
+   * Applies one transaction of puts and deletes (ConfigurationChange), and resolves when a majority has it on disk. A
+   * large change is sent in parts, and the timeout applies to each part.
    */
   async change(body: Body<'change'> & ChangeOptions, options?: CallOptions): Promise<unknown> {
     const { change, dryRun = false } = body;
     const origin = this.#origin;
-    // Only a message has a size that counts.
+    // An in-process handler has no message size limit, so the change is not split.
     const parts = this.#answer ? undefined : partsOf(change);
     if (!parts) return this.#call(CONTROL_PATHS.change, { ...body, origin }, options);
     const staged = randomUUID();
@@ -159,17 +160,17 @@ export class ControlClient {
     return this.#call(CONTROL_PATHS.change, whole, options);
   }
 
-  /** Forgets failures and probes anew; without arguments everywhere. */
+  /** Clears failures and probes again; without arguments, for all resources and nodes. */
   cleanup(body: Body<'cleanup'> = {}, options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.cleanup, { ...body, origin: this.#origin }, options);
   }
 
-  /** Has a copy taken as failed, whatever its monitors say: it is recovered. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Marks an instance as failed, so that it is recovered. @throws HoldfastError NO_SUCH_OBJECT */
   fail(body: Body<'fail'>, options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.fail, { ...body, origin: this.#origin }, options);
   }
 
-  /** Tells who has a name that one copy has at a time; with a `value` takes it, with null gives it back. */
+  /** Returns the holder of a cluster-wide claim. A string `value` acquires the claim and null releases it. */
   claim(body: Omit<Body<'claim'>, 'life'>, options?: CallOptions): Promise<ClaimReport | null> {
     const request = { ...body, origin: this.#origin };
     return this.#call(CONTROL_PATHS.claim, request, options) as Promise<ClaimReport | null>;
@@ -180,23 +181,23 @@ export class ControlClient {
     return this.#call(CONTROL_PATHS.fence, { ...body, origin: this.#origin }, options);
   }
 
-  /** A named operator states that the node is powered off (rule 8). */
+  /** Records an operator's confirmation that a node is powered off (rule 8). */
   confirmFenced(body: Body<'confirmFenced'>, options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.confirmFenced, body, options);
   }
 
-  /** Takes a member off the list; one that is there leaves first: ask again until it is removed. */
+  /** Removes a node from the cluster. An online node leaves first, so repeat the call until it is removed. */
   removeMember(node: string, options?: CallOptions): Promise<RemoveMemberAnswer> {
     const body = { node, origin: this.#origin };
     return this.#call(CONTROL_PATHS.removeMember, body, options) as Promise<RemoveMemberAnswer>;
   }
 
-  /** Tells everybody where a member listens from now on: `host:port` per link. */
+  /** Changes the addresses at which a node is reached: one `host:port` per link. */
   memberAddresses(node: string, addresses: readonly string[], options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.memberAddresses, { node, addresses, origin: this.#origin }, options);
   }
 
-  /** Makes a token that lets one machine join. */
+  /** Creates a join token. */
   token(body: Omit<TokenRequest, 'origin'> = {}, options?: CallOptions): Promise<TokenAnswer> {
     return this.#call(
       CONTROL_PATHS.token,
@@ -205,29 +206,29 @@ export class ControlClient {
     ) as Promise<TokenAnswer>;
   }
 
-  /** Tokens with which people use the page. */
+  /** Lists the dashboard tokens. */
   pageTokens(options?: CallOptions): Promise<readonly PageTokenReport[]> {
     return this.#call(CONTROL_PATHS.pageTokens, undefined, options) as Promise<readonly PageTokenReport[]>;
   }
 
-  /** Makes one; nobody can be told it again. @throws HoldfastError REQUEST_INVALID, ACCESS_DENIED */
+  /** Creates a dashboard token, which is shown only once. @throws HoldfastError REQUEST_INVALID, ACCESS_DENIED */
   addPageToken(body: Omit<PageTokenRequest, 'origin'>, options?: CallOptions): Promise<PageTokenAnswer> {
     const request = { ...body, origin: this.#origin };
     return this.#call(CONTROL_PATHS.addPageToken, request, options) as Promise<PageTokenAnswer>;
   }
 
-  /** Ends one before its time. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Revokes a dashboard token. @throws HoldfastError NO_SUCH_OBJECT */
   revokePageToken(id: string, options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.revokePageToken, { id, origin: this.#origin }, options);
   }
 
-  /** Proposes an authority for the certificates of pages, and tells the one that the cluster has. */
+  /** Proposes a dashboard certificate authority (CA), and returns the one in effect. */
   pageAuthority(proposed: PageAuthority, options?: CallOptions): Promise<PageAuthority> {
     const request = { ...proposed, origin: this.#origin };
     return this.#call(CONTROL_PATHS.pageAuthority, request, options) as Promise<PageAuthority>;
   }
 
-  /** The authority that signs the certificates of pages, without its key; null: there is none yet. */
+  /** Returns the dashboard CA without its private key, or null if there is none yet. */
   pageAuthorityReport(options?: CallOptions): Promise<PageAuthorityReport | null> {
     return this.#call(
       CONTROL_PATHS.pageAuthorityReport,
@@ -236,42 +237,42 @@ export class ControlClient {
     ) as Promise<PageAuthorityReport | null>;
   }
 
-  /** Ends it before its time: pages make another one. @throws HoldfastError NO_SUCH_OBJECT, REQUEST_INVALID */
+  /** Deletes the dashboard CA so that it is recreated. @throws HoldfastError NO_SUCH_OBJECT, REQUEST_INVALID */
   endPageAuthority(options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.endPageAuthority, { origin: this.#origin }, options);
   }
 
-  /** The person whose token this client has. @throws HoldfastError SIGN_IN_REFUSED */
+  /** Returns the dashboard user who owns this client's token. @throws HoldfastError SIGN_IN_REFUSED */
   pageVisitor(options?: CallOptions): Promise<PageVisitor> {
     return this.#call(CONTROL_PATHS.pageVisitor, undefined, options) as Promise<PageVisitor>;
   }
 
-  /** Makes the daemon the first member of a new cluster. */
+  /** Creates a new cluster with this daemon as its first node. */
   init(body: InitRequest, options?: CallOptions): Promise<DaemonReport> {
     return this.#call(CONTROL_PATHS.init, body, options) as Promise<DaemonReport>;
   }
 
   /**
-   * Forced recovery (rule 10): the asked member goes on alone when a majority is gone for good. Waits up to 30 s: its
-   * daemon reads and writes its store anew.
+   * Forces this node to continue alone after the permanent loss of a majority (rule 10). Waits up to 30 s, because the
+   * daemon reads and rewrites its store.
    */
   recover(body: RecoverRequest, options?: CallOptions): Promise<DaemonReport> {
     const limits = { timeoutMs: JOIN_TIMEOUT_MS, ...options };
     return this.#call(CONTROL_PATHS.recover, body, limits) as Promise<DaemonReport>;
   }
 
-  /** Makes the daemon join a cluster with a pasted token. Waits up to 30 s: the daemon tries every member for 20 s. */
+  /** Joins a cluster with a join token. Waits up to 30 s, as the daemon tries the nodes for 20 s. */
   join(token: string, options?: CallOptions): Promise<DaemonReport> {
     const limits = { timeoutMs: JOIN_TIMEOUT_MS, ...options };
     return this.#call(CONTROL_PATHS.join, { token }, limits) as Promise<DaemonReport>;
   }
 
-  /** This member leaves: its resources move away, then the daemon ends. Resolves when the leave has begun. */
+  /** Makes this node move its resources away and exit. Resolves once the leave has started. */
   leave(body: Body<'leave'> = { timeoutMs: 60_000 }, options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.leave, body, options);
   }
 
-  /** Stops every resource and every member, keeping the member list. */
+  /** Stops all resources and all nodes, without changing the member list. */
   stopAll(options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.stopAll, { origin: this.#origin }, options);
   }
@@ -281,98 +282,98 @@ export class ControlClient {
     return this.#call(CONTROL_PATHS.attribute, { ...body, origin: this.#origin }, options);
   }
 
-  /** Changes a ticket of this site, or with null forgets it. @throws HoldfastError REQUEST_INVALID */
+  /** Changes a ticket of this site, or deletes it with null. @throws HoldfastError REQUEST_INVALID */
   siteTicket(body: Body<'siteTicket'>, options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.siteTicket, { ...body, origin: this.#origin }, options);
   }
 
   /**
-   * Plan of the policy engine for now, and after a change that is not made. Changes above 4 MiB are refused.
-   * @throws HoldfastError REQUEST_INVALID also from a leader of an earlier version
+   * Returns the policy engine inputs for the current state and a hypothetical change of at most 4 MiB.
+   * @throws HoldfastError REQUEST_INVALID, also if the leader's version is too old
    */
   preview(change?: unknown, options?: CallOptions): Promise<PreviewAnswer> {
     const body = change === undefined ? {} : { change };
     return this.#call(CONTROL_PATHS.preview, body, options) as Promise<PreviewAnswer>;
   }
 
-  /** Why things are as they are, as data; for one resource or all. */
+  /** Returns a structured explanation of the placement of one resource or of all. */
   explain(body: Body<'explain'> = {}, options?: CallOptions): Promise<unknown> {
     return this.#call(withQuery(CONTROL_PATHS.explain, body), undefined, options);
   }
 
-  /** One computed transition with its input; the last without id. */
+  /** Returns a computed transition with its input; the latest one if no id is given. */
   transition(body: Body<'transition'> = {}, options?: CallOptions): Promise<unknown> {
     return this.#call(withQuery(CONTROL_PATHS.transition, body), undefined, options);
   }
 
-  /** Changes and deeds to machines, with who asked for them; oldest first. */
+  /** Returns the audit trail of configuration changes and node actions, oldest first. */
   audit(options?: CallOptions): Promise<readonly AuditRecord[]> {
     return this.#call(CONTROL_PATHS.audit, undefined, options) as Promise<readonly AuditRecord[]>;
   }
 
-  /** The cluster and the member that is asked in numbers, as Prometheus reads them; also before it is a member. */
+  /** Returns cluster and node metrics in Prometheus format, even before the node has joined a cluster. */
   metrics(options?: CallOptions): Promise<string> {
     return this.#call(CONTROL_PATHS.metrics, undefined, options) as Promise<string>;
   }
 
-  /** Has the asked member tell the recipients of one alert, or of all, that this is a test. Waits up to 70 s. */
+  /** Sends a test alert from this node to the recipients of one alert or of all. Waits up to 70 s. */
   testAlerts(alert?: string, options?: CallOptions): Promise<readonly AlertTest[]> {
     const limits = { timeoutMs: ALERT_TEST_TIMEOUT_MS, ...options };
     const body = alert === undefined ? {} : { alert };
     return this.#call(CONTROL_PATHS.alertTest, body, limits) as Promise<readonly AlertTest[]>;
   }
 
-  /** Has each voter try a store for witness objects (rule 19), before the cluster relies on it. */
+  /** Tests an object store for witness objects from every voter, before the cluster relies on it (rule 19). */
   tryWitnessStore(body: StoreTrialRequest, options?: CallOptions): Promise<StoreTrialsReport> {
     const limits = { timeoutMs: STORE_TIMEOUT_MS, ...options };
     return this.#call(CONTROL_PATHS.witnessStore, body, limits) as Promise<StoreTrialsReport>;
   }
 
-  /** Has a service tried on purpose, now or by calendar. Waits up to 70 s: the policy engine is asked first. */
+  /** Starts or schedules a failover drill. Waits up to 70 s, as the policy engine computes a forecast first. */
   drill(body: Omit<DrillRequest, 'origin'>, options?: CallOptions): Promise<DrillAnswer> {
     const limits = { timeoutMs: DRILL_TIMEOUT_MS, ...options };
     return this.#call(CONTROL_PATHS.drill, { ...body, origin: this.#origin }, limits) as Promise<DrillAnswer>;
   }
 
-  /** Ends a drill early by its id, or takes one from the calendar by its name. */
+  /** Stops a running drill by its id, or deletes a scheduled one by its name. */
   stopDrill(name: string, options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.drillStop, { name, origin: this.#origin }, options);
   }
 
-  /** Drills under way and by calendar. Those that have ended are `drill-ended` events of the history. */
+  /** Lists running and scheduled drills. Finished ones are `drill-ended` events in the history. */
   drills(options?: CallOptions): Promise<DrillsReport> {
     return this.#call(CONTROL_PATHS.drills, undefined, options) as Promise<DrillsReport>;
   }
 
-  /** Events of the past, merged over the members. */
+  /** Returns past events, merged from all nodes. */
   history(query: HistoryQuery, options?: CallOptions): Promise<HistoryReport> {
     return this.#call(CONTROL_PATHS.history, query, options) as Promise<HistoryReport>;
   }
 
-  /** The policy engine's input of a transition that any member has kept. @throws HoldfastError NOT_KEPT */
+  /** Returns a transition's policy engine input from any node that saved it. @throws HoldfastError NOT_KEPT */
   historyInput(transition: string, options?: CallOptions): Promise<ClusterInformation> {
     const route = withQuery(CONTROL_PATHS.historyInput, { id: transition });
     return this.#call(route, undefined, options) as Promise<ClusterInformation>;
   }
 
-  /** Parts from which a version of the configuration is put together. @throws HoldfastError NOT_KEPT */
+  /** Returns the base and changes that make up a configuration version. @throws HoldfastError NOT_KEPT */
   historyVersion(version: number, options?: CallOptions): Promise<VersionReport> {
     return this.#call(CONTROL_PATHS.historyVersion, { version }, options) as Promise<VersionReport>;
   }
 
-  /** Facts and logs of all members. */
+  /** Collects diagnostics and logs from all nodes. */
   support(window: SupportRequest, options?: CallOptions): Promise<SupportReport> {
     return this.#call(CONTROL_PATHS.support, window, options) as Promise<SupportReport>;
   }
 
-  /** Development daemons only: drops frames from and to the named members. */
+  /** Drops all frames from and to the named nodes. Only development daemons allow this. */
   development(body: DevelopmentRequest, options?: CallOptions): Promise<unknown> {
     return this.#call(CONTROL_PATHS.development, body, options);
   }
 
   /**
-   * Live status: the current one at once, then each change, and events between them. Ends when the signal aborts;
-   * rejects with NOT_CONNECTED when the daemon ends or says nothing for three of its keep-alive intervals (5 s each).
+   * Yields the current status, then every status change and event, until the signal aborts. Rejects with NOT_CONNECTED
+   * if the daemon exits or is silent for three keep-alive intervals (5 s each).
    */
   async *watch(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<WatchItem> {
     if (this.#answer) await this.#answer(CONTROL_PATHS.watch, undefined);
@@ -408,7 +409,7 @@ export class ControlClient {
     if (!signal?.aborted) throw this.#streamEnded('the daemon has ended');
   }
 
-  /** A part whose answer was lost may be sent again: it counts once. */
+  /** Uploads one part of a change, with retries. Resending is safe because staging is idempotent. */
   async #stage(
     body: { readonly staged: string; readonly part: number; readonly operations: readonly unknown[] },
     options: CallOptions | undefined,
@@ -466,7 +467,7 @@ function unwrap(text: string): unknown {
   throw toHoldfastError(response.error);
 }
 
-/** A daemon of a later version may know codes this client does not: their text still reaches the reader. */
+/** Converts an API error. An unknown code from a newer daemon is wrapped so that its message is kept. */
 function toHoldfastError(error: ApiError): HoldfastError {
   if (Object.hasOwn(CATALOGUE, error.code)) return new HoldfastError(error.code as ErrorCode, error.details);
   return new HoldfastError('REQUEST_INVALID', { problem: `${error.code}: ${error.message}` });

@@ -2,12 +2,12 @@ import { HoldfastError } from '@holdfast/model';
 
 /** One server-sent event. */
 export interface StreamEvent {
-  /** Default `message`. */
+  /** The event type; `message` by default. */
   readonly event: string;
   readonly data: string;
 }
 
-/** Longest event a daemon may send: 16 MiB. */
+/** Maximum size of one event: 16 MiB. */
 const EVENT_LIMIT_BYTES = 16 * 1024 * 1024;
 
 /**

@@ -1,10 +1,10 @@
 import { foundCodeText, INFINITY_SCORE, OCF } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
 
-/** A failure in words: what was asked, what came back, what the agent said, and how often. */
+/** Describes a failure: the operation, its result, the agent's exit reason, and the fail count. */
 export function describeFailed(failure: FailureReport): string {
   const { node, operation, rcCode, exitReason, failCount, retryInMs } = failure;
-  // A service that runs fails a check only where it is to be promoted.
+  // A monitor that finds the resource running is a failure only if it was expected to be promoted.
   const found = foundCodeText(rcCode, OCF.promoted) ?? `exit code ${rcCode}`;
   const code = rcCode === OCF.unknown ? undefined : found;
   const what = operation === 'monitor' ? 'check' : operation;

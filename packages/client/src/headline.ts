@@ -2,31 +2,28 @@ import { isStoppedOnPurpose, type ResourceReport, type StatusReport } from '@hol
 
 import { lossSentence } from './loss-sentence.ts';
 
-/** Leaders say at least every 5 s how the cluster is. What is older than this tells how it was. Milliseconds. */
+/** Age at which a status is stale; the leader publishes one at least every 5 s. Milliseconds. */
 const OLD_MS = 15_000;
 
-/**
- * True if the member that answered knows of a leader, and not what runs where now: it has not heard that yet, or not
- * for a while.
- */
+/** Returns whether the responding node has quorum, but its status from the leader is missing or stale. */
 export function isUnheard({ quorate, ageMs }: Pick<StatusReport, 'quorate' | 'ageMs'>): boolean {
   return quorate && (ageMs === null || ageMs > OLD_MS);
 }
 
-/** Number of services, and of those that run as they should. Fence devices are none. */
+/** Counts of services by state. Fence devices are not counted. */
 export interface ServiceCount {
-  /** Services that are to run. */
+  /** Services that should be running. */
   readonly wanted: number;
   readonly well: number;
-  /** Services in maintenance: nobody looks whether they still run. */
+  /** Services in maintenance, which are not monitored. */
   readonly unwatched: number;
-  /** Services that are stopped on purpose, or wait for a ticket. */
+  /** Services that are intentionally stopped or are waiting for a ticket. */
   readonly disabled: number;
-  /** Copies that run: a clone has one on each node. */
+  /** Running instances; a clone counts once per node. */
   readonly copies: number;
 }
 
-/** Counts the services of a status by their primitives. */
+/** Counts the primitive resources in a status by state. */
 export function countServices(status: StatusReport): ServiceCount {
   const services = servicesOf(status);
   const wanted = services.filter((each) => !isStoppedOnPurpose(each));
@@ -48,7 +45,7 @@ function isWell({ nodes, role, failed, blocked, lacksPromoted, missing = [] }: R
   return nodes.length > 0 && role !== 'Starting' && !failed && !blocked && isWhole;
 }
 
-/** The answer to "is all well, and what can I lose now?" in a sentence or two. */
+/** Summarizes the cluster's health and which node failures it tolerates, in one or two sentences. */
 export function headlineOf(status: StatusReport): string {
   const { quorate, forecast } = status;
   const stands = standOf(status);

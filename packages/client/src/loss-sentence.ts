@@ -2,8 +2,8 @@ import { isHarmful, type LossForecast } from '@holdfast/protocol';
 import { listed } from './listed.ts';
 
 /**
- * The answer to "what can I lose now?" in a sentence.
- * @param isWhole false: something does not run as it should already, which a forecast does not count as a loss
+ * Summarizes in one sentence which node failures the cluster can tolerate.
+ * @param isWhole false if a resource is already down, which the forecast does not count as a loss
  */
 export function lossSentence(forecast: readonly LossForecast[], isWhole = true): string {
   const bad = forecast.filter(isHarmful).sort((a, b) => weight(b) - weight(a));
@@ -19,7 +19,7 @@ export function lossSentence(forecast: readonly LossForecast[], isWhole = true):
   return `${lossOf(worst)}${more}`;
 }
 
-/** Consequences of the loss of one member, in a sentence. */
+/** Describes in one sentence the consequences of losing one node. */
 export function lossOf({ member, quorum, proof, stops }: LossForecast): string {
   if (!quorum) return `Losing ${member} leaves the others without quorum.`;
   if (stops.length === 0) return `Losing ${member} stops nothing.`;
@@ -28,7 +28,7 @@ export function lossOf({ member, quorum, proof, stops }: LossForecast): string {
   return `Losing ${member} stops ${listed(names)}${reason === '' ? '' : `: ${reason}`}.`;
 }
 
-/** Reason of the first one: the others stop with it, or have reasons of their own. */
+/** Returns the reason that the first resource stops. The others depend on it or have their own reasons. */
 function whyFirst(stops: LossForecast['stops'], member: string): string {
   const [first, ...others] = stops;
   const reason = whyOthers(first?.reason, member);
@@ -38,7 +38,7 @@ function whyFirst(stops: LossForecast['stops'], member: string): string {
     : `${first?.resource} has no other place (${reason})`;
 }
 
-/** The reasons but for the lost member itself. */
+/** Removes the lost node's own entry from a list of per-node reasons. */
 function whyOthers(reason: string | undefined, member: string): string {
   const parts = (reason ?? '').split('; ').filter((part) => !part.startsWith(`${member}: `));
   return parts.join('; ').replace(/\.$/, '');

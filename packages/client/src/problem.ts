@@ -1,25 +1,25 @@
 import type { WarningLevel } from '@holdfast/protocol';
 
 /**
- * Weight of a problem: `critical` is an outage or one that nothing would heal, `warning` wants a look, `note` is advice
- * or what somebody decided.
+ * The severity of a problem. `critical`: an outage, or one that could not be recovered from. `warning`: needs
+ * attention. `note`: advice, or the result of an operator's decision.
  */
 export type ProblemLevel = WarningLevel;
 
-/** Something that is not as it should be, the same for all that it names. */
+/** A problem that affects one or more resources or nodes in the same way. */
 export interface Problem {
   readonly level: ProblemLevel;
-  /** Resources or members. Empty: the text is the whole sentence. */
+  /** The affected resources or nodes. If empty, `text` is a complete sentence. */
   readonly subjects: readonly string[];
-  /** Trouble that the subjects have: `does not run`. With several of them `manyText` is used. */
+  /** The predicate for a single subject, such as `does not run`. `manyText` is the plural. */
   readonly text: string;
   readonly manyText?: string;
-  /** Time at which it began, if it still is so. Epoch milliseconds. */
+  /** When an ongoing problem started. Epoch milliseconds. */
   readonly sinceMs?: number;
-  /** Time at which it happened, if it is over. Epoch milliseconds. */
+  /** When a past problem occurred. Epoch milliseconds. */
   readonly atMs?: number;
   readonly cause?: string;
-  /** Command that helps, or shows more. */
+  /** A command that fixes the problem or shows details. */
   readonly help?: string;
   /** The command of `help` is refused until the cluster has quorum. */
   readonly needsQuorum?: true;

@@ -5,7 +5,7 @@ import { resourceProblems } from './resource-problems.ts';
 
 const RANK: readonly ProblemLevel[] = ['critical', 'warning', 'note'];
 
-/** Everything in a status that is not as it should be, what matters most first; what has one cause is one problem. */
+/** Returns all problems in a status, most severe first. Problems with the same cause are merged. */
 export function problemsOf(status: StatusReport): Problem[] {
   const found = [
     ...quorumProblems(status),
@@ -27,7 +27,7 @@ function withoutQuorum(problem: Problem): Problem {
   return { ...problem, help: `once there is quorum: ${help}`, needsQuorum: true };
 }
 
-/** Level of the worst problem; `well` if there is nothing above a note. */
+/** Returns the level of the worst problem, or `well` if there are only notes. */
 export function levelOf(problems: readonly Problem[]): ProblemLevel | 'well' {
   return RANK.slice(0, 2).find((level) => problems.some((each) => each.level === level)) ?? 'well';
 }
@@ -123,10 +123,10 @@ function nodeProblems(node: NodeReport, { fencing, quorate }: StatusReport): Pro
   return found;
 }
 
-/** A sentence that ends with what to type. On a line of its own that is not broken, and can be copied. */
+/** Matches a warning that ends in a command, which is printed on its own line so that it can be copied. */
 const WITH_COMMAND = /^(.*?): (holdfast \S.*)$/s;
 
-/** Sentences of the leader, or of a member without one, that nothing above has said. */
+/** Converts the status warnings that no other problem already covers. */
 function warningProblems(status: StatusReport): Problem[] {
   const { nodes, resources, quorate, forecast = [] } = status;
   const isAbout = (ids: readonly string[], flag: 'blocked' | 'lacksPromoted') =>
@@ -150,10 +150,10 @@ function warningProblems(status: StatusReport): Problem[] {
     });
 }
 
-/** Between names and the words around them. */
+/** Splits a string at the boundaries of resource and node names. */
 const NAME_END = /(?<=[\s,;()])|(?=[\s,;()])|(?<=:) |:(?= )/;
 
-/** Problems that differ in their subject only are one. */
+/** Merges problems that differ only in their subject. */
 function together(problems: readonly Problem[]): Problem[] {
   const groups = new Map<string, Problem>();
   for (const problem of problems) {

@@ -12,7 +12,7 @@ import type { Problem, ProblemLevel } from './problem.ts';
 
 const NOT_RUNNING = { text: 'does not run', manyText: 'do not run' } as const;
 
-/** Resources that do not run as they should, have failed, or that nobody cares for. Only a leader's word counts. */
+/** Returns the problems of stopped, failed and unmanaged resources. Requires a status from a leader. */
 export function resourceProblems(status: StatusReport): Problem[] {
   return [
     ...troubles(status),
@@ -23,13 +23,13 @@ export function resourceProblems(status: StatusReport): Problem[] {
   ];
 }
 
-/** Instances of globally-unique clones that do not run, while others do. */
+/** Reports the stopped instances of globally-unique clones that are partly running. */
 function missingInstances({ resources }: StatusReport): Problem[] {
   return resources
     .filter(({ disabled, removed }) => !disabled && !removed)
     .flatMap(({ id, sinceMs, missing = [] }) =>
       missing.map(({ resource, reason, reasonParts }) => ({
-        // Without a reason it has a place, and waits for its turn there.
+        // An instance without a reason has been placed and is only waiting to start.
         level: reason === undefined ? 'warning' : 'critical',
         subjects: [resource],
         ...NOT_RUNNING,
@@ -40,7 +40,7 @@ function missingInstances({ resources }: StatusReport): Problem[] {
     );
 }
 
-/** Members that would be asked to fence, and cannot. What that puts at risk is in the forecast. */
+/** Reports nodes that cannot reach a fence device that they may need. The forecast shows the risk. */
 function unreachedDevices({ fencing: { unreached = [] } }: StatusReport): Problem[] {
   return unreached.map(({ member, device, problem }) => ({
     level: 'note',
@@ -57,7 +57,7 @@ function troubles(status: StatusReport): Problem[] {
   const warnings = warningsOf(status);
   const found: Problem[] = [];
   const lost = nodes.filter(({ state }) => state === 'unclean').map(({ name }) => name);
-  // What has a place and nothing against it is not started before the end of a lost member is proven.
+  // A stopped resource with no reason of its own is waiting for the lost nodes to be fenced.
   const unproven = lost.length === 0 ? undefined : `waits for a proof that ${listed(lost)} is off`;
   const told = new Set<string>();
   const isFencing = fencing.pending.length > 0;
@@ -74,7 +74,7 @@ function troubles(status: StatusReport): Problem[] {
     const unpromoted = warnings.find(
       (each) => each.code === 'NO_PROMOTION_SCORE' && each.resources.includes(id),
     );
-    // The reason of each node has the agent's words, too.
+    // The per-node reason may already include the agent's exit reason.
     const isTold = last?.exitReason ? why?.includes(last.exitReason) : false;
     const causes = [last && !isTold ? describeFailed(last) : undefined, why, unpromoted?.cause];
     const cause = causes.filter((each) => each !== undefined).join('. ');
@@ -93,8 +93,8 @@ function troubles(status: StatusReport): Problem[] {
 }
 
 /**
- * Without a fence device every service goes on, and what its lack puts at risk is in the forecast. One without a place
- * is usual: power control of a machine is kept off that machine, and the other one is away.
+ * Returns the severity of a resource problem. A fence device is never critical, as services run without it and the
+ * forecast shows the risk. A stopped device is common: it is banned from its target, and the other node may be down.
  */
 function levelOfTrouble({ agent, failed, blocked }: ResourceReport, hasFailures: boolean): ProblemLevel {
   if (!agent.startsWith('stonith:')) return 'critical';
@@ -113,12 +113,12 @@ function remedyOf(resource: ResourceReport, failure: FailureReport | undefined):
   return isLeftDown(resource) ? 'manage' : 'why';
 }
 
-/** The record of a failed live migration stays until the cluster has stopped both halves, so it must manage them. */
+/** Returns whether cleanup clears a failure. A failed live migration needs managed stops on both nodes. */
 function isClearedByCleanup({ operation }: FailureReport, resource: ResourceReport | undefined): boolean {
   return !operation.startsWith('migrate_') || resource?.managed !== false;
 }
 
-/** True for one that runs nowhere, and that the cluster is not to start. */
+/** Returns whether a resource is stopped and unmanaged, so that the cluster will not start it. */
 function isLeftDown({ managed, maintenance, nodes }: ResourceReport): boolean {
   return !managed && !maintenance && nodes.length === 0;
 }
@@ -141,7 +141,7 @@ function unattendedResources({ resources, nodes }: StatusReport): Problem[] {
     );
 }
 
-/** Resources that somebody has taken from the cluster: they may fail and nobody does anything. */
+/** Reports resources that are unmanaged or in maintenance, which the cluster would not recover. */
 function unmanagedResources(status: StatusReport): Problem[] {
   const { resources, nodes } = status;
   if (warningsOf(status).some(({ code }) => code === 'CLUSTER_MAINTENANCE')) return [];
@@ -162,13 +162,13 @@ function unmanagedResources(status: StatusReport): Problem[] {
     }));
 }
 
-/** One instance on a node in maintenance makes the whole clone appear unmanaged. */
+/** Returns the nodes with unmanaged instances. One such instance marks the whole clone as unmanaged. */
 function unmanagedOn({ copies, nodes }: ResourceReport): readonly string[] {
   const unmanaged = copies?.filter((copy) => copy.unmanaged).map(({ node }) => node) ?? [];
   return unmanaged.length > 0 ? unmanaged : nodes;
 }
 
-/** Trouble of a resource; undefined: it is as it should be. */
+/** Describes what is wrong with a resource; undefined if it is in its intended state. */
 function troubleOf(resource: ResourceReport): Pick<Problem, 'text' | 'manyText'> | undefined {
   const { role, nodes, disabled, failed, blocked, removed, lacksPromoted, copies = [] } = resource;
   const bad = [...new Set(copies.filter((each) => each.failed || each.blocked).map(({ node }) => node))];
@@ -186,7 +186,7 @@ function troubleOf(resource: ResourceReport): Pick<Problem, 'text' | 'manyText'>
   return NOT_RUNNING;
 }
 
-/** Failures of resources that run again, or somewhere else: they count against a node until somebody has looked. */
+/** Reports past failures of recovered resources, which count against a node until they are cleaned up. */
 function pastFailures(
   failures: readonly FailureReport[],
   resources: readonly ResourceReport[],

@@ -4,19 +4,19 @@ import { HoldfastError } from '@holdfast/model';
 export interface SocketRequestOptions {
   readonly socketPath: string;
   readonly method: string;
-  /** Path with query. */
+  /** The request path, including the query string. */
   readonly path: string;
   readonly body?: unknown;
   readonly token?: string | undefined;
-  /** Until the head of the answer is there. */
+  /** Timeout until the response headers arrive. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Sends one HTTP request over a Unix socket and resolves when the head of the answer is there.
- * @throws HoldfastError NOT_CONNECTED when nobody listens, TIMEOUT when no answer comes; the reason of the signal when
- * the caller ends the wait.
+ * Sends one HTTP request over a Unix socket and resolves when the response headers arrive.
+ * @throws HoldfastError NOT_CONNECTED if no daemon is listening, TIMEOUT if it does not respond, or the signal's reason
+ * if the caller aborts
  */
 export function socketRequest(options: SocketRequestOptions): Promise<IncomingMessage> {
   const { signal, timeoutMs } = options;
@@ -59,7 +59,7 @@ export function socketRequest(options: SocketRequestOptions): Promise<IncomingMe
   });
 }
 
-/** Reads a whole answer, bounded. @throws HoldfastError REQUEST_INVALID above the limit, TIMEOUT when it stalls. */
+/** Reads a response body. @throws HoldfastError REQUEST_INVALID above the limit, TIMEOUT if it stalls */
 export function readBody(
   incoming: IncomingMessage,
   limitBytes: number,

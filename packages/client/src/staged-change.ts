@@ -1,10 +1,10 @@
 /**
- * Characters of one part of a change that is sent in parts, and of the largest that is sent whole. Each part is one
- * round of the log: smaller ones take longer together, larger ones hold others up.
+ * Maximum characters per part of a staged change, and for a change that is sent whole. Each part takes one log round
+ * trip, so smaller parts take longer in total and larger ones delay other requests.
  */
 export const PART_CHARS = 128 * 1024;
 
-/** The operations of a change too large for one request, cut into parts; undefined when it may go as it is. */
+/** Splits a large change's operations into parts. Returns undefined if it can be sent in one request. */
 export function partsOf(change: unknown): readonly (readonly unknown[])[] | undefined {
   const operations = (change as { readonly operations?: unknown } | null)?.operations;
   if (!Array.isArray(operations) || Object.keys(change as object).length !== 1) return undefined;
@@ -12,7 +12,7 @@ export function partsOf(change: unknown): readonly (readonly unknown[])[] | unde
   let chars = Number.POSITIVE_INFINITY;
   for (const operation of operations as readonly unknown[]) {
     const own = (JSON.stringify(operation) ?? '').length;
-    // One operation is never cut: a part holds at least that.
+    // An operation is never split, so every part holds at least one.
     if (chars + own > PART_CHARS) {
       parts.push([]);
       chars = 0;

@@ -32,7 +32,7 @@ describe('a call', () => {
     await expect(failure).rejects.toMatchObject({ code: 'NOT_CONNECTED', details: { socket: socketPath } });
   });
 
-  test('on the socket of a dead daemon says that the daemon has ended', async () => {
+  test('on the stale socket of a dead daemon reports that the daemon has exited', async () => {
     await serve(() => undefined);
     const dead = join(directory, 'dead');
     const { execFileSync } = await import('node:child_process');
@@ -45,19 +45,19 @@ describe('a call', () => {
     await failure.catch((error) => expect(error.why).toMatch(/the daemon has ended/));
   });
 
-  test('that gets no answer ends with TIMEOUT after the time given', async () => {
+  test('that gets no response fails with TIMEOUT after the given time', async () => {
     await serve(() => undefined);
     const failure = new ControlClient({ socketPath }).status({ timeoutMs: 50 });
     await expect(failure).rejects.toMatchObject({ code: 'TIMEOUT' });
   });
 
-  test('whose answer stops in the middle ends with TIMEOUT', async () => {
+  test('whose response stalls midway fails with TIMEOUT', async () => {
     await serve((_, response) => void response.write('{"ok":'));
     const failure = new ControlClient({ socketPath }).status({ timeoutMs: 50 });
     await expect(failure).rejects.toMatchObject({ code: 'TIMEOUT' });
   });
 
-  test('rejects with the error of the cluster', async () => {
+  test('rejects with the error that the cluster returned', async () => {
     await serve((_, response) => {
       response.end(JSON.stringify({ ok: false, error: { code: 'NO_QUORUM', message: '', details: {} } }));
     });
@@ -67,7 +67,7 @@ describe('a call', () => {
     });
   });
 
-  test('keeps the text of an error code it does not know', async () => {
+  test('keeps the message of an unknown error code', async () => {
     await serve((_, response) => {
       response.end(
         JSON.stringify({ ok: false, error: { code: 'LATER', message: 'moon is full', details: {} } }),
@@ -76,7 +76,7 @@ describe('a call', () => {
     await expect(new ControlClient({ socketPath }).status()).rejects.toThrow(/LATER: moon is full/);
   });
 
-  test('sends the body, with the origin, to the path of the API', async () => {
+  test('sends its body, including the origin, to the right API path', async () => {
     const seen: string[] = [];
     await serve(async (request, response) => {
       let body = '';
@@ -93,7 +93,7 @@ describe('a call', () => {
     ]);
   });
 
-  test('ends at once when its signal aborts', async () => {
+  test('is cancelled immediately when its signal aborts', async () => {
     await serve(() => undefined);
     const controller = new AbortController();
     const failure = new ControlClient({ socketPath }).status({ signal: controller.signal });
@@ -103,7 +103,7 @@ describe('a call', () => {
 });
 
 describe('a watch', () => {
-  test('yields each status and event, also when their bytes come in pieces', async () => {
+  test('yields each status and event, even if they arrive in fragments', async () => {
     await serve((_, response) => {
       response.write('event: status\ndata: {"term":1}\n\nevent: ev');
       setTimeout(() => response.end('ent\ndata: {"event":"member-lost"}\n\n: keep-alive\n\n'), 20);
@@ -119,7 +119,7 @@ describe('a watch', () => {
     ]);
   });
 
-  test('ends without an error when its signal aborts', async () => {
+  test('finishes without an error when its signal aborts', async () => {
     await serve((_, response) => void response.write('event: status\ndata: {}\n\n'));
     const controller = new AbortController();
     let count = 0;
@@ -134,7 +134,7 @@ describe('a watch', () => {
 describe('a large change', () => {
   const operations = Array.from({ length: 1000 }, (_, at) => ({ kind: 'put', at, text: 'x'.repeat(1000) }));
 
-  /** Takes parts; the answers to some requests are lost on the way. */
+  /** Starts a server that records the request bodies and fails with NO_LEADER where `isLost` returns true. */
   async function takingParts(isLost: (request: number) => boolean) {
     const bodies: Record<string, unknown>[] = [];
     let requests = 0;
@@ -151,7 +151,7 @@ describe('a large change', () => {
     return bodies;
   }
 
-  test('goes in parts, in order, and is committed by their number', async () => {
+  test('is sent in ordered parts and then committed with the part count', async () => {
     const bodies = await takingParts(() => false);
     expect(await new ControlClient({ socketPath, origin: 'me' }).change({ change: { operations } })).toBe(7);
     const parts = bodies.slice(0, -1);
@@ -164,7 +164,7 @@ describe('a large change', () => {
     expect(bodies.at(-1)).toMatchObject({ url: '/v1/configuration', parts: parts.length, origin: 'me' });
   });
 
-  test('goes on after a part was not taken, and gives up when none is', async () => {
+  test('retries a rejected part, and gives up if it is never accepted', async () => {
     const bodies = await takingParts((request) => request === 2);
     await new ControlClient({ socketPath }).change({ change: { operations }, dryRun: true });
     expect(bodies.map(({ part }) => part).slice(0, 5)).toEqual([0, 1, 2, 2, 3]);
@@ -176,7 +176,7 @@ describe('a large change', () => {
     expect(never.every(({ part }) => part === 0)).toBe(true);
   });
 
-  test('a small one goes as it is, and what is no list of operations too', async () => {
+  test('is not split if it is small or is not a list of operations', async () => {
     const bodies = await takingParts(() => false);
     const client = new ControlClient({ socketPath });
     for (const change of [

@@ -36,7 +36,7 @@ function helpOf(quorate: boolean): (string | undefined)[] {
   return problemsOf(status).map(({ help }) => help);
 }
 
-test('a node without quorum says which of the commands that it names have to wait for it', () => {
+test('a node without quorum marks the suggested commands that require quorum', () => {
   expect(helpOf(true)).toEqual(['holdfast maintenance off', 'holdfast node online n1']);
   expect(helpOf(false)).toEqual([
     'holdfast cluster recover --help',

@@ -25,8 +25,8 @@ const done = (atMs: number, operation: string, node: string, resource = 'web') =
     reason: null,
   });
 
-describe('stories', () => {
-  test('a lost leader: the loss is the cause, what healed it the effect', () => {
+describe('grouping history events into incidents', () => {
+  test('the loss of a leader is the cause, and the recovery steps are the effects', () => {
     const [story, ...others] = storiesOf([
       event(1000, 'leader-changed', { leader: 'n3', term: 4 }),
       event(1001, 'leader-changed', { leader: 'n3', term: 4 }),
@@ -57,7 +57,7 @@ describe('stories', () => {
     });
   });
 
-  test('what comes once the cluster is at rest is another story', () => {
+  test('an event after the cluster has become idle starts a new incident', () => {
     const stories = storiesOf([
       event(0, 'audit', {
         ...{ index: 1, version: 7, who: 'alice', host: 'n1' },
@@ -76,7 +76,7 @@ describe('stories', () => {
     expect(stories[0]?.effects).toEqual(['web moved n1 -> n2, 21.0 s after it began']);
   });
 
-  test('a change right after the cluster came to rest is a cause of its own', () => {
+  test('a configuration change right after the cluster became idle starts a new incident', () => {
     const change = (atMs: number, version: number) =>
       event(atMs, 'audit', {
         ...{ index: version, version, who: 'alice', host: 'n1' },
@@ -100,7 +100,7 @@ describe('stories', () => {
     expect(stories[1]?.causes).toHaveLength(3);
   });
 
-  test('a transition that was lost with its leader holds no story open', () => {
+  test('a transition that was lost with its leader does not keep an incident open', () => {
     const stories = storiesOf([
       begins(0, '1.1', ['x']),
       event(5000, 'leader-changed', { leader: 'n2', term: 2 }),
@@ -109,7 +109,7 @@ describe('stories', () => {
     expect(stories).toHaveLength(2);
   });
 
-  test('a plan that takes its time, and a machine that comes back, belong to what was before them', () => {
+  test("a late transition and a node's admission belong to the incident that preceded them", () => {
     const stories = storiesOf([
       event(0, 'member-lost', { node: 'n2', incarnation: 2, unsafe: false }),
       begins(5000, '2.1', ['n2 is lost']),
@@ -120,7 +120,7 @@ describe('stories', () => {
     expect(stories.map(({ causes }) => causes)).toEqual([['n2 was lost'], ['n2 is there (life 3)']]);
   });
 
-  test('a copy that is no longer promoted is a fault, one that was found running is none', () => {
+  test('an instance that is no longer promoted is a fault, but one found running by a probe is not', () => {
     const check = (targetRc: number, more = {}) => ({
       ...done(0, 'monitor', 'n1', 'db'),
       fields: { ...done(0, 'monitor', 'n1', 'db').fields, failed: true, targetRc, ...more },
@@ -134,7 +134,7 @@ describe('stories', () => {
     ]);
   });
 
-  test('a whole cluster that was stopped, and its next start', () => {
+  test('a cluster stop and the next start are separate incidents', () => {
     const stories = storiesOf([
       event(0, 'audit', { index: 9, who: 'alice', host: 'n1', action: 'stop-all', reason: '', atMs: 0 }),
       begins(10, '2.7', ['the cluster is to stop']),
@@ -152,7 +152,7 @@ describe('stories', () => {
     ]);
   });
 
-  test('what is in the log is told in the order of the log, whatever the clocks of members say', () => {
+  test("log entries are listed in log order, regardless of the nodes' clocks", () => {
     const change = (atMs: number, index: number) =>
       event(atMs, 'audit', {
         ...{ index, version: index, who: 'alice', host: 'n1' },
@@ -162,7 +162,7 @@ describe('stories', () => {
     expect(story?.causes.map((cause) => cause.slice(-2, -1))).toEqual(['7', '8', '9']);
   });
 
-  test('names are whole names', () => {
+  test('resource and node filters match whole names only', () => {
     const lost = event(0, 'running-twice', { resource: 'web:1', node: 'n1.example' });
     const about = (resource?: string, node?: string) =>
       isAbout(lost, { resources: resource ? [resource] : [], nodes: node ? [node] : [] });

@@ -3,7 +3,7 @@ import { agentQuestion, answerInShort } from '../src/crm/agent-questions.ts';
 
 const AGENTS = ['ocf:heartbeat:Dummy', 'ocf:heartbeat:IPaddr2', 'ocf:pacemaker:Dummy', 'stonith:fence_x'];
 
-/** Output of crmsh 4.4.0, which has the names in columns. */
+/** The expected lines are the output of crmsh 4.4.0, which prints the names in columns. */
 test.each([
   ['classes', ['ocf / heartbeat pacemaker', 'stonith']],
   ['names:ocf:pacemaker', ['Dummy']],
@@ -11,11 +11,11 @@ test.each([
   ['names:ocf', ['Dummy', 'IPaddr2']],
   ['providers:Dummy', ['heartbeat pacemaker']],
   ['providers:nothing', []],
-])('%s is answered as in crmsh', (word, lines) => {
+])('the query %s returns the same result as in crmsh', (word, lines) => {
   const question = agentQuestion(word);
   expect(question && answerInShort(question, AGENTS)).toEqual(lines);
 });
 
-test('a part of a name is no question', () => {
+test('a partial agent name is not a query', () => {
   expect(agentQuestion('ocf:heartbeat')).toBeUndefined();
 });

@@ -4,7 +4,7 @@ import { takeFlags } from '../../admin/src/configuration/take-flags.ts';
 import { scriptLines } from '../../cli/src/shell/script-lines.ts';
 import { asLine, readCrmOptions, translateCrm } from '../src/crm/translate-crm.ts';
 
-describe('command lines of crmsh', () => {
+describe('crmsh command lines', () => {
   test.each([
     ['status', 'tool', 'crm_mon -1 -r'],
     ['status bynode inactive --socket /s', 'tool', '--socket /s crm_mon -1 -n -r'],
@@ -80,20 +80,20 @@ test.each([
   expect(readCrmOptions(line.split(' ')).has('wait')).toBe(waits);
 });
 
-describe('the words of a command line', () => {
-  test('quotes that the shell took away are put back', () => {
+describe('command-line arguments', () => {
+  test('quotes that the shell removed are restored', () => {
     expect(statementText(['primitive', 'p', 'Dummy', 'params', 'state=/tmp/x y', 'q=a"b'])).toBe(
       'primitive p Dummy params state="/tmp/x y" q="a\\"b"',
     );
   });
 
-  test('one word with blanks is the text itself', () => {
+  test('a single argument with spaces is used verbatim as the statement', () => {
     expect(statementText(['primitive a Dummy\nprimitive b Dummy'])).toBe(
       'primitive a Dummy\nprimitive b Dummy',
     );
   });
 
-  test('a score of -inf: is no flag', () => {
+  test('the score -inf: is not mistaken for a flag', () => {
     expect(takeFlags(['location', 'l', 'web', '-inf:', 'n1', '--dry-run', '--socket', '/s'])).toEqual({
       flags: ['--dry-run', '--socket', '/s'],
       words: ['location', 'l', 'web', '-inf:', 'n1'],
@@ -101,16 +101,16 @@ describe('the words of a command line', () => {
   });
 });
 
-test('words are quoted so that the shell reads them again', () => {
+test('arguments are quoted so that the shell parses them back', () => {
   expect(asLine(['a', 'b c', 'd"e', 'f\\g', `h"i'j`])).toBe(`a "b c" 'd"e' 'f\\g' "h\\"i'j"`);
 });
 
-test('a whole command may be one word', () => {
+test('a whole command may be passed as one argument', () => {
   expect(translateCrm(['resource stop "web 1"'])).toEqual({ id: 'resource:stop', argv: ['web 1'] });
   expect(translateCrm(['configure delete web'])).toEqual({ id: 'configure:delete', argv: ['web'] });
 });
 
-test('options before a command may have their values joined', () => {
+test('options before a command may use the --name=value form', () => {
   expect(readCrmOptions(['-F', '--cib=try', 'configure', 'show']).get('cib')).toBe('try');
   expect(translateCrm(['--display=plain', '--cib=try', 'node', 'ready', 'n1'])).toMatchObject({
     id: 'node:ready',
@@ -118,7 +118,7 @@ test('options before a command may have their values joined', () => {
   expect(readCrmOptions(['--file=x.crm']).get('file')).toBe('x.crm');
 });
 
-test('a script that does more than to configure is one for the shell', () => {
+test('a script that does more than configure is run by the crm shell', () => {
   expect(scriptLines('configure\nprimitive a Dummy\ncommit\n')).toBeUndefined();
   expect(scriptLines('node n1\nprimitive a\n')).toBeUndefined();
   expect(scriptLines('configure\nprimitive a Dummy\n\nup\nresource stop a\n')).toEqual([
@@ -130,7 +130,7 @@ test('a script that does more than to configure is one for the shell', () => {
   ]);
 });
 
-test('people at a terminal see the status with reasons, unless they ask for parts of it', () => {
+test('on a terminal, status includes reasons unless specific sections are requested', () => {
   const { isTTY } = process.stdout;
   try {
     process.stdout.isTTY = true;

@@ -1,4 +1,4 @@
-// holdfastd: the cluster daemon of one machine.
+// holdfastd: the cluster daemon that runs on every node.
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { takePriority } from '@holdfast/executor';
@@ -19,7 +19,7 @@ Runs the cluster daemon of this machine in the foreground.
   --help         print this
 `;
 
-/** Beside the bundle are the other bundles; in the sources are their sources. */
+/** Locates the helper programs: sibling bundles when bundled, or their source files when run from source. */
 function programFiles(): ProgramFiles {
   if (import.meta.url.endsWith('.ts')) {
     return {

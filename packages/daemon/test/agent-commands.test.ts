@@ -48,22 +48,22 @@ describe('a command that an agent calls', () => {
     });
   }
 
-  test('has output, errors and exit code of its own', async () => {
+  test('has its own stdout, stderr and exit code', async () => {
     expect(await call('crm_node -n')).toEqual({ code: 0, stdout: 'n1\n', stderr: '' });
     const missing = await call('crm_attribute -l reboot -n none -G');
     expect(missing).toMatchObject({ code: 105, stdout: '' });
     expect(missing.stderr).toContain('No such device');
   });
 
-  test('harms no daemon that ends since its disk takes no writes', () => {
+  test("does not make the daemon's shutdown fail when the disk accepts no writes", () => {
     const daemon = join(folder, 'daemon');
     rmSync(daemon);
-    // It cannot be removed either, as on a disk that became read-only.
+    // Replace the pid file with a directory, so that removing it fails as on a read-only disk.
     mkdirSync(join(daemon, 'x'), { recursive: true });
     expect(() => port.stop()).not.toThrow();
   });
 
-  test('gets its arguments as they were given, and any text back', async () => {
+  test('passes its arguments unchanged, and can return arbitrary output', async () => {
     values = { 'a b\\n "c"': ' -n \\t % $HOME ', long: 'y'.repeat(300_000) };
     const odd = `crm_attribute -l reboot -q -G -n 'a b\\n "c"'`;
     for (const shell of ['/bin/sh', '/bin/bash'])
@@ -71,7 +71,7 @@ describe('a command that an agent calls', () => {
     expect((await call('crm_attribute -l reboot -q -G -n long')).stdout).toHaveLength(300_001);
   });
 
-  test('may be called by many at once, and by a link from elsewhere', async () => {
+  test('can be called concurrently, and through a symlink in another directory', async () => {
     const link = join(directory, 'crm_node');
     symlinkSync(join(folder, 'crm_node'), link);
     const answers = await Promise.all(
@@ -80,19 +80,19 @@ describe('a command that an agent calls', () => {
     expect(answers.every(({ stdout }) => stdout === 'n1\n')).toBe(true);
   }, 60_000);
 
-  test('may be called by a path from where the caller is', async () => {
+  test('can be called by a relative path', async () => {
     const inside = `cd "${folder}" && exec`;
     expect(await call(`${inside} ./crm_node -n`)).toEqual({ code: 0, stdout: 'n1\n', stderr: '' });
     expect(await call(`${inside} ../commands/crm_node -n`)).toMatchObject({ code: 0, stdout: 'n1\n' });
   });
 
-  test('is answered also where nobody can tell which one it is', async () => {
+  test('gets an error response if the daemon cannot determine which command it is', async () => {
     const answer = await call(`exec /bin/sh -e "${folder}/crm_node" -n`);
     expect(answer).toMatchObject({ code: 1, stdout: '' });
     expect(answer.stderr).toContain('cannot be told which command');
   });
 
-  test('ends when the daemon does before it has answered, however many wait', async () => {
+  test('exits if the daemon stops before responding, however many calls are waiting', async () => {
     const waiting = Array.from({ length: 80 }, () =>
       spawn(join(folder, 'crm_attribute'), ['-n', 'x', '-v', '1'], { stdio: 'ignore', timeout: 20_000 }),
     );
@@ -104,7 +104,7 @@ describe('a command that an agent calls', () => {
     expect(new Set(await Promise.all(codes))).toEqual(new Set([102]));
   }, 40_000);
 
-  test('ends when the process of the daemon ends without stopping anything', async () => {
+  test("exits if the daemon's process dies without cleaning up", async () => {
     port.stop();
     const source = new URL('../src/agent-commands/call-port.ts', import.meta.url).href;
     const program = `
@@ -124,7 +124,7 @@ describe('a command that an agent calls', () => {
     expect(await call('exec crm_attribute -n x -v 1')).toMatchObject({ code: 102, stdout: '' });
   }, 40_000);
 
-  test('that is killed while it waits harms nobody', async () => {
+  test('does not affect other calls if it is killed while waiting', async () => {
     const waiting = spawn(join(folder, 'crm_node'), ['-q'], { stdio: 'ignore' });
     const ended = new Promise((resolve) => waiting.once('exit', resolve));
     expect((await call('crm_node -n')).stdout).toBe('n1\n');
@@ -133,7 +133,7 @@ describe('a command that an agent calls', () => {
     expect((await call('crm_node -n')).stdout).toBe('n1\n');
   });
 
-  test('says so at once where the daemon has ended', async () => {
+  test('fails immediately if the daemon has exited', async () => {
     expect(Number(readFileSync(join(folder, 'daemon'), 'utf8'))).toBe(process.pid);
     port.stop();
     expect(await call('crm_node -n')).toMatchObject({ code: 102, stdout: '' });

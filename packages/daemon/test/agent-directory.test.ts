@@ -10,7 +10,7 @@ const INSTALLED: Readonly<Record<string, readonly string[]>> = {
   n3: [],
 };
 
-/** A member among others; `silent` ones do not answer, `old` ones refuse the protocol. */
+/** Returns one node's agent directory. `silent` peers do not respond, and `old` ones reject the protocol. */
 function directory(node: string, { silent = [] as string[], old = [] as string[] } = {}) {
   const asked: string[] = [];
   const has = (agent: string): boolean => (INSTALLED[node] ?? []).includes(agent);
@@ -32,7 +32,7 @@ function directory(node: string, { silent = [] as string[], old = [] as string[]
   return { directory: made, asked };
 }
 
-test('an agent of another member is described by it, and remembered', async () => {
+test('an agent installed on another node is described by that node, and the result is cached', async () => {
   const { directory: n1, asked } = directory('n1');
   const request = { agents: ['ocf:a:one', 'ocf:a:two', 'systemd:x'], describe: true };
   const told = {
@@ -49,7 +49,7 @@ test('an agent of another member is described by it, and remembered', async () =
   expect(asked).toEqual(['n2', 'n3']);
 });
 
-test('who does not answer, or is too old to, is named', async () => {
+test('nodes that do not respond or are too old are listed in the report', async () => {
   const { directory: n1 } = directory('n1', { silent: ['n2'], old: ['n3'] });
   const report = await n1.ofCluster({ agents: ['ocf:a:two'], describe: true });
   expect(report).toEqual({
@@ -61,7 +61,7 @@ test('who does not answer, or is too old to, is named', async () => {
   });
 });
 
-test('without descriptions nobody else is asked', async () => {
+test('no other node is queried unless descriptions are requested', async () => {
   const { directory: n1, asked } = directory('n1');
   expect(await n1.ofCluster({ agents: ['ocf:a:two'] })).toEqual({ node: 'n1', missing: ['ocf:a:two'] });
   expect(asked).toEqual([]);

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** A certificate for 127.0.0.1 that nobody trusts who is not told to, with its key. */
+/** A self-signed certificate for 127.0.0.1 and its key. Clients do not trust it by default. */
 export class CompanyCertificate {
   readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-company-'));
   readonly file = join(this.#folder, 'cert.pem');

@@ -6,7 +6,7 @@ const tags = Array.from({ length: 1000 }, (_, at) => ({ id: `t${at}`, members: [
 const nodes = ['n1', 'n2'].map((name) => ({ id: name, name, attributes: [], utilization: [] }));
 const first = { ...EMPTY_CONFIGURATION, tags, nodes } as unknown as Configuration;
 
-test('a configuration arrives as it was sent, and what did not change is not sent again', () => {
+test('a configuration is received as sent, and unchanged lists are not sent again', () => {
   const sender = new ConfigurationSender();
   const receiver = new ConfigurationReceiver();
   const sent = sender.lists(first);
@@ -20,7 +20,7 @@ test('a configuration arrives as it was sent, and what did not change is not sen
   expect(receiver.take({})).toEqual(second);
 });
 
-test('a list that becomes empty is empty there, too', () => {
+test('a list that becomes empty is also emptied on the receiver', () => {
   const sender = new ConfigurationSender();
   const receiver = new ConfigurationReceiver();
   receiver.take(sender.lists(first));

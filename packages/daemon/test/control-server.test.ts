@@ -51,7 +51,7 @@ describe('control server', () => {
     expect(statSync(socketPath).mode & 0o777).toBe(0o660);
   });
 
-  test('replaces the socket a killed daemon left behind', async () => {
+  test('replaces a stale socket left by a killed daemon', async () => {
     await server.stop();
     writeFileSync(socketPath, '');
     server = new ControlServer({ socketPath, handlers: {}, watch, logger: silent });
@@ -59,7 +59,7 @@ describe('control server', () => {
     await expect(new ControlClient({ socketPath }).status()).rejects.toThrow(/there is no GET/);
   });
 
-  test('reads requests into the vocabulary of the node', async () => {
+  test("parses HTTP requests into the node's API requests", async () => {
     const client = new ControlClient({ socketPath, origin: 'me' });
     expect(await client.fence({ node: 'n2', action: 'off' })).toEqual({
       kind: 'fence',
@@ -78,7 +78,7 @@ describe('control server', () => {
     });
   });
 
-  test('writes a large configuration in pieces, also to a client that reads slowly or leaves', async () => {
+  test('streams a large configuration in chunks, even to a client that is slow or disconnects', async () => {
     const operations = Array.from({ length: 5000 }, (_, at) => {
       const pairs = [{ id: `o${at}-x`, name: 'cluster-name', value: 'x'.repeat(400) }];
       return {
@@ -106,14 +106,14 @@ describe('control server', () => {
     expect(errors).toEqual([]);
   });
 
-  test('refuses a body of the wrong shape and says what is wrong', async () => {
+  test('refuses a body of the wrong shape and names the problem', async () => {
     const wrong = { node: 'n2', action: 'explode' as 'off' };
     await expect(new ControlClient({ socketPath }).fence(wrong)).rejects.toThrow(
       /"action" must be one of off/,
     );
   });
 
-  test('refuses a body above the limit with a catalogue error, announced or not', async () => {
+  test('refuses an oversized body with REQUEST_TOO_LARGE, with or without a Content-Length', async () => {
     const change = 'x'.repeat(BODY_LIMIT_BYTES + 1);
     const failure = new ControlClient({ socketPath }).change({ change });
     await expect(failure).rejects.toMatchObject({ code: 'REQUEST_TOO_LARGE' });
@@ -125,7 +125,7 @@ describe('control server', () => {
     expect(answer).toContain('REQUEST_TOO_LARGE');
   });
 
-  test('answers nonsense with 400 and goes on', async () => {
+  test('responds to a malformed request with 400 and keeps serving', async () => {
     expect(await raw('\x00\x01nonsense\r\n\r\n', '')).toContain('400');
     expect(await raw('POST /v1/fence HTTP/1.1\r\nhost: x\r\ncontent-length: 3\r\n\r\n', '{"a')).toContain(
       'not JSON',
@@ -133,7 +133,7 @@ describe('control server', () => {
     await expect(new ControlClient({ socketPath }).status()).resolves.toEqual({ kind: 'status' });
   });
 
-  test('answers with TIMEOUT when the cluster does not answer', async () => {
+  test('responds with TIMEOUT if the cluster does not respond', async () => {
     await server.stop();
     const handlers = { 'GET /v1/status': () => new Promise<ApiResponse>(() => undefined) };
     server = new ControlServer({ socketPath, handlers, watch, logger: silent, answerTimeoutMs: 30 });
@@ -143,7 +143,7 @@ describe('control server', () => {
 });
 
 describe('watch', () => {
-  test('sends the status at once, then only when it changed, and events between', async () => {
+  test('sends the status immediately, then only when it changes, with events in between', async () => {
     const controller = new AbortController();
     const seen: unknown[] = [];
     const watching = (async () => {

@@ -15,7 +15,7 @@ import { hostAdapters } from '../src/lifecycle/host-adapters.ts';
 import { networkAdapters } from '../src/lifecycle/network-adapters.ts';
 import type { NodeCore } from '../src/member/node-core.ts';
 
-/** A core that only knows how members are let in: enough to try the daemon around it with a real disk and network. */
+/** A stub core that handles only invitations and joins, for testing the daemon with a real disk and network. */
 class DoorkeeperCore implements NodeCore {
   readonly #options: NodeOptions;
   #invitation: { peerId: string; expiresAtMs: number } | undefined;
@@ -147,15 +147,15 @@ afterEach(async () => {
   }
 });
 
-describe('a daemon without membership', () => {
-  test('answers who it is and refuses everything that needs a cluster', async () => {
+describe('a daemon that is not part of a cluster', () => {
+  test('reports its identity and refuses every request that needs a cluster', async () => {
     const { client, directory } = await startDaemon('alpha');
     expect(await client.daemon()).toMatchObject({ name: 'alpha', state: 'waiting', clusterName: null });
     await expect(client.status()).rejects.toMatchObject({ code: 'NOT_A_MEMBER' });
     expect(readFileSync(join(directory, 'holdfastd.pid'), 'utf8')).toBe(`${process.pid}\n`);
   });
 
-  test('becomes the first member once, and is it again after a restart', async () => {
+  test('can initialize a cluster once, and is still its member after a restart', async () => {
     const first = await startDaemon('alpha');
     const made = await first.client.init({ clusterName: 'shop' });
     expect(made).toMatchObject({ state: 'member', clusterName: 'shop' });
@@ -174,8 +174,8 @@ describe('a daemon without membership', () => {
   });
 });
 
-describe('a member', () => {
-  test('refuses texts of agents that its documents cannot hold', async () => {
+describe('a cluster node', () => {
+  test('refuses attribute names and values from agents that XML cannot represent', async () => {
     const { client, directory } = await startDaemon('alpha');
     await client.init({ clusterName: 'shop' });
     const command = join(directory, 'state', 'commands', 'crm_attribute');
@@ -198,13 +198,13 @@ describe('a member', () => {
   });
 });
 
-describe('a daemon whose member begins its next life', () => {
-  test('leaves when it is asked to between the two', async () => {
+describe('a daemon whose node is restarting as a new incarnation', () => {
+  test('exits if a shutdown is requested between the two incarnations', async () => {
     const entry = await startDaemon('alpha', undefined, (event) => {
       if (event === 'member-again') entry.daemon.shutdown();
     });
     await entry.client.init({ clusterName: 'shop' });
-    // Its answer may be lost: the daemon ends.
+    // The response may be lost, because the daemon exits.
     await entry.client.cleanup().catch(() => undefined);
     expect(await entry.ended).toBe(0);
     running.length = 0;
@@ -213,11 +213,11 @@ describe('a daemon whose member begins its next life', () => {
 });
 
 describe('joining', () => {
-  test('with a pasted token makes a member with its own permanent identity', async () => {
+  test('with a join token creates a node with its own permanent identity', async () => {
     const first = await startDaemon('alpha');
     await first.client.init({ clusterName: 'shop' });
     const { token } = await first.client.token({ name: 'beta' });
-    // A machine without a configuration gets it from there.
+    // The token carries the timing settings for a host that has no configuration yet.
     expect(decodeJoinToken(token).timing).toEqual({ heartbeatIntervalMs: 200, detectionTimeoutMs: 3000 });
     const second = await startDaemon('beta');
     const joined = await second.client.join(token);
@@ -226,7 +226,7 @@ describe('joining', () => {
     expect(joined.peerId).not.toBe(founder.peerId);
   });
 
-  test('goes by the clock of the cluster: that of a new machine may be wrong', async () => {
+  test("checks token expiry by the cluster's clock, because a new host's clock may be wrong", async () => {
     const first = await startDaemon('alpha');
     await first.client.init({ clusterName: 'shop' });
     const { token } = await first.client.token({ validMs: 60_000 });
@@ -246,7 +246,7 @@ describe('joining', () => {
     });
   });
 
-  test('with a token the cluster no longer knows fails and leaves the machine without membership', async () => {
+  test('with a token that the cluster no longer knows fails and leaves the host outside the cluster', async () => {
     const first = await startDaemon('alpha');
     await first.client.init({ clusterName: 'shop' });
     const { token } = await first.client.token();

@@ -12,7 +12,7 @@ function errorOf(path: string): unknown {
   return undefined;
 }
 
-test('a full disk that ends the daemon is told as one, and no other error is', () => {
+test('a full disk is reported as STORE_WRITE_FAILED, and other errors are passed through', () => {
   expect(errorOf('/dev/full')).toMatchObject({ code: 'STORE_WRITE_FAILED', exitCode: 69 });
   expect(errorOf('/nowhere/file')).toMatchObject({ code: 'ENOENT' });
   const known = new HoldfastError('NO_QUORUM');

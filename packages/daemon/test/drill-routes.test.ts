@@ -9,7 +9,7 @@ const body = { resource: 'web', kind: 'move', probe: 'monitor', origin: 'drill w
 test.each([
   [true, ['web-move-1']],
   [false, []],
-])('a drill whose client has gone while it was prepared (%s) is ended', async (hasGone, ended) => {
+])('a drill is cancelled only if its client disconnected during preparation (%s)', async (hasGone, ended) => {
   const told: string[] = [];
   const desk = {
     order: async () => ({ id: 'web-move-1', runner: 'n2', forecast: [] }),

@@ -57,7 +57,7 @@ beforeEach(() => {
 
 afterEach(() => vi.useRealTimers());
 
-test('a joiner whose invitation was used stays admitted for ten seconds, to get its answer', () => {
+test('a joining node stays admitted for ten seconds after using its invitation, to receive the response', () => {
   const peers = port.asDriverPort();
   peers.setPeers([member, joiner]);
   peers.setPeers([member]);
@@ -67,13 +67,13 @@ test('a joiner whose invitation was used stays admitted for ten seconds, to get 
   expect(admitted.at(-1)).toEqual(['n2']);
 });
 
-test('a malformed frame is refused and logged once a second, and nothing of it is passed on', () => {
+test('malformed frames are dropped and logged at most once per second', () => {
   for (let count = 0; count < 50; count += 1) port.receive('n2', 0, new Uint8Array());
   expect(heard).toEqual([]);
   expect(logs.map((record) => record.fields.code)).toEqual(['FRAME_MALFORMED']);
 });
 
-test('frames of dropped peers pass in neither direction', () => {
+test('frames of a blocked peer are neither sent nor received', () => {
   dropped.add('n2');
   port.asDriverPort().send('n2', {});
   port.receive('n2', 0, new TextEncoder().encode('{}'));
@@ -84,14 +84,14 @@ test('frames of dropped peers pass in neither direction', () => {
   expect([sent, heard]).toEqual([['n2'], [['n2', 1, { a: 1 }]]]);
 });
 
-test('rule 10: who comes with an older epoch is told that it was left behind', () => {
+test('rule 10: a peer with an older epoch is notified that it is barred', () => {
   port.receive('n2', 0, new Uint8Array(1));
   expect(sent).toEqual(['n2']);
   expect(heard).toEqual([]);
   expect(logs[0]?.fields.code).toBe('WRONG_CLUSTER');
 });
 
-test('rule 10: a member that is told so says it once, and passes nothing on any more', () => {
+test('rule 10: a barred node reports that once and delivers no further messages', () => {
   const notice = (cluster: string) => Buffer.from(JSON.stringify({ parts: [{ kind: 'barred', cluster }] }));
   port.receive('n2', 0, notice('U'));
   expect(leftBehind).toEqual([]);
@@ -101,7 +101,7 @@ test('rule 10: a member that is told so says it once, and passes nothing on any 
   expect(heard).toHaveLength(1);
 });
 
-test('until it is known that nobody else has this identity, others may only ask', async () => {
+test('peers can only send queries until the duplicate identity check has passed', async () => {
   const { promise, resolve } = Promise.withResolvers<void>();
   talk = promise;
   const peers = port.asDriverPort();

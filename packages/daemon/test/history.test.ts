@@ -22,11 +22,11 @@ import { packText, writeInput } from '../../observe/src/history/pack-input.ts';
 import { keepersOf } from '../../observe/src/history/shared-lines.ts';
 import type { JsonText } from '../../observe/src/json-text.ts';
 
-/** Members with their histories; one that is not in it gives no answer. */
+/** The nodes and their histories. A node that is not in this map does not respond. */
 const members = new Map<string, Member>();
-/** Those that the status calls off. */
+/** The nodes that the status shows as fenced. */
 const off = new Set<string>();
-/** Names of those that were asked. */
+/** The names of the nodes that were queried. */
 let asked: string[] = [];
 let folder: string;
 
@@ -97,7 +97,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('what one member told is known when it is gone, and each event once', async () => {
+test("a node's events remain available after it is gone, and each event is listed once", async () => {
   const [n1, n2] = [start('n1'), start('n2'), start('n3')];
   n1.tell('member-lost', { node: 'n9', incarnation: 4, unsafe: false });
   for (const member of members.values())
@@ -114,7 +114,7 @@ test('what one member told is known when it is gone, and each event once', async
   await n1.history.stop();
 });
 
-test('nobody waits for a member that is known to be off: others have copies of what it told', async () => {
+test('a query does not wait for a fenced node, because other nodes have copies of its events', async () => {
   const [n1, n2] = [start('n1'), start('n2'), start('n3')];
   n1.tell('running-twice', { resource: 'db', node: 'n1' });
   await shared();
@@ -128,7 +128,7 @@ test('nobody waits for a member that is known to be off: others have copies of w
   ]);
 });
 
-test('attributes do not take the place of other events, on those who keep them for others either', async () => {
+test('attribute events have their own journal on every node, so they do not evict other events', async () => {
   const [n1] = [start('n1'), start('n2'), start('n3')];
   n1.tell('attributes', { node: 'n1', changes: { pingd: '1' } });
   n1.tell('running-twice', { resource: 'db', node: 'n1' });
@@ -143,7 +143,7 @@ test('attributes do not take the place of other events, on those who keep them f
   }
 });
 
-test('a member of an older version is told each event once, though it keeps none', async () => {
+test('an older node is sent each event only once, even though it stores none', async () => {
   const n1 = start('n1');
   const told: string[] = [];
   const answer = async (bytes: Uint8Array) => {
@@ -161,7 +161,7 @@ test('a member of an older version is told each event once, though it keeps none
   ]);
 });
 
-test('the logs of many members share one answer', async () => {
+test('the logs of many nodes share the size limit of one support report', async () => {
   const [n1] = Array.from({ length: 40 }, (_, at) => start(`n${at + 1}`));
   const told = parse<SupportReport>(await n1!.history.support({ sinceMs: 0, untilMs: 9 }));
   const chars = Object.values(told.members).map((member) => Number(member?.machine.logChars));
@@ -170,7 +170,7 @@ test('the logs of many members share one answer', async () => {
   expect(chars.reduce((sum, each) => sum + each, 0)).toBeLessThan(40 * 1024 * 1024);
 });
 
-test('reading ends in time, with the newest events', async () => {
+test('a read that reaches its time limit returns the newest events', async () => {
   const journal = new Journal({
     ...{ folder, name: 'events', totalBytes: 1_000_000, segmentBytes: 100 },
     onProblem: () => undefined,
@@ -188,7 +188,7 @@ test('reading ends in time, with the newest events', async () => {
   expect(await times()).toEqual([[1, 2, 3], false]);
 });
 
-test('a version that cannot be written down ends nothing, and the next one is kept', async () => {
+test('a configuration version that cannot be stored is not fatal, and the next one is stored', async () => {
   const n1 = start('n1');
   const broken = { index: 1, records: [], isLarge: false, before: null, after: { counter: 1 } };
   n1.history.configured(broken as unknown as Parameters<History['configured']>[0]);
@@ -196,7 +196,7 @@ test('a version that cannot be written down ends nothing, and the next one is ke
   expect(await version(n1, 1)).toEqual({ base: 0, changes: 1 });
 });
 
-test('members keep no passwords, whoever tells them', async () => {
+test('passwords in events are masked before they are stored', async () => {
   const n1 = start('n1');
   n1.tell('attributes', { node: 'n1', changes: { admin_password: 'hunter2', pingd: '1' } });
   const { events } = await read(n1);
@@ -205,7 +205,7 @@ test('members keep no passwords, whoever tells them', async () => {
   expect(texts.join()).not.toContain('hunter2');
 });
 
-test('a member that cannot write down anything works, and what is damaged is passed over', async () => {
+test('a node whose history directory is unusable keeps working, and malformed requests are rejected', async () => {
   writeFileSync(join(folder, 'n1'), 'no folder');
   const n1 = start('n1');
   expect((await read(n1)).events).toEqual([]);
@@ -214,7 +214,7 @@ test('a member that cannot write down anything works, and what is damaged is pas
   await expect(n1.history.input('../../etc/passwd')).rejects.toThrow('no member has');
 });
 
-/** Commits a resource with a password, or a change of one of its values. */
+/** Commits a resource whose password is `value`, and returns the new configuration. */
 function commit(
   member: Member,
   before: RevisionedConfiguration,
@@ -243,7 +243,7 @@ async function version(member: Member, wanted: number): Promise<{ base: number; 
   return { base: revisionedConfigurationFromJson(base).counter, changes: changes.length };
 }
 
-test('each version can be put together, from whoever was there', async () => {
+test('every configuration version can be reconstructed from any node that stored it', async () => {
   const [n1, n2] = [start('n1'), start('n2')];
   let state = EMPTY_REVISIONED_CONFIGURATION;
   for (const value of ['one', 'two', 'three']) state = commit(n1, state, value);
@@ -257,7 +257,7 @@ test('each version can be put together, from whoever was there', async () => {
     ['v3', 'alice', 3],
   ]);
   expect(JSON.stringify(events)).not.toContain('three');
-  // The next life of the daemon begins with a whole configuration.
+  // After a restart, the daemon first stores a full configuration as the new base.
   await n1.history.stop();
   const again = start('n1');
   state = commit(again, state, 'four');
@@ -265,7 +265,7 @@ test('each version can be put together, from whoever was there', async () => {
   expect(await version(again, 2)).toEqual({ base: 0, changes: 2 });
 });
 
-test('a configuration too large to be kept is no version, and costs nothing', async () => {
+test('a configuration that is too large is not archived, but its audit event and older versions are kept', async () => {
   const n1 = start('n1');
   const small = commit(n1, EMPTY_REVISIONED_CONFIGURATION, 'x'.repeat(1000));
   let state = small;
@@ -276,7 +276,7 @@ test('a configuration too large to be kept is no version, and costs nothing', as
   expect((await read(n1, ['"version":'])).events).toHaveLength(51);
 });
 
-test('a machine that takes the place of another one learns what was before it', async () => {
+test('a replacement node fetches the earlier history from its peers', async () => {
   start('n1');
   const n2 = start('n2');
   n2.tell('running-twice', { resource: 'db', node: 'n2' });
@@ -304,7 +304,7 @@ test('a machine that takes the place of another one learns what was before it', 
   catchUp.stop();
 });
 
-test('the input of a transition is kept without passwords, and found on any member', async () => {
+test('the input of a transition is stored without passwords, and can be read from any node', async () => {
   const [n1, n2] = [start('n1'), start('n2')];
   const pair = { id: 'a', name: 'passwd', value: 'hunter2' };
   const input = {
@@ -325,7 +325,7 @@ test('the input of a transition is kept without passwords, and found on any memb
   await n1.history.stop();
 });
 
-test('what a member tells is kept by the next three', () => {
+test("a node's events are replicated to the next three nodes", () => {
   expect(keepersOf('n2', ['n1', 'n2', 'n3', 'n4', 'n5'])).toEqual(['n3', 'n4', 'n5']);
   expect(keepersOf('n4', ['n1', 'n2', 'n3', 'n4', 'n5'])).toEqual(['n5', 'n1', 'n2']);
   expect(keepersOf('n1', ['n1'])).toEqual([]);

@@ -2,7 +2,7 @@ import type { JoinRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { answerJoin, encodeJson } from '../src/join/join-requests.ts';
 
-test('a machine of version 0.3.0 or before does not tell its feature level, which is 2 at most', async () => {
+test('a joining node of version 0.3.0 or older sends no feature level, and level 2 is assumed', async () => {
   const levels: unknown[] = [];
   const admit = async ({ featureLevel }: JoinRequest) => {
     levels.push(featureLevel);

@@ -11,13 +11,13 @@ const TOKEN: JoinToken = {
 };
 
 describe('join token', () => {
-  test('is one word that decodes to what was encoded', () => {
+  test('is a single word that decodes to the encoded value', () => {
     const text = encodeJoinToken(TOKEN);
     expect(text).toMatch(/^hf1\.[\w-]+\.[\w-]{10}$/);
     expect(decodeJoinToken(`  ${text}\n`)).toEqual(TOKEN);
   });
 
-  test('that was cut or changed anywhere is refused', () => {
+  test('is refused if it is truncated or altered at any position', () => {
     const text = encodeJoinToken(TOKEN);
     for (let at = 0; at < text.length; at += 1) {
       const flipped = text.slice(0, at) + (text[at] === 'A' ? 'B' : 'A') + text.slice(at + 1);
@@ -26,7 +26,7 @@ describe('join token', () => {
     }
   });
 
-  test('with a content of another shape is refused', () => {
+  test('is refused if its payload has the wrong shape', () => {
     const text = encodeJoinToken({ ...TOKEN, members: [] });
     expect(() => decodeJoinToken(text)).toThrow(/not the expected shape/);
   });

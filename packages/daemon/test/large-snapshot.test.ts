@@ -9,10 +9,10 @@ import { afterAll, expect, test } from 'vitest';
 const CLUSTER = 'cccccccc-0000-4000-8000-000000000001';
 const HEARTBEAT_MS = 200;
 const DETECTION_MS = 1000;
-/** Without losses 20 MB take two to three seconds here. */
+/** A generous timeout: without packet loss, the 20 MB transfer takes two to three seconds. */
 const LIMIT_MS = 60_000;
 
-/** A configuration of so many characters, about as resources look in a snapshot. */
+/** Returns about `chars` characters of JSON that resemble the resources in a snapshot. */
 function largeState(chars: number): string {
   const resources: string[] = [];
   for (let size = 0, at = 0; size < chars; at++) {
@@ -31,12 +31,12 @@ function largeState(chars: number): string {
   return `[${resources.join()}]`;
 }
 
-/** A core on a real transport; disk writes finish at once. */
+/** A Raft core on a real transport. Disk writes complete immediately. */
 class Host {
   readonly name: string;
   readonly core: Consensus;
   readonly heartbeatsMs: number[] = [];
-  /** Bytes that came before the first heartbeat, and after each one. */
+  /** Bytes received before the first heartbeat, and after each heartbeat. */
   readonly bytesBetween = [0];
   readonly transport: Libp2pTransport;
   largestFrame = 0;
@@ -125,7 +125,7 @@ async function twoHosts(): Promise<{ leader: Host; newcomer: Host }> {
   return { leader: hosts[0]!, newcomer: hosts[1]! };
 }
 
-test('20 MB of configuration reach a new member while heartbeats keep coming', async () => {
+test('a 20 MB snapshot reaches a new member without delaying heartbeats', async () => {
   const { leader, newcomer } = await twoHosts();
   const data = largeState(20_000_000);
   const peers = [await leader.start(), await newcomer.start()];
@@ -149,7 +149,7 @@ test('20 MB of configuration reach a new member while heartbeats keep coming', a
   );
   expect(newcomer.installed).toBe(data);
   expect(leader.largestFrame).toBeLessThan(400 * 1024);
-  // A heartbeat that is late behind much of the snapshot was held up by it. Otherwise the machine was busy.
+  // A late heartbeat counts as delayed by the snapshot only if much of it arrived first. Otherwise the host was busy.
   const heldUp = gaps.filter(
     (gapMs, at) => gapMs >= DETECTION_MS && newcomer.bytesBetween[at]! > data.length / 4,
   );

@@ -5,7 +5,7 @@ const parse = (value: unknown) =>
   parseLocalConfiguration(JSON.stringify(value), '/etc/holdfast/holdfast.json');
 
 describe('local configuration', () => {
-  test('needs a name and a link; everything else has a default', () => {
+  test('requires only a name and a link, and has defaults for everything else', () => {
     expect(parse({ name: 'alpha', links: ['10.0.0.1'] })).toMatchObject({
       name: 'alpha',
       stateDir: '/var/lib/holdfast',
@@ -18,7 +18,7 @@ describe('local configuration', () => {
     });
   });
 
-  test('takes two links with their own ports and IPv6 addresses', () => {
+  test('accepts two links with their own ports and IPv6 addresses', () => {
     const links = [{ listen: '10.0.0.1:99', advertise: 'alpha.example:99' }, 'fd00::1'];
     expect(parse({ name: 'a', links }).links).toEqual([
       { listen: '10.0.0.1:99', advertise: 'alpha.example:99' },
@@ -26,7 +26,7 @@ describe('local configuration', () => {
     ]);
   });
 
-  test('puts the page on the network where it says so, with a certificate of its own or of the machine', () => {
+  test('exposes the dashboard on the configured address, with a supplied or a generated certificate', () => {
     const dashboardOf = (dashboard: unknown) =>
       parse({ name: 'a', links: ['10.0.0.1'], dashboard }).dashboard;
     const listen = { host: '10.0.0.1', port: 7430 };

@@ -9,7 +9,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const record = (time: number, more = '') => JSON.stringify({ level: 'info', time, msg: `at ${time}${more}` });
 
-test('the log of a time is read, with what belongs to its records', async () => {
+test('reads the records in a time window, together with their continuation lines', async () => {
   const path = join(folder, 'log');
   writeFileSync(path, [record(1), record(5), '  a stack', record(6), record(9), '{"ti'].join('\n'));
   const { lines, problem } = await readLog(path, { sinceMs: 5, untilMs: 8 });
@@ -17,7 +17,7 @@ test('the log of a time is read, with what belongs to its records', async () => 
   expect(problem).toBeNull();
 });
 
-test('of a long one the newest part is read, and that is said', async () => {
+test('reads only the newest part of a long log, and reports the truncation', async () => {
   const path = join(folder, 'long');
   writeFileSync(path, Array.from({ length: 60_000 }, (_, time) => record(time, 'x'.repeat(200))).join('\n'));
   const { lines, problem } = await readLog(path, { sinceMs: 0, untilMs: 59_999 });
@@ -29,7 +29,7 @@ test('of a long one the newest part is read, and that is said', async () => {
   expect(short.lines.map((line) => line.length)).toEqual(Array(4).fill(lines.at(-1)?.length));
 });
 
-test('a file that was begun anew since then is not the whole log, and that is said', async () => {
+test('reports that older records are missing if the log was rotated within the window', async () => {
   const path = join(folder, 'rotated.log');
   writeFileSync(path, record(5));
   expect(await readLog(path, { sinceMs: 3, untilMs: 8 })).toEqual({ lines: [record(5)], problem: null });
@@ -39,7 +39,7 @@ test('a file that was begun anew since then is not the whole log, and that is sa
   expect(await since(5)).toBeNull();
 });
 
-test('a log that cannot be read is a reason and no failure', async () => {
+test('returns no lines instead of failing if the log is missing or empty', async () => {
   expect(await readLog(join(folder, 'none'), { sinceMs: 0, untilMs: 1 })).toMatchObject({ lines: [] });
   writeFileSync(join(folder, 'empty'), '');
   expect(await readLog(join(folder, 'empty'), { sinceMs: 0, untilMs: 1 })).toEqual({
@@ -48,7 +48,7 @@ test('a log that cannot be read is a reason and no failure', async () => {
   });
 });
 
-test('a program that tells the log and fails, or is too slow, is a reason as well', async () => {
+test('returns partial output and the problem if the log program fails or times out', async () => {
   const window = { sinceMs: 0, untilMs: 9, mostChars: 1000 };
   const read = (script: string, timeoutMs = 10_000) => readProgram(['sh', '-c', script], window, timeoutMs);
   const line = record(1).replaceAll('"', '\\"');

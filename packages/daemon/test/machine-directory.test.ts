@@ -15,7 +15,7 @@ const factsOf =
       ...(node === 'c' ? { timing: { heartbeatIntervalMs: 200, detectionTimeoutMs: 5000 } } : {}),
     }) satisfies MachineFacts;
 
-test('machines tell of themselves; who is out of reach or of an older version is named', async () => {
+test("collects each host's facts, and lists the nodes that are unreachable or too old", async () => {
   const there = new MachineDirectory({
     facts: factsOf('c', 5000),
     others: () => [],

@@ -11,7 +11,7 @@ const log = (event: string): NodeOutput => ({
   record: { level: 'info', event, message: '', fields: {} },
 });
 
-/** A core that answers by script and writes down what it was given. */
+/** A stub core that responds according to a script and records its inputs. */
 class ScriptedCore implements NodeCore {
   readonly inputs: NodeInput[] = [];
   deadlineMs: number | null = null;
@@ -100,7 +100,7 @@ const result = (runId: number): NodeInput => ({
 });
 
 describe('member driver', () => {
-  test('carries out the outputs of a step in their order', () => {
+  test('executes the outputs of a step in order', () => {
     core.script = () => [
       { kind: 'send', to: 'n2', link: 1, message: {} },
       { kind: 'gossip', topic: 'status', payload: {} },
@@ -111,7 +111,7 @@ describe('member driver', () => {
     expect(done).toEqual(['send n2 1', 'publish status', 'peers 0', 'log x', 'activity']);
   });
 
-  test('what waits goes on in the next turn of the event loop when this one has taken long', async () => {
+  test('defers queued inputs to the next turn of the event loop if the current one has taken long', async () => {
     core.script = () => {
       nowMs += 8;
       return [];
@@ -129,7 +129,7 @@ describe('member driver', () => {
     expect(order).toEqual([1, 2, 3, 4, 5]);
   });
 
-  test('feeds persisted only when the batch is on disk, and shares a write among batches', async () => {
+  test('feeds `persisted` only once the batch is on disk, and combines batches into one write', async () => {
     let token = 0;
     core.script = (input) =>
       input.kind === 'agentResult'
@@ -151,19 +151,19 @@ describe('member driver', () => {
     await driver.stop();
   });
 
-  test('what a step sends leaves before its write is prepared', async () => {
+  test("sends a step's messages before it prepares the step's write", async () => {
     core.script = () => [
       { kind: 'persist', token: 1, batch: [{ op: 'delete', key: 'k' }] },
       { kind: 'send', to: 'n2', message: {} },
     ];
     driver.feed({ kind: 'tick', nowMs, wallMs: 7 });
-    // As a link does: frames leave one microtask after they were handed over.
+    // Like a real link, this sends one microtask after the frames were handed over.
     queueMicrotask(() => done.push('left'));
     await settle();
     expect(done.filter((each) => each !== 'activity')).toEqual(['send n2 best', 'left', 'write']);
   });
 
-  test('puts a due tick before anything that piled up during a pause', async () => {
+  test('processes a due tick before the inputs that queued up during a pause', async () => {
     core.deadlineMs = 1100;
     core.script = (input) => {
       if (input.kind === 'tick') core.deadlineMs = input.nowMs + 100;
@@ -179,7 +179,7 @@ describe('member driver', () => {
     expect(done).toContain('log tick-late');
   });
 
-  test('messages and requests of one turn are handled together, a result at once with what waits', async () => {
+  test('batches the messages of one turn, but processes a result and the queued inputs immediately', async () => {
     driver.feed({ kind: 'message', nowMs, from: 'n1', link: 0, message: {} });
     driver.feed({ kind: 'message', nowMs, from: 'n2', link: 0, message: {} });
     expect(core.kinds).toEqual([]);
@@ -191,7 +191,7 @@ describe('member driver', () => {
     await driver.stop();
   });
 
-  test('ticks when the deadline of the node is reached', async () => {
+  test("ticks when the node's deadline is reached", async () => {
     nowMs = 0;
     const began = Date.now();
     core.deadlineMs = 20;
@@ -208,7 +208,7 @@ describe('member driver', () => {
     expect(core.inputs[1]?.nowMs).toBeGreaterThanOrEqual(20);
   });
 
-  test('a deadline beyond the longest timer of Node is waited for, not asked for over and over', async () => {
+  test('does not busy-loop on a deadline beyond the maximum timer delay of Node.js', async () => {
     core.deadlineMs = nowMs + 2 ** 40;
     let asked = 0;
     core.nextDeadlineMs = () => {
@@ -221,7 +221,7 @@ describe('member driver', () => {
     await driver.stop();
   });
 
-  test('gives each request the answer with its id, also when it comes within the same step', async () => {
+  test('matches each response to its request by id, even if it comes within the same step', async () => {
     core.script = (input) =>
       input.kind === 'request'
         ? [{ kind: 'answer', requestId: input.requestId, response: { ok: true, value: input.requestId } }]
@@ -236,7 +236,7 @@ describe('member driver', () => {
     ]);
   });
 
-  test('an assertion failure of the node is fatal and nothing is fed after it', () => {
+  test('treats an assertion failure in the node as fatal and feeds nothing afterwards', () => {
     core.script = () => {
       throw new AssertionFailure('two leaders in one term');
     };
@@ -246,14 +246,14 @@ describe('member driver', () => {
     expect(core.inputs).toHaveLength(1);
   });
 
-  test('nothing is fed after the node said exit, but the rest of that step is carried out', () => {
+  test('feeds nothing after an exit output, but executes the rest of that step', () => {
     core.script = () => [{ kind: 'exit', clean: true, reason: 'left' }, log('after')];
     driver.feed({ kind: 'tick', nowMs, wallMs: 7 });
     driver.feed({ kind: 'tick', nowMs, wallMs: 7 });
     expect(done).toEqual(['exit left', 'log after', 'activity']);
   });
 
-  test('tells the node how the watchdog was armed', async () => {
+  test('reports the armed watchdog timeout to the node', async () => {
     core.script = (input) =>
       input.kind === 'start' ? [{ kind: 'watchdog', action: 'arm', timeoutMs: 5000 }] : [];
     driver.start(EMPTY);

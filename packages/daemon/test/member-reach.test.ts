@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { memberReach } from '../src/lifecycle/member-reach.ts';
 
-test('each member is told with its addresses, and the links to it that are up', () => {
+test('each node is reported with its addresses and the state of each link to it', () => {
   const peer = (name: string) =>
     ({ name, peerId: name, addresses: [`${name}:1`, `${name}:2`], role: 'member' }) as const;
   const link = (to: string, number: number, connected: boolean) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SYSTEM_CLOCK, suspendAwareClock } from '../src/member/monotonic-clock.ts';
 
-/** A machine whose clocks the test sets: `run` all go on, `suspend` the monotonic one stands still. */
+/** Returns fake clocks. `run` advances all of them, and `suspend` all but the monotonic clock. */
 function machine() {
   let [monotonic, boot, wall] = [100, 5_000, 1_700_000_000_000];
   let bootReadings = 0;
@@ -31,7 +31,7 @@ function machine() {
   };
 }
 
-test('time in which the machine was suspended has passed at the first look after it', () => {
+test('time spent suspended is included in the first reading afterwards', () => {
   const { clock, run, suspend } = machine();
   const before = clock.nowMs();
   run(40);
@@ -43,7 +43,7 @@ test('time in which the machine was suspended has passed at the first look after
   expect(clock.nowMs() - before).toBeGreaterThanOrEqual(31_530);
 });
 
-test('setting the wall clock changes nothing, in either direction', () => {
+test('stepping the wall clock in either direction has no effect', () => {
   const { clock, run, setWall } = machine();
   const before = clock.nowMs();
   setWall(3_600_000);
@@ -54,7 +54,7 @@ test('setting the wall clock changes nothing, in either direction', () => {
   expect(clock.nowMs() - before).toBe(20);
 });
 
-test('it never goes back, and asks for the time since boot only when the wall clock gives reason to', () => {
+test('the clock never goes back, and reads the boot time only after the wall clock has jumped', () => {
   const { clock, run, suspend, setWall, readings } = machine();
   let last = clock.nowMs();
   for (let round = 0; round < 500; round++) {
@@ -68,7 +68,7 @@ test('it never goes back, and asks for the time since boot only when the wall cl
   expect(readings()).toBeLessThan(30);
 });
 
-test('the clock of this machine goes on', async () => {
+test('the system clock advances', async () => {
   const before = SYSTEM_CLOCK.nowMs();
   await new Promise((resolve) => setTimeout(resolve, 30));
   expect(SYSTEM_CLOCK.nowMs()).toBeGreaterThanOrEqual(before + 25);

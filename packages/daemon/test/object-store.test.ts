@@ -23,7 +23,7 @@ const HOUR_MS = 3_600_000;
 
 let server: Server | undefined;
 
-/** A folder that keeps objects, as an object store does. */
+/** Starts a fake object store on the loopback address with the given behaviour. */
 async function openStore(mood: Mood): Promise<{ store: string; objects: Map<string, string> }> {
   const objects = new Map<string, string>();
   const served = new WeakSet<object>();
@@ -63,13 +63,13 @@ async function openStore(mood: Mood): Promise<{ store: string; objects: Map<stri
   return { store: `http://127.0.0.1:${(server.address() as AddressInfo).port}/bucket/folder`, objects };
 }
 
-/** Time alone is not enough: after a pause of this process, timers fire before waiting requests are read. */
+/** Waits for concurrent requests. A timer alone is not enough, because after a stall timers fire before I/O is read. */
 async function letOthersArrive(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 100));
   for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** Time of the signature: `20261224T114500Z`. */
+/** Returns the time of a request's signature, from a header such as `20261224T114500Z`. */
 function signedAtMs({ headers }: IncomingMessage): number {
   const parts = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/.exec(String(headers['x-amz-date'])) ?? [];
   const [, year, month, day, hour, minute, second] = parts;
@@ -104,7 +104,7 @@ describe('a witness object with markers', () => {
   });
 
   it.each([[['']], [['', '.n1']], [['', '.n1', '.n2']]])(
-    'is not won again once %j is deleted',
+    'cannot be won by the other node after %j is deleted',
     async (suffixes) => {
       const { store, objects } = await openStore('honest');
       await askMarked('n1', 'prepare', store);
@@ -115,7 +115,7 @@ describe('a witness object with markers', () => {
     },
   );
 
-  it('is written again by its winner after the store went back to a backup', async () => {
+  it('is rewritten by its winner after the object store is restored from a backup', async () => {
     const { store, objects } = await openStore('honest');
     await askMarked('n1', 'prepare', store);
     const backup = [...objects];
@@ -127,14 +127,14 @@ describe('a witness object with markers', () => {
     expect(await askMarked('n2', 'create', store)).toEqual({ owner: 'n1' });
   });
 
-  it('is reported as vanished when it is deleted before any tie', async () => {
+  it('is reported as vanished if it is deleted before any tie', async () => {
     const { store, objects } = await openStore('honest');
     await askMarked('n1', 'prepare', store);
     objects.clear();
     expect(await askMarked('n1', 'look', store)).toEqual({ vanished: true });
   });
 
-  it('has at most one winner in a store that is not atomic, which the trial refuses', async () => {
+  it('has at most one winner in a non-atomic object store, which fails the health check', async () => {
     const { store, objects } = await openStore('checks first and writes later');
     expect(await askMarked('n1', 'try', store)).toEqual({
       problem: expect.stringContaining('not atomic'),
@@ -149,8 +149,8 @@ describe('a witness object with markers', () => {
   });
 });
 
-describe('the store of witness objects', () => {
-  it('gives an object to who creates it first, in all of its lives', async () => {
+describe('the object store', () => {
+  it("awards an object to the node that creates it first, even across that node's restarts", async () => {
     const { store, objects } = await openStore('honest');
     expect(await ask('n2', 'look', store)).toEqual({});
     expect(await ask('n1', 'create', store)).toEqual({ owner: 'n1' });
@@ -160,20 +160,20 @@ describe('the store of witness objects', () => {
     expect([...objects.keys()]).toEqual(['/bucket/folder/cluster/3-7']);
   });
 
-  it('is tried without leaving anything behind', async () => {
+  it('is left without objects after a health check', async () => {
     const { store, objects } = await openStore('honest');
     expect(await ask('n1', 'try', store)).toEqual({});
     expect(objects.size).toBe(0);
   });
 
-  it('is not counted on when it creates what exists', async () => {
+  it('is not trusted if it ignores If-None-Match', async () => {
     const { store } = await openStore('ignores the condition');
     const problem = 'it creates what exists: it does not keep to If-None-Match';
     expect(await ask('n1', 'try', store)).toEqual({ problem, unsafe: true });
     expect(await ask('n1', 'create', store)).toEqual({ problem });
   });
 
-  it('says why it cannot be asked', async () => {
+  it('reports why a request failed', async () => {
     const { store } = await openStore('refuses');
     expect(await ask('n1', 'create', store)).toEqual({ problem: 'it answers 403 AccessDenied' });
     expect(await ask('n1', 'look', store)).toEqual({ problem: 'it answers 403 AccessDenied' });
@@ -182,12 +182,12 @@ describe('the store of witness objects', () => {
     });
   });
 
-  it('is not counted on when nobody answers', async () => {
+  it('is not trusted if it does not respond', async () => {
     const { store } = await openStore('hangs up');
     expect(await ask('n1', 'look', store)).toEqual({ problem: expect.stringMatching(/./) });
   });
 
-  it('is told from one whose certificate or language is wrong', async () => {
+  it('reports an untrusted certificate and a server without TLS as distinct problems', async () => {
     const company = new CompanyCertificate();
     const secure = createSecureServer(company.pair, (_, response) => void response.writeHead(404).end());
     await new Promise<void>((resolve) => secure.listen(0, '127.0.0.1', resolve));
@@ -202,21 +202,21 @@ describe('the store of witness objects', () => {
     expect(await ask('n1', 'look', store.replace('http:', 'https:'))).toEqual({ problem: spoken });
   });
 
-  it('is not taken for one without objects when its bucket is gone', async () => {
+  it('reports a missing bucket as an error, not as a missing object', async () => {
     const { store } = await openStore('has no bucket');
     const problem = 'it answers 404 NoSuchBucket';
     for (const action of ['look', 'try', 'create'] as const)
       expect(await ask('n1', action, store)).toEqual({ problem });
   });
 
-  it('may end a connection while the next request is on its way', async () => {
+  it('may close a kept-alive connection while the next request is in flight', async () => {
     const { store, objects } = await openStore('keeps no connection');
     expect(await ask('n1', 'try', store)).toEqual({});
     expect(objects.size).toBe(0);
     expect(await ask('n1', 'create', store)).toEqual({ owner: 'n1' });
   });
 
-  it('needs no right to list', async () => {
+  it('works without permission to list the bucket', async () => {
     const { store, objects } = await openStore('shows no list');
     expect(await ask('n1', 'look', store)).toEqual({});
     expect(objects.size).toBe(0);
@@ -224,13 +224,13 @@ describe('the store of witness objects', () => {
     expect(await ask('n2', 'look', store)).toEqual({ owner: 'n1' });
   });
 
-  it('may have another time', async () => {
+  it('works despite clock skew', async () => {
     const { store } = await openStore('an hour ahead');
     for (const action of ['look', 'try'] as const) expect(await ask('n1', action, store)).toEqual({});
     expect(await ask('n1', 'create', store)).toEqual({ owner: 'n1' });
   });
 
-  it('is not counted on when something else answers', async () => {
+  it('is not trusted if the response comes from something else, such as a captive portal', async () => {
     const { store } = await openStore('talks nonsense');
     expect(await ask('n1', 'create', store)).toHaveProperty('problem');
     expect(await ask('n1', 'look', store)).toHaveProperty('problem');
@@ -242,11 +242,11 @@ it.each([
   ['s3://shop', 'https://shop.s3.us-east-1.amazonaws.com/', 'us-east-1'],
   [' https://nas.example:9000/shop/ha/ ', 'https://nas.example:9000/shop/ha/', undefined],
   ['https://nas.example/shop?region=garage', 'https://nas.example/shop/', 'garage'],
-])('reads the address %s', (text, folder, region) => {
+])('parses the address %s', (text, folder, region) => {
   expect(readStoreAddress(text)).toEqual({ folder, region });
 });
 
 it.each(['', 'shop', 'ftp://nas/shop', 'https://user:word@nas/shop', 'https://nas/shop?sig=1'])(
-  'refuses "%s" as an address',
+  'rejects "%s" as an address',
   (text) => expect(() => readStoreAddress(text)).toThrow('is neither'),
 );

@@ -3,14 +3,14 @@ import { expect, test } from 'vitest';
 import { awaitAddress, demandAddress } from '../src/lifecycle/own-addresses.ts';
 
 const link = (listen: string) => ({ listen, advertise: listen });
-/** For documentation: no host has it. */
+/** An address reserved for documentation (RFC 5737), which no host has. */
 const FOREIGN = link('192.0.2.1:7420');
 
-test('one address of several is enough', async () => {
+test('one available address out of several is enough', async () => {
   await demandAddress([FOREIGN, link('127.0.0.1:0')]);
 });
 
-test('a start waits for an address as long as it was told, and ends with the name of the setting', async () => {
+test('startup waits for an address until the timeout, then fails and names the setting', async () => {
   const told: string[] = [];
   const wait = { patienceMs: 300, isStopping: () => false, onWait: (problem: string) => told.push(problem) };
   const beganMs = performance.now();
@@ -22,11 +22,11 @@ test('a start waits for an address as long as it was told, and ends with the nam
   expect(told).toEqual([expect.stringContaining('192.0.2.1')]);
 });
 
-test('a daemon that is stopped meanwhile waits no more', async () => {
+test('a daemon that is being stopped does not wait for an address', async () => {
   await awaitAddress([FOREIGN], { isStopping: () => true, onWait: () => undefined });
 });
 
-test('a port that somebody else has is named', async () => {
+test('a port that is already in use is reported', async () => {
   const other = createServer();
   const port = await new Promise<number>((resolve) => {
     other.listen(0, '127.0.0.1', () => resolve((other.address() as { port: number }).port));

@@ -69,7 +69,7 @@ test.each([
   ['the metrics port', () => listenOnTcp(MetricsListener)],
   ['the port for balancers', () => listenOnTcp(BalancerListener)],
   ['the control socket', () => listenOnSocket()],
-])('%s answers all pipelined requests, a few in each turn of the event loop', async (_name, listen) => {
+])('%s serves all pipelined requests, a few in each turn of the event loop', async (_name, listen) => {
   const address = await listen();
   const answers = vi.spyOn(ServerResponse.prototype, 'writeHead');
   const [connections, requests] = [4, 300];
@@ -86,7 +86,7 @@ test.each([
   expect(mostInOneTurn).toBeLessThanOrEqual(connections);
 });
 
-test('a body with many values is refused before it is parsed', async () => {
+test('a body with too many JSON values is refused before it is parsed', async () => {
   const body = (count: number) => Array.from({ length: count }, () => ({}));
   const denied = () =>
     Promise.reject(new HoldfastError('ACCESS_DENIED', { user: 'alice', problem: 'send that' }));

@@ -9,14 +9,14 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** A store whose writes end when they are told to. */
+/** Returns a store whose writes complete only when the test resolves them. */
 function slowStore() {
   const ends: (() => void)[] = [];
   const write = () => new Promise<void>((resolve) => ends.push(resolve));
   return { ends, store: { write } as unknown as Store };
 }
 
-test('a disk that hangs for a minute delays what depends on it, and nothing else', async () => {
+test('a disk that hangs for a minute delays the writes but does not fail them', async () => {
   const { ends, store } = slowStore();
   const persisted: number[] = [];
   const failures: unknown[] = [];
@@ -36,7 +36,7 @@ test('a disk that hangs for a minute delays what depends on it, and nothing else
   expect([persisted, failures]).toEqual([[1, 2], []]);
 });
 
-test('one that never answers counts as one that refused, once', async () => {
+test('a write that never completes is reported as failed, once', async () => {
   const { ends, store } = slowStore();
   const persisted: number[] = [];
   const failures: unknown[] = [];

@@ -7,7 +7,7 @@ const answers = new Map<number, PolicyAnswer>();
 const events: string[] = [];
 const thread = new PolicyThread({
   entry: new URL('./workers/scripted-worker.mjs', import.meta.url),
-  // Filling the memory takes a busy machine some seconds; the test of the time limit waits for all of it.
+  // Filling the heap takes seconds on a busy host. The timeout cannot be much longer, because one test waits for it.
   timeoutMs: 5_000,
   memoryMb: 32,
   logger: { log: (record) => void events.push(record.event) },
@@ -33,7 +33,7 @@ async function answered(token: number): Promise<PolicyAnswer | undefined> {
 
 afterEach(() => thread.stop());
 
-test('computations are answered in their order, one at a time', async () => {
+test('computations run one at a time and complete in order', async () => {
   for (let token = 1; token <= 3; token += 1) thread.compute(token, input('answer', `result ${token}`));
   await answered(3);
   expect([...answers].map(([token, { summary }]) => [token, summary[0]])).toEqual([
@@ -43,7 +43,7 @@ test('computations are answered in their order, one at a time', async () => {
   ]);
 });
 
-test('the thread of a large cluster has more room for what it has just made', async () => {
+test('the thread of a large cluster gets a larger young generation', async () => {
   const blocks = { meta: [], params: [], utilization: [], operations: [] };
   const of = (resources: number, members: number) => ({
     ...input('measure'),
@@ -71,7 +71,7 @@ test.each([
   ['takes too long', 'hang', /no result within 5000 ms/],
   ['needs too much memory', 'grow', /memory limit/],
 ])(
-  'a thread that %s is answered for with an error, and the next computation gets a new one',
+  'a thread that %s yields an error result, and the next computation gets a new thread',
   async (_, behave, error) => {
     const token = 10 + behave.length * 2;
     answers.clear();

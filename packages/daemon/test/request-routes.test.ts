@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { API_REQUESTS } from '../src/control/api-requests.ts';
 import { RequestFields } from '../src/control/request-fields.ts';
 
-/** Routes with a reader of their own, and what only members ask each other. */
+/** Request kinds whose routes have their own parser, or that only nodes send to each other. */
 const OTHERWISE = [
   'token',
   'addPageToken',
@@ -16,7 +16,7 @@ const OTHERWISE = [
 type Routed = Exclude<ApiRequest['kind'], (typeof OTHERWISE)[number]>;
 
 const origin = 'me';
-/** Every kind of request with its route: the compiler asks for those that are new. */
+/** Every kind of request with its route. The type makes the compiler reject a missing kind. */
 const REQUESTS: {
   readonly [K in Routed]: readonly [string, Omit<Extract<ApiRequest, { kind: K }>, 'kind'>];
 } = {
@@ -48,15 +48,15 @@ const REQUESTS: {
 };
 
 test.each(Object.entries(REQUESTS))(
-  'a %s comes through the control API as it was asked',
+  'a %s request is parsed unchanged by the control API',
   (kind, [route, asked]) => {
-    // A large change names its parts, which its route reads as well.
+    // The route for a staged change expects its id in the field `staged`.
     const body = 'id' in asked && /configuration/.test(route) ? { ...asked, staged: asked.id } : asked;
     expect(API_REQUESTS[route]?.(new RequestFields(body))).toEqual({ kind, ...asked });
   },
 );
 
-test.each([[undefined], [null]])('a claim may come with the value %s', (value) => {
+test.each([[undefined], [null]])('a claim request may have the value %s', (value) => {
   const asked = { name: 'speaker', ...(value === undefined ? {} : { value }), origin };
   const read = API_REQUESTS[CONTROL_PATHS.claim]?.(new RequestFields(asked));
   expect(read).toEqual({ kind: 'claim', copy: '', ...asked });

@@ -21,17 +21,17 @@ describe('a daemon that starts with an identity', () => {
   }
   const heard = (silentMs: number | null): IdentityStanding => ({ kind: 'member', silentMs });
 
-  test('goes on at once when nobody answers, or nobody hears it', async () => {
+  test('proceeds immediately if no peer responds or has recently received from that identity', async () => {
     expect(await start([])).toBe('after 0 s');
     expect(await start([heard(null), heard(5000)])).toBe('after 0 s');
   });
 
-  test('waits for an earlier life that was heard a moment ago, and ends as a copy of one that goes on', async () => {
+  test('waits if the identity was recently active, and exits as a duplicate if it stays active', async () => {
     expect(await start([heard(100)], [heard(1100)])).toBe('after 1 s');
     expect(await start([heard(100)], [heard(150), heard(null)], [heard(20)])).toBe('MEMBER_COPIED');
   });
 
-  test('does not take a busy original on another machine for one that has ended', async () => {
+  test('does not mistake a busy original on another host for one that has exited', async () => {
     expect(await startOn(true, [[heard(1500)], [heard(300)], [heard(1300)], [heard(20)], [heard(90)]])).toBe(
       'MEMBER_COPIED',
     );
@@ -39,13 +39,13 @@ describe('a daemon that starts with an identity', () => {
     expect(await startOn(true, [[heard(null), heard(20_000)]])).toBe('after 0 s');
   });
 
-  test('ends when its name was given to another machine', async () => {
+  test('exits if its name was given to another host', async () => {
     expect(await start([heard(null), { kind: 'replaced' }])).toBe('MEMBER_REPLACED');
   });
 
-  test('ends when it was removed, and names who did that and when', async () => {
+  test('exits if it was removed, and reports by whom and when', async () => {
     const removal = { by: 'ann on n1', atMs: Date.UTC(2026, 0, 2, 3, 4, 5) };
-    // Members of version 0.6.0 know less.
+    // Nodes of version 0.6.0 do not report the details of a removal.
     const answers: IdentityStanding[] = [{ kind: 'replaced' }, { kind: 'replaced', removal }];
     await expect(refuseSecondLife(async () => answers, FACTS)).rejects.toThrow(
       'this machine is not n2 any more: ann on n1 removed it at 2026-01-02T03:04:05.000Z',
@@ -53,7 +53,7 @@ describe('a daemon that starts with an identity', () => {
   });
 });
 
-test('a member without a leader asks whether it is one, now and then; one with a leader does not', async () => {
+test('a node periodically checks whether it was replaced, but only while it has no leader', async () => {
   const ended: unknown[] = [];
   let leader = true;
   let asked = 0;
@@ -84,7 +84,7 @@ test('a member without a leader asks whether it is one, now and then; one with a
   expect(asked).toBe(before);
 });
 
-test('what an identity is to a member', () => {
+test("a node reports a peer's identity as a member, with the time since last contact, or as replaced", () => {
   const peer = { name: 'n2', peerId: 'p', addresses: [], role: 'member' } as const;
   const link = { peer: 'n2', connected: true, queuedBytes: 0 };
   const links = [

@@ -9,21 +9,21 @@ const paths = statePaths(join(folder, 'state'), join(folder, 'run/control.sock')
 
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** True if users of services get into it. */
+/** Returns true if other users, such as those of services, can traverse the directory. */
 function isOpen(path: string): boolean {
   return (statSync(path).mode & 0o001) !== 0;
 }
 
-test('services read what their agents write, also where an older version closed the folder', () => {
+test("services can read their agents' files, even if an older version restricted the directory", () => {
   mkdirSync(paths.agents, { recursive: true });
   for (const each of [paths.agents, paths.root]) chmodSync(each, 0o750);
   prepareDirectories(paths, join(folder, 'run/control.sock'), null);
   expect([paths.root, paths.agents].map(isOpen)).toEqual([true, true]);
-  // Only those who know a name get to it: the others cannot look around.
+  // Other users can reach files by name, but cannot list or write to the directory.
   expect(statSync(dirname(paths.agents)).mode & 0o006).toBe(0);
 });
 
-test('a full /run, where no process id can be written, keeps nobody out', () => {
+test('a full /run, where the pid file cannot be written, does not prevent startup', () => {
   prepareDirectories(paths, join(folder, 'run/control.sock'), null);
   symlinkSync('/dev/full', paths.pidFile);
   writePidFile(paths, 5);

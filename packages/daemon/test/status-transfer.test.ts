@@ -16,7 +16,7 @@ const node = (id: string, resources: readonly ResourceHistory[]): NodeState => (
 });
 const status = (...nodes: NodeState[]): ClusterStatus => ({ nodes, tickets: [] });
 
-/** Both sides, with what travels between them. */
+/** Returns a function that passes a status from a sender to a receiver and returns the form that was sent. */
 function connection(): (status: ClusterStatus) => SentStatus {
   const sender = new StatusSender();
   const receiver = new StatusReceiver();
@@ -29,7 +29,7 @@ function connection(): (status: ClusterStatus) => SentStatus {
 
 const [a, b, c] = [history('a'), history('b'), history('c')];
 
-test('histories that went before are not sent again, also in other places', () => {
+test('histories that were sent before are not sent again, even at another position', () => {
   const send = connection();
   send(status(node('n1', [a, b, c]), node('n2', [a])));
   expect(
@@ -40,7 +40,7 @@ test('histories that went before are not sent again, also in other places', () =
   expect(send(status(node('n1', [newer, c]))).nodes[0]?.resources).toBe('same');
 });
 
-test('a node that is imagined lost still has its histories afterwards', () => {
+test("a node's histories stay cached after its loss is simulated", () => {
   const send = connection();
   const all = status(node('n1', [a, b]), node('n2', [c]));
   send(all);
@@ -48,7 +48,7 @@ test('a node that is imagined lost still has its histories afterwards', () => {
   expect(send(all).nodes.map(({ resources }) => resources)).toEqual(['same', 'same']);
 });
 
-test('a node that was gone begins anew', () => {
+test('the histories of a node that was removed are sent in full when it returns', () => {
   const send = connection();
   send(status(node('n1', [a]), node('n2', [c])));
   send(status(node('n1', [a])));

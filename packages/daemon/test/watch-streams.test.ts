@@ -6,7 +6,7 @@ import { WatchStreams } from '../src/control/watch-streams.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-test('who watches is told again when a member ended before it answered', async () => {
+test('a watch requests the status again if the node exited before responding', async () => {
   const written: string[] = [];
   const response = {
     writableLength: 0,

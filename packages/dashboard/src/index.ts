@@ -1,3 +1,3 @@
-/** @holdfast/dashboard: the page that a cluster shows in a browser, and the program that serves it. See README.md. */
+/** @holdfast/dashboard: the cluster's web UI and the server for it. See README.md. */
 
 export type { ClusterView, StoryView } from './view/cluster-view.ts';

@@ -11,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), 'holdfast-feed-'));
 const sockets = ['n1', 'n2'].map((name) => join(folder, name));
 const members: Server[] = [];
 
-/** Members that tell one status and go on living. */
+/** Start fake nodes that send one status and keep the connection open. */
 beforeAll(async () => {
   for (const socket of sockets) {
     const status = someStatus({ answeredBy: socket.slice(-2) });
@@ -33,7 +33,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it('goes on with the next member when one ends, and says when none is left', async () => {
+it('switches to the next node when one goes down, and reports when none is left', async () => {
   const feed = new ClusterFeed({ sockets, clientFor: (socketPath) => new ControlClient({ socketPath }) });
   const items: FeedItem[] = [];
   const end = feed.subscribe((item) => items.push(item));
@@ -52,7 +52,7 @@ it('goes on with the next member when one ends, and says when none is left', asy
   expect(feed.isWatched).toBe(false);
 });
 
-it('asks for the history once while much happens, and not for each thing', async () => {
+it('fetches the history once during a burst of events, not once per event', async () => {
   const socket = join(folder, 'busy');
   let asked = 0;
   const member = createServer((request, response) => {

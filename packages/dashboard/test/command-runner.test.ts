@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { CommandRunner } from '../src/server/command-runner.ts';
 
-it('one visitor cannot take the places of all others', async () => {
+it('one dashboard user cannot occupy all request slots', async () => {
   const runner = new CommandRunner({ program: '/bin/sleep' });
   const run = (token: string) => runner.run(['0.2'], { HOLDFAST_TOKEN: token });
   const running = Array.from({ length: 4 }, () => run('ann'));

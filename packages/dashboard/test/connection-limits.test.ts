@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer as createTcpServer } from 'node
 import { expect, it } from 'vitest';
 import { guardServer } from '../src/server/connection-limits.ts';
 
-it('a client that never says what it wants is sent away, also by a server that is passed its connections', async () => {
+it('disconnects a client that never completes its request, even if connections are handed to the server', async () => {
   const server = createServer({ connectionsCheckingInterval: 100 });
   guardServer(server, { headersTimeout: 300, requestTimeout: 300 });
   const gate = createTcpServer((socket) => server.emit('connection', socket));

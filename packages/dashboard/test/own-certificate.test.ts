@@ -17,14 +17,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Each member has a state directory of its own. */
+/** Returns the certificate path of a node. Each node has its own state directory. */
 function fileOf(member: string): string {
   const own = join(folder, encodeURIComponent(member));
   mkdirSync(own, { recursive: true });
   return join(own, 'dashboard.pem');
 }
 
-/** A cluster that keeps the first authority that is proposed, and what each page gets there. */
+/** Fakes a cluster that keeps the first proposed CA. `certificateOf` returns the certificate of a node's dashboard. */
 function cluster(problem?: HoldfastError) {
   let known: PageAuthority | undefined;
   const client = {
@@ -50,7 +50,7 @@ function cluster(problem?: HoldfastError) {
   return { certificateOf, authority: () => known!, end };
 }
 
-/** True if a TLS client that trusts this authority alone takes the server that has this certificate for that host. */
+/** Returns true if a TLS client that trusts only `ca` accepts the certificate `served` for `host`. */
 async function trusts(ca: string, served: ServerCertificate, host: string): Promise<boolean> {
   const server = createServer(served).listen(0, '127.0.0.1');
   await new Promise((resolve) => server.once('listening', resolve));
@@ -67,7 +67,7 @@ async function trusts(ca: string, served: ServerCertificate, host: string): Prom
   }
 }
 
-it('is signed by the one authority of the cluster, so that a browser has to trust nothing else', async () => {
+it('the certificate is signed by the single cluster CA, so a browser needs to trust nothing else', async () => {
   const { certificateOf, authority } = cluster();
   const names = ['n1.example.com', 'n2.example.com', 'fe80::1:2', '127.0.0.1'];
   for (const name of names) {
@@ -83,7 +83,7 @@ it('is signed by the one authority of the cluster, so that a browser has to trus
   );
 });
 
-it('comes from an authority that can deceive nobody about other sites', async () => {
+it('the CA has name constraints, so it cannot be used to impersonate other sites', async () => {
   const { certificateOf, authority } = cluster();
   await certificateOf('10.0.0.1');
   const { certificate, key } = authority();
@@ -93,22 +93,22 @@ it('comes from an authority that can deceive nobody about other sites', async ()
     trusts(certificate, makeCertificate({ names: [host], issuer, ...days }), host);
   expect(await passes('10.0.0.77')).toBe(true);
   for (const host of ['10.0.1.1', 'bank.example', '2001:db8::1']) expect(await passes(host)).toBe(false);
-  // A member elsewhere stands for itself.
+  // A node outside the name constraints gets a self-signed certificate.
   const other = new X509Certificate((await certificateOf('192.168.1.1')).cert);
   expect(other.verify(other.publicKey)).toBe(true);
 });
 
-it('stands for itself without a leader for now, and in a cluster with older members until it ends', async () => {
+it('the certificate is self-signed, temporarily without a leader and until it expires with older nodes', async () => {
   const lonely = cluster(new HoldfastError('NO_LEADER'));
   const first = await lonely.certificateOf('10.0.0.1');
   expect((await lonely.certificateOf('10.0.0.1')).cert).not.toBe(first.cert);
   const older = cluster(new HoldfastError('REQUEST_INVALID', { problem: 'there is no such thing' }));
   const kept = await older.certificateOf('10.0.0.1');
-  // Somebody may have made a browser trust it.
+  // The self-signed certificate is kept, because a user may have made a browser trust it.
   expect(await cluster().certificateOf('10.0.0.1')).toEqual(kept);
 });
 
-it('follows the authority when that is replaced, and signs for hosts that the one before could not', async () => {
+it('the certificate is reissued when the CA is replaced, also for hosts that the old CA did not cover', async () => {
   const { certificateOf, authority, end } = cluster();
   const near = await certificateOf('10.0.0.1');
   const far = await certificateOf('192.168.1.1', []);
@@ -125,7 +125,7 @@ it('follows the authority when that is replaced, and signs for hosts that the on
   }
 });
 
-it('stays as it is served while the cluster cannot be asked', async () => {
+it('the current certificate is kept while the cluster is unavailable', async () => {
   const { certificateOf } = cluster();
   const signed = await certificateOf('10.0.0.1');
   const lonely = cluster(new HoldfastError('NO_LEADER'));
@@ -136,7 +136,7 @@ it('stays as it is served while the cluster cannot be asked', async () => {
   expect(next.cert).not.toBe(present.cert);
 });
 
-it('is made anew for another name, and where the file is damaged', async () => {
+it('the certificate is regenerated for a different name or a damaged file', async () => {
   const { certificateOf } = cluster();
   const before = await certificateOf('n1.example.com', [], { file: 'page' });
   const after = await certificateOf('n2.example.com', [], { file: 'page' });

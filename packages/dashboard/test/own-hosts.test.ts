@@ -6,7 +6,7 @@ it.each([
   ['[2001:DB8:0:0::1]:7430', '[2001:db8::1]:7430'],
   ['page.example.com:443', 'page.example.com'],
   ['10.0.0.1:7430', '10.0.0.1:7430'],
-])('the page at %s is asked for as %s by browsers', (address, host) => {
+])('the dashboard at %s accepts the Host header %s that browsers send', (address, host) => {
   const isOwn = ownHosts(address);
   expect([host, address, 'evil.example', 'evil.example:7430', ''].map(isOwn)).toEqual([
     true,

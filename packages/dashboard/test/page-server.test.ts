@@ -21,7 +21,7 @@ beforeAll(async () => {
     doorkeeper: new OneTimeAddresses('ann', (next) => {
       secret = next;
     }),
-    // Says what it was called with.
+    // /bin/echo prints the arguments of each command instead of running it.
     runner: new CommandRunner({ program: '/bin/echo' }),
     feedOf: () => feed,
     isOwnHost: (host) => host === `127.0.0.1:${port}`,
@@ -65,8 +65,8 @@ async function signedIn(): Promise<Record<string, string>> {
   return { authorization: `Bearer ${JSON.parse(text).key}` };
 }
 
-describe('the page server', () => {
-  it('sends the page with a policy that allows its own files alone', async () => {
+describe('the dashboard server', () => {
+  it('serves the dashboard with a Content Security Policy that allows only its own files', async () => {
     const { status, headers, text } = await ask('GET /');
     expect([status, text]).toEqual([200, '<p>page</p>']);
     const policy = String(headers['content-security-policy']);
@@ -75,7 +75,7 @@ describe('the page server', () => {
     expect((await ask('GET /', { 'if-none-match': '"1"' })).status).toBe(304);
   });
 
-  it('answers under its own name only, and to its own page only', async () => {
+  it('rejects foreign Host headers, cross-origin requests and unauthenticated actions', async () => {
     expect((await ask('GET /', { host: 'evil.example' })).status).toBe(421);
     const key = await signedIn();
     const deed = { about: 'resource', kind: 'stop', name: 'web' };
@@ -85,7 +85,7 @@ describe('the page server', () => {
     expect((await ask('POST /api/deed', {}, deed)).status).toBe(401);
   });
 
-  it('runs the command line that the page shows, and with --dry-run for a forecast', async () => {
+  it('runs the command line that the dashboard shows, with --dry-run for a preview', async () => {
     const key = await signedIn();
     const deed = { about: 'resource', kind: 'move', name: "it's", to: 'n2' };
     const forecast = JSON.parse((await ask('POST /api/forecast', key, deed)).text);
@@ -107,15 +107,15 @@ describe('the page server', () => {
     { about: 'member', kind: 'fence', name: 'a b' },
     { about: 'resource', kind: 'move', name: 'web', to: '-f' },
     null,
-  ])('refuses what is no deed: %j', async (deed) => {
+  ])('rejects an invalid action: %j', async (deed) => {
     expect((await ask('POST /api/deed', await signedIn(), deed)).status).toBe(400);
   });
 
-  it('refuses large bodies', async () => {
+  it('rejects large request bodies', async () => {
     expect((await ask('POST /api/session', {}, { secret: 'x'.repeat(9000) })).status).toBe(413);
   });
 
-  it('makes who guesses keys wait, and nobody who is in', async () => {
+  it('rate-limits key guessing without affecting signed-in users', async () => {
     const key = await signedIn();
     const statuses: (number | undefined)[] = [];
     for (let guess = 0; guess < 8; guess++)

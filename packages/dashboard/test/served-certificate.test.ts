@@ -23,7 +23,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-/** Host of the certificate that a new connection gets. */
+/** Returns the host name in the certificate that a new connection receives. */
 function shown(): Promise<string | undefined> {
   const { port } = server.address() as AddressInfo;
   return new Promise((resolve, reject) => {
@@ -36,7 +36,7 @@ function shown(): Promise<string | undefined> {
   });
 }
 
-it('a certificate that was exchanged is served without a restart, and half an exchange told once', async () => {
+it('a replaced certificate is served without a restart, and a mismatched key is reported once', async () => {
   files = { cert: next.cert, key: old.key };
   await served.renew(server);
   await served.renew(server);

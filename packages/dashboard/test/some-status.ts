@@ -1,6 +1,6 @@
 import type { ResourceReport, StatusReport } from '@holdfast/client';
 
-/** Status of two members, of which the first leads and runs `web`. */
+/** Builds the status of a two-node cluster in which n1 is the leader and runs `web`. */
 export function someStatus(changes: Partial<StatusReport> = {}): StatusReport {
   const node = (name: string) => ({
     name,

@@ -9,14 +9,14 @@ it.each([
   ['old', { ageMs: 8_000 }, 0],
   ['minority', { ageMs: 8_000, quorate: false }, 0],
   ['lost', {}, 8_000],
-])('a page is %s with %j that was heard %i ms ago', (trust, view, silentMs) => {
+])('the data counts as %s for %j received %i ms ago', (trust, view, silentMs) => {
   expect(trustOf({ view: { quorate: true, ageMs: 0, ...view }, heardMs: 1_000 }, 1_000 + silentMs)).toBe(
     trust,
   );
   expect(trustOf({ heardMs: 1_000, problem: 'gone' }, 1_000)).toBe('lost');
 });
 
-it('the word of the page’s own server is none of a member that hangs behind it', async () => {
+it('messages from the dashboard server itself do not count as updates from a hung node', async () => {
   const streams: ReadableStreamDefaultController<Uint8Array>[] = [];
   const live = new ReadableStream<Uint8Array>({ start: (controller) => void streams.push(controller) });
   const answers: Readonly<Record<string, () => Response>> = {
@@ -29,7 +29,7 @@ it('the word of the page’s own server is none of a member that hangs behind it
   vi.stubGlobal('sessionStorage', { getItem: () => null, setItem: () => undefined });
   vi.stubGlobal('fetch', async (path: string) => answers[path]?.());
   const states: Heard[] = [];
-  // Its types are those of a browser.
+  // The module is imported dynamically because it needs browser types.
   const file = new URL('../src/page/live-cluster.ts', import.meta.url).href;
   const { LiveCluster } = (await import(file)) as {
     LiveCluster: new (onChange: (state: Heard) => void) => { start(): Promise<void> };

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { viewCluster } from '../src/view/view-cluster.ts';
 import { someStatus } from './some-status.ts';
 
-describe('what the page shows', () => {
-  it('has the sentence and the places', () => {
+describe('the cluster view of the dashboard', () => {
+  it('contains the summary sentence and the placement', () => {
     const { sentence, level, resources, members } = viewCluster(someStatus());
     expect([sentence, level]).toEqual(['The one service runs.', 'well']);
     expect(resources[0]).toMatchObject({ state: 'runs', copies: { n1: 'S' } });
@@ -13,7 +13,7 @@ describe('what the page shows', () => {
     ]);
   });
 
-  it('offers the deed that helps', () => {
+  it('offers the action that fixes a problem', () => {
     const [web] = someStatus().resources;
     const failure = { resource: 'web', node: 'n1', operation: 'monitor', rcCode: 7, exitReason: null };
     const status = someStatus({
@@ -27,7 +27,7 @@ describe('what the page shows', () => {
     });
   });
 
-  it('does not say that a clone runs of which an instance is missing', () => {
+  it('does not show a clone with a missing instance as running', () => {
     const [web] = someStatus().resources;
     const state = (reason?: string) => {
       const missing = [{ resource: 'web:1', ...(reason === undefined ? {} : { reason }) }];
@@ -37,7 +37,7 @@ describe('what the page shows', () => {
     expect(state()).toMatchObject({ state: '1 missing', level: 'warning' });
   });
 
-  it('says of a minority only what it knows', () => {
+  it('shows only locally known state in a minority partition', () => {
     const [web] = someStatus().resources;
     const votes = { total: 3, present: 1, needed: 2 };
     const status = someStatus({ quorate: false, leader: null, votes, resources: [{ ...web!, nodes: [] }] });

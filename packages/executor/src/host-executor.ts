@@ -15,44 +15,44 @@ export interface HostExecutorOptions {
   readonly logger: Logger;
   /** @default /usr/lib/ocf */
   readonly ocfRoot?: string;
-  /** Folders with PROVIDER/TYPE that are looked at before OCF_ROOT/resource.d: the agents Holdfast ships. */
+  /** PROVIDER/TYPE directories searched before OCF_ROOT/resource.d, for the agents that Holdfast ships. */
   readonly ocfFolders?: readonly string[];
-  /** Folders of fence agents, the first that has one wins. @default /usr/sbin, /usr/local/sbin */
+  /** Directories searched for fence agents, in order. @default /usr/sbin, /usr/local/sbin */
   readonly fenceFolders?: readonly string[];
-  /** Folder in which agents keep state until the next boot (HA_RSCTMP). @default /run/resource-agents */
+  /** Directory in which agents keep state until the next boot (HA_RSCTMP). @default /run/resource-agents */
   readonly runFolder?: string;
-  /** Folder for notes of the operations in flight, so that none outlives a killed daemon. @default none */
+  /** Directory that records in-flight operations, so that none outlives a killed daemon. @default none */
   readonly notesFolder?: string;
-  /** Folder in which agents find cluster commands such as crm_attribute. */
+  /** Directory in which agents find cluster commands such as crm_attribute. */
   readonly commandFolder?: string;
-  /** Further environment of every agent, for instance the mark of a development node. */
+  /** Extra environment variables for every agent, such as the marker of a development node. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Agent runs at once. @default 32 */
+  /** Maximum number of concurrent agent runs. @default 32 */
   readonly maxParallel?: number;
-  /** From TERM to KILL for resource agents. @default 2000 */
+  /** Delay from SIGTERM to SIGKILL for resource agents. @default 2000 */
   readonly graceMs?: number;
-  /** Script of the spawner, for a bundled daemon. @default the one in this package */
+  /** Path of the spawner script, set by a bundled daemon. @default the one in this package */
   readonly spawnerPath?: string;
-  /** @default systemctl where systemd is running; null forbids it */
+  /** Path of systemctl; null disables systemd resources. @default detected if systemd is running */
   readonly systemctl?: string | null;
-  /** Folder of systemd's units that are gone after a boot. @default /run/systemd/system */
+  /** systemd's runtime unit directory, which is cleared at boot. @default /run/systemd/system */
   readonly unitFolder?: string;
 }
 
-/** The runners of a host and its agents. */
+/** The agent, fence and alert runners of a host, and access to its installed agents. */
 export interface HostExecutor {
   readonly agentRunner: AgentRunner;
   readonly fenceRunner: FenceRunner;
   readonly alertRunner: AlertRunner;
   /** Finds and lists the agents of this host. */
   readonly locator: AgentLocator;
-  /** Metadata of the agents; answers while a runner runs. */
+  /** Metadata of the installed agents. Available only while a runner is started. */
   readonly descriptions: AgentDescriptions;
 }
 
 /**
- * The runners of this host; all spawn through one helper process, which runs from the first start() to the last
- * stop(). Nothing is started yet.
+ * Creates this host's runners without starting them. They share one spawner process, which runs from the first start()
+ * to the last stop().
  */
 export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
   const { logger } = options;
@@ -109,7 +109,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
   };
 }
 
-/** Path of systemctl if systemd is the init of this host (the test that sd_booted(3) documents). */
+/** Returns the path of systemctl if the host was booted with systemd, using the test of sd_booted(3). */
 function runningSystemctl(): string | undefined {
   if (!existsSync('/run/systemd/system')) return undefined;
   return ['/usr/bin/systemctl', '/bin/systemctl'].find((path) => {

@@ -21,51 +21,50 @@ import { loadConfiguration } from './load-configuration.ts';
 import { waitUntil } from './wait-until.ts';
 
 export interface DevClusterOptions {
-  /** Folder for everything of the cluster; one of before is removed, unless `resume` takes it up. */
+  /** Directory for all of the cluster's files. A previous cluster in it is deleted unless `resume` is set. */
   readonly directory: string;
-  /** Takes up the cluster that was stopped there, with all changes that were made to it. @default false */
+  /** Whether to resume the cluster that was stopped in the directory, keeping its state. @default false */
   readonly resume?: boolean;
   /** @default 3 */
   readonly nodes?: number;
-  /** Networks between the members. @default 1 */
+  /** Number of cluster links between the nodes. @default 1 */
   readonly links?: number;
-  /** Folder with `cluster.crm`; absent: an empty configuration. */
+  /** Directory that contains `cluster.crm`. If absent, the configuration is empty. */
   readonly example?: string;
-  /** Root of the installation: where the bundles, agents and examples are. */
+  /** Root of the installation, which contains the bundles, agents and examples. */
   readonly root: string;
   readonly httpPort?: number;
-  /** Further settings of each member's local configuration, or what gives them. */
+  /** Extra settings for each node's local configuration, or a function that returns them. */
   readonly settings?: MemberSettings | ((member: DevMember) => MemberSettings);
   readonly restartDelayMs?: number;
-  /** Told what is done, one line each. */
+  /** Receives one line of progress per step. */
   readonly progress?: (line: string) => void;
   readonly signal?: AbortSignal;
 }
 
-/** Settings by name. */
 type MemberSettings = Readonly<Record<string, unknown>>;
 
 /** A running development cluster: real daemons on loopback addresses, without root. */
 export interface DevCluster {
   readonly record: DevClusterRecord;
   readonly supervisor: DevSupervisor;
-  /** It is that of before; `example`: the example's text has changed since, and is not what it runs. */
+  /** Non-null if a stopped cluster was resumed. `isExampleOld` is true if the example has changed since. */
   readonly resumed: { readonly isExampleOld: boolean } | null;
-  /** Ends everything. */
+  /** Stops all services and daemons. */
   stop(): Promise<void>;
 }
 
 const CLUSTER_NAME = 'first-cluster';
 const PORT = 7420;
-/** Most members: each takes its 70 MiB and more of the same machine. */
+/** Maximum number of nodes. Each uses at least 70 MiB of the host's memory. */
 export const MOST_MEMBERS = 50;
-/** Services that do not stop within this time are killed: it is a development cluster. */
+/** Services that do not stop within this time are killed, which is acceptable in a development cluster. */
 const ORDERLY_STOP_MS = 4_000;
 
 /**
- * Boots a cluster as in production: every machine starts its daemon, the first founds the cluster, the others join with
- * a token each, then the example is configured.
- * @throws HoldfastError TIMEOUT, or the error of the step that failed; nothing is left running then
+ * Boots a cluster as in production: starts every daemon, bootstraps the first node, joins the others with one token
+ * each, and then loads the example.
+ * @throws HoldfastError TIMEOUT, or the error of the failed step; nothing is left running in that case
  */
 export async function startDevCluster(options: DevClusterOptions): Promise<DevCluster> {
   const directory = resolve(options.directory);
@@ -81,7 +80,7 @@ export async function startDevCluster(options: DevClusterOptions): Promise<DevCl
   const supervisor = new DevSupervisor({
     members: record.members,
     launch: (member) => ({
-      // The launcher, as the systemd unit does.
+      // Start the daemon through its launcher, as the systemd unit does.
       command: join(options.root, 'packages/daemon/dist/bundle/holdfastd'),
       args: ['--config', member.configFile],
     }),
@@ -111,7 +110,7 @@ export async function startDevCluster(options: DevClusterOptions): Promise<DevCl
   return { record, supervisor, resumed, stop };
 }
 
-/** Plans a new cluster in an empty directory. @throws HoldfastError USAGE when something else is there */
+/** Clears the directory and lays out a new cluster. @throws HoldfastError USAGE if it contains other files */
 async function layOut(
   directory: string,
   options: DevClusterOptions,
@@ -135,7 +134,7 @@ async function layOut(
   return { record, release };
 }
 
-/** Plans the next life of a cluster: every machine is switched on. @throws HoldfastError USAGE, NOT_CONNECTED */
+/** Prepares to resume a stopped cluster, with every node powered on. @throws HoldfastError USAGE, NOT_CONNECTED */
 async function takeUp({ record }: KeptCluster, { nodes }: DevClusterOptions): Promise<DevClusterRecord> {
   const count = record.members.length;
   if (nodes !== undefined && nodes !== count) {
@@ -151,14 +150,14 @@ function supervisor(): Pick<DevClusterRecord, 'supervisorPid' | 'supervisorStart
   return { supervisorPid: process.pid, supervisorStart: startOf(process.pid) };
 }
 
-/** Stops the services and all members together, as `holdfast cluster stop --all` does, if the cluster can still do that. */
+/** Requests a clean shutdown, like `holdfast cluster stop --all`. Returns false if no node accepts it. */
 async function stopOrderly(record: DevClusterRecord): Promise<boolean> {
   for (const member of record.members) {
     try {
       await clientOf(member).stopAll({ timeoutMs: 5_000 });
       return true;
     } catch {
-      // Another member may be able to.
+      // Try the next node.
     }
   }
   return false;
@@ -175,7 +174,7 @@ function prepareMember(member: DevMember, options: DevClusterOptions): void {
   });
 }
 
-/** Waits for all that are on the list still: members may have been removed, the first one too. */
+/** Waits until all current members are online. Any node, even the first, may have been removed. */
 async function together({ members }: DevClusterRecord, { signal }: DevClusterOptions): Promise<void> {
   let turn = 0;
   await waitUntil({ timeoutMs: STEP_MS, signal, operation: 'the return of every member' }, async () => {
@@ -198,12 +197,12 @@ async function configureExample(record: DevClusterRecord, from: string): Promise
   });
   const member = record.members[0];
   if (!member) return;
-  // As "cluster init" does: else killing one member would move services that run well on another.
+  // Write the same defaults as `cluster init`. Otherwise killing one node would move services on other nodes.
   await writeFirstDefaults(clientOf(member));
   await loadConfiguration(clientOf(member), text, join(example, 'cluster.crm'));
 }
 
-/** Node runs no TypeScript below `node_modules`, where an installed package has its example. */
+/** Copies the example out of `node_modules` if needed, because Node does not run TypeScript from there. */
 function placeExample(example: string, { dataDirectory }: DevClusterRecord): string {
   if (!resolve(example).includes('/node_modules/')) return example;
   const copy = join(dirname(dataDirectory), 'example');
@@ -215,7 +214,7 @@ function readExample(folder: string): string {
   return readFileSync(join(folder, 'cluster.crm'), 'utf8');
 }
 
-/** Puts values for `{name}` in an example's configuration, except in its comments, which explain them. */
+/** Substitutes the `{name}` placeholders in an example, except in the comments that document them. */
 export function fillTemplate(text: string, values: Readonly<Record<string, string>>): string {
   return text
     .split('\n')

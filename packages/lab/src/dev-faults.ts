@@ -10,12 +10,12 @@ import {
 import { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
-/** Kills a member's daemon with SIGKILL, as a crash would; what it started is left to fencing. */
+/** Kills a node's daemon with SIGKILL to simulate a crash. Its resources keep running until it is fenced. */
 export function killMember(record: DevRecord, name: string): void {
   signalDaemon(findMember(record, name), 'SIGKILL');
 }
 
-/** Freezes a member's daemon, as an overloaded or swapping machine would. */
+/** Freezes a node's daemon with SIGSTOP to simulate an overloaded or swapping host. */
 export function pauseMember(record: DevRecord, name: string): void {
   signalDaemon(findMember(record, name), 'SIGSTOP');
 }
@@ -24,19 +24,19 @@ export function resumeMember(record: DevRecord, name: string): void {
   signalDaemon(findMember(record, name), 'SIGCONT');
 }
 
-/** Cuts a member from all others: its daemon drops every frame, in both directions. Needs no root. */
+/** Partitions a node by making its daemon drop all frames in both directions. Does not need root. */
 export async function cutMember(record: DevRecord, name: string): Promise<void> {
   const member = findMember(record, name);
   const others = record.members.map((other) => other.name).filter((other) => other !== name);
   await clientOf(member).development({ dropPeers: others });
 }
 
-/** Ends a cut. */
+/** Heals a partition made by `cutMember`. */
 export async function healMember(record: DevRecord, name: string): Promise<void> {
   await clientOf(findMember(record, name)).development({ dropPeers: [] });
 }
 
-/** Kills the processes of a resource, wherever they run, as a crash of the service would. Returns how many. */
+/** Kills a resource's processes on all nodes to simulate a crash. Returns the number killed. */
 export function failResource(record: DevRecord, resource: string): number {
   const marked = listMarkedProcesses(record.members.map((member) => member.marker));
   const victims = new Set(marked.filter((found) => found.resource === resource).map((found) => found.pid));
@@ -48,7 +48,7 @@ export function failResource(record: DevRecord, resource: string): number {
   return killed;
 }
 
-/** The shipped agents record what they started in files named AGENT-RESOURCE.pid; the first line is the pid. */
+/** Reads the PIDs that the bundled agents record on the first line of their AGENT-RESOURCE.pid files. */
 function recordedPids(member: DevMember, resource: string): number[] {
   if (!existsSync(member.agentsDirectory)) return [];
   return readdirSync(member.agentsDirectory)
@@ -57,7 +57,7 @@ function recordedPids(member: DevMember, resource: string): number[] {
     .filter((pid) => pid > 1);
 }
 
-/** Client of one member. */
+/** Returns a control client for one node. */
 export function clientOf(member: DevMember): ControlClient {
   return new ControlClient({ socketPath: member.socket, origin: 'holdfast dev' });
 }

@@ -1,4 +1,4 @@
-// Program behind `npm start`: the `dev` commands alone.
+// Entry point of `npm start`, which provides only the `dev` commands.
 
 import { textFor } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
@@ -7,7 +7,7 @@ import { runDev } from './run-dev.ts';
 
 const [word, plan = ''] = process.argv.slice(2);
 if (word === 'machines') {
-  // In namespaces of its own, for `dev --example NAME`.
+  // `dev --example NAME` runs this branch in new namespaces.
   await serveMachines(JSON.parse(plan)).catch((error: Error) => {
     process.stderr.write(`${error.message}\n`);
     process.exit(1);

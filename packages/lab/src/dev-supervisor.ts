@@ -3,22 +3,22 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import type { DevMember } from '@holdfast/admin';
 import { listMarkedProcesses, signalProcess } from '@holdfast/admin';
 
-/** Pause between two checks whether a machine that is switched off is on again. */
+/** Interval between checks for whether a powered-off node has been powered on again. */
 const POWER_POLL_MS = 500;
 
 export interface DevSupervisorOptions {
   readonly members: readonly DevMember[];
-  /** Command that starts a member's daemon in the foreground. */
+  /** Returns the command that starts a node's daemon in the foreground. */
   readonly launch: (member: DevMember) => { readonly command: string; readonly args: readonly string[] };
-  /** Time that a machine stays down after it was killed or fenced. @default 3000 */
+  /** How long a node stays down after it was killed or fenced. @default 3000 */
   readonly restartDelayMs?: number;
   readonly onExit?: (member: DevMember, exit: { code: number | null; signal: string | null }) => void;
   readonly onStart?: (member: DevMember, pid: number) => void;
 }
 
 /**
- * Stands in for power and boot of each machine: starts the daemons and starts them again when they were killed. A
- * daemon that ended by itself with code 0 has left and stays down.
+ * Simulates the power supply and boot of each node: starts the daemons and restarts those that are killed. A daemon
+ * that exits with code 0 has left the cluster and stays down.
  */
 export class DevSupervisor {
   readonly #options: DevSupervisorOptions;
@@ -42,7 +42,7 @@ export class DevSupervisor {
     const output = openSync(`${member.logFile}.out`, 'a');
     const child = spawn(command, args, {
       stdio: ['ignore', output, output],
-      // Its own session: Ctrl-C in the terminal must not hit the daemons, they are stopped in order.
+      // A separate session keeps Ctrl-C from reaching the daemons, so that they can be stopped gracefully.
       detached: true,
       env: { ...process.env, HOLDFAST_DEV_NODE: member.marker },
     });
@@ -53,18 +53,18 @@ export class DevSupervisor {
     child.once('exit', (code, signal) => this.#ended(member, { code, signal }));
   }
 
-  /** Process id of a member's daemon, while it runs. */
+  /** Returns the PID of a node's daemon, or undefined if it is not running. */
   pidOf(name: string): number | undefined {
     return this.#running.get(name)?.pid;
   }
 
-  /** From now on a daemon that ends stays down. */
+  /** Disables restarts, so that a daemon that exits stays down. */
   stopRestarting(): void {
     this.#stopping = true;
     for (const timer of this.#timers.values()) clearTimeout(timer);
   }
 
-  /** Waits for all daemons to end by themselves. Returns whether they did in time. */
+  /** Waits for all daemons to exit on their own. Returns false on timeout. */
   async allEnded(timeoutMs: number): Promise<boolean> {
     const ended = [...this.#running.values()].map(
       (child) => new Promise<void>((resolve) => child.once('exit', () => resolve())),
@@ -78,7 +78,7 @@ export class DevSupervisor {
     return inTime;
   }
 
-  /** Ends everything: asks the daemons with SIGTERM, waits, then kills what is left of them and their children. */
+  /** Sends SIGTERM to the daemons, waits, and then kills any remaining daemons and their descendants. */
   async stopAll(timeoutMs: number): Promise<void> {
     this.stopRestarting();
     for (const child of this.#running.values()) {
@@ -106,7 +106,7 @@ export class DevSupervisor {
   }
 }
 
-/** A machine that was switched off, not reset, stays down until it is switched on. */
+/** Returns true if a node was powered off rather than reset. It then stays down until it is powered on. */
 function isSwitchedOff(member: DevMember): boolean {
   try {
     return readFileSync(member.powerFile, 'utf8').trim() === 'off';
@@ -115,14 +115,14 @@ function isSwitchedOff(member: DevMember): boolean {
   }
 }
 
-/** Scans in a row that must find nothing: one alone misses what is started meanwhile. */
+/** Number of consecutive empty scans required. One scan can miss a process that starts during it. */
 const EMPTY_SCANS = 2;
-/** A process that survives for so long cannot be killed. Milliseconds. */
+/** A process that survives SIGKILL for this long is considered unkillable. Milliseconds. */
 const KILL_MS = 5000;
 
 /**
- * Kills every process that carries the mark of one of the members, daemons included, and what these start until they
- * are gone: nobody would end that later.
+ * Kills every process that carries one of the nodes' markers, including the daemons. Repeats the scan to catch newly
+ * started children, which nothing would clean up later.
  */
 export function killMembers(members: readonly DevMember[]): void {
   const markers = members.map((member) => member.marker);

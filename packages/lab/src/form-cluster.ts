@@ -2,10 +2,10 @@ import type { DevRecord } from '@holdfast/admin';
 import { clientOf } from './dev-faults.ts';
 import { waitUntil } from './wait-until.ts';
 
-/** Longest wait for one step, such as a join. */
+/** Timeout of one step, such as a join. */
 export const STEP_MS = 30_000;
 
-/** Waits until the daemons of all members answer. @throws HoldfastError TIMEOUT */
+/** Waits until every node's daemon responds. @throws HoldfastError TIMEOUT */
 export async function answering({ members }: DevRecord, signal?: AbortSignal): Promise<void> {
   for (const member of members) {
     const operation = `the start of ${member.name}`;
@@ -18,7 +18,7 @@ export interface FormOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Makes one cluster of daemons as in production: the first founds it, the others join with a token each. */
+/** Forms a cluster as in production: the first node bootstraps it, and the others join with one token each. */
 export async function formCluster(
   { clusterName, members }: Pick<DevRecord, 'members'> & { readonly clusterName: string },
   { progress = () => undefined, signal }: FormOptions,

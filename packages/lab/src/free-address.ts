@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
 import { HoldfastError } from '@holdfast/model';
 
-/** True when nobody listens on the address. */
+/** Returns true if the address can be bound. */
 export async function isFree(host: string, port: number): Promise<boolean> {
   const server = await occupy(host, port);
   if (server) await new Promise((resolve) => server.ref().close(resolve));
@@ -18,13 +18,13 @@ function occupy(host: string, port: number): Promise<Server | undefined> {
   });
 }
 
-/** Third octets of loopback addresses that clusters may have: from 10, so many. */
+/** Number of third octets, starting at 10, that are available for loopback networks. */
 const SUBNETS = 240;
 
 /** The last octet of the address that marks a network as reserved. No node has it. */
 const RESERVATION_HOST = 254;
 
-/** Loopback networks that no other development cluster takes until they are released or this process exits. */
+/** Loopback networks that no other development cluster uses until they are released or this process exits. */
 export interface SubnetReservation {
   /** The third octet of the first network. */
   readonly subnet: number;
@@ -32,9 +32,9 @@ export interface SubnetReservation {
 }
 
 /**
- * Reserves one free network 127.0.N.* for each link, with consecutive numbers. A check alone would not do, because the
+ * Reserves one free network 127.0.N.* for each link, with consecutive numbers. A check alone is not enough, because the
  * daemons bind their addresses seconds later and free them at each restart.
- * @param directory of the cluster, which decides where the search begins: a resumed cluster needs its old addresses
+ * @param directory the cluster's directory; it seeds the search, because a resumed cluster needs its old addresses
  */
 export async function reserveSubnet(
   directory: string,
@@ -63,7 +63,7 @@ export async function reserveSubnet(
   });
 }
 
-/** The first free port of 127.0.0.1 from the wanted one on. */
+/** Returns the first free port on 127.0.0.1 at or above `wanted`. */
 export async function freePort(wanted: number): Promise<number> {
   for (let port = wanted; port < wanted + 100; port += 1) if (await isFree('127.0.0.1', port)) return port;
   throw new HoldfastError('NOT_CONNECTED', { socket: `127.0.0.1:${wanted}`, problem: 'no port is free' });

@@ -3,7 +3,7 @@ import { shellWord } from '@holdfast/model';
 import type { DevCluster } from './dev-cluster.ts';
 import type { TriedDesign } from './machines/start-design.ts';
 
-/** Next steps for a person, in words that work where they are. */
+/** Returns suggested next steps for the user, with commands that work from the current directory. */
 export function clusterHints({ record, resumed }: DevCluster, directory: string, page: string): string[] {
   const names = record.members.map(({ name }) => name);
   const isHere = directory === defaultDevDirectory(process.cwd());
@@ -34,7 +34,7 @@ export function clusterHints({ record, resumed }: DevCluster, directory: string,
   ];
 }
 
-/** The same for a design on machines. */
+/** Returns suggested next steps for an example that runs on containers. */
 export function designHints({ design, trial }: TriedDesign, directory: string, page: string): string[] {
   const type = typed(directory);
   const isPlain = /^[\w ./:@-]*$/.test(trial.question);
@@ -58,7 +58,7 @@ export function designHints({ design, trial }: TriedDesign, directory: string, p
   ];
 }
 
-/** The beginning of a command that a person types about a cluster. */
+/** Returns the command prefix, such as `holdfast dev`, that addresses the cluster in a directory. */
 function typed(directory: string): string {
   const isHere = directory === defaultDevDirectory(process.cwd());
   return `${programName()} dev${isHere ? '' : ` --dir ${directory}`}`;

@@ -5,25 +5,25 @@ import type { DevClusterRecord } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { isFree } from './free-address.ts';
 
-/** A development cluster that was stopped and can come back: its members' stores are in the same directory. */
+/** A stopped development cluster that can be resumed from the stores in its directory. */
 export interface KeptCluster {
-  /** Where it was made; its configuration names files there. */
+  /** The directory in which the cluster was created. Its configuration contains paths into it. */
   readonly directory: string;
   readonly record: DevClusterRecord;
-  /** Of the example's text when it was configured. */
+  /** Digest of the example's text at the time it was loaded. */
   readonly exampleDigest: string;
 }
 
 const FILE = 'kept.json';
 
-/** Notes that a cluster is complete, so that the next start takes it up. */
+/** Records that a cluster is fully set up, so that the next start resumes it. */
 export function keepCluster(kept: KeptCluster): void {
   const path = join(kept.directory, FILE);
   writeFileSync(`${path}.new`, JSON.stringify(kept, null, 2));
   renameSync(`${path}.new`, path);
 }
 
-/** The cluster of before; undefined when there is none that was completed, or when it was made elsewhere and copied. */
+/** Returns the saved cluster, or undefined if its setup never finished or it was copied from elsewhere. */
 export function readKeptCluster(directory: string): KeptCluster | undefined {
   const path = join(directory, FILE);
   if (!existsSync(path)) return undefined;
@@ -31,12 +31,12 @@ export function readKeptCluster(directory: string): KeptCluster | undefined {
   return kept.directory === directory ? kept : undefined;
 }
 
-/** Digest by which a changed example is noticed. */
+/** Returns the digest used to detect a changed example. */
 export function digestOf(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** The members have each other's addresses in their log. @throws HoldfastError NOT_CONNECTED when others took them */
+/** Checks that the addresses in the nodes' logs are still free. @throws HoldfastError NOT_CONNECTED */
 export async function demandAddresses({ members, endpoint }: DevClusterRecord): Promise<void> {
   for (const address of [...members.flatMap(({ addresses }) => addresses), endpoint]) {
     const [host = '', port = ''] = address.split(':');

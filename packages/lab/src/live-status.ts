@@ -2,7 +2,7 @@ import type { DevMember } from '@holdfast/admin';
 import { clientOf } from './dev-faults.ts';
 import { statusLines } from './status-line.ts';
 
-/** Prints the status whenever it changes, through whichever member answers, until the signal aborts. */
+/** Prints the status whenever it changes, using any node that responds, until the signal aborts. */
 export async function showLiveStatus(
   members: readonly DevMember[],
   say: (line: string) => void,
@@ -22,7 +22,7 @@ export async function showLiveStatus(
         say(`${new Date().toISOString().slice(11, 23)}  ${lines.join(`\n${' '.repeat(14)}`)}`);
       }
     } catch {
-      // This member cannot be asked now: the next one can.
+      // This node is unreachable, so try the next one.
       await new Promise((resolve) => setTimeout(resolve, 200));
     }
   }

@@ -3,15 +3,15 @@ import { ConfigurationDraft, readStatements } from '@holdfast/formats';
 import { type Configuration, changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast/model';
 
 /**
- * Puts the statements of a text into a cluster that has none of these objects yet, as one change.
- * @param source named in errors together with line and column
- * @throws HoldfastError CONFIG_SYNTAX, CONFIG_INVALID, or the cluster's refusal
+ * Loads statements in one transaction into a cluster that has none of their objects yet.
+ * @param source the name used in errors, together with line and column
+ * @throws HoldfastError CONFIG_SYNTAX, CONFIG_INVALID, or an error from the cluster
  */
 export async function loadConfiguration(client: ControlClient, text: string, source: string): Promise<void> {
   await change(client, EMPTY_CONFIGURATION, configurationOf(text, source));
 }
 
-/** Deletes everything that `loadConfiguration` put there, as one change: what runs of it is stopped. */
+/** Deletes the objects that `loadConfiguration` created in one transaction, which stops their resources. */
 export async function removeConfiguration(
   client: ControlClient,
   text: string,

@@ -1,7 +1,7 @@
 import type { DevRecord } from '@holdfast/admin';
 import { servePage } from '@holdfast/admin';
 
-/** Serves the page, which goes on with another member when one is killed. Later addresses are said as they come. */
+/** Serves the dashboard, which switches to another node if one is killed. Logs each further single-use URL. */
 export function openPage(
   { members }: DevRecord,
   say: (line: string) => void,

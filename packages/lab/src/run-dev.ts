@@ -38,13 +38,13 @@ options: --dir DIR  --fresh  --example NAME  --nodes N  --port PORT
 
 type Say = (line: string) => void;
 
-/** Exit code of a program that Ctrl-C ended, as shells have it. */
+/** The shell's conventional exit code for a program interrupted by Ctrl-C. */
 const INTERRUPTED = 130;
 
 const FIRST_CLUSTER = 'first-cluster';
-/** Services and daemons have their own, shorter limits. */
+/** Overall timeout of a stop. Services and daemons have their own, shorter timeouts. */
 const LONGEST_STOP_MS = 60_000;
-/** Machines with systemd take more than daemons. */
+/** Maximum number of containers, which need more resources than plain daemons. */
 const MOST_MACHINES = 9;
 
 interface DevFlags {
@@ -56,9 +56,9 @@ interface DevFlags {
   readonly help?: boolean | undefined;
 }
 
-/** The `dev` commands. Returns the exit code. @throws HoldfastError */
+/** Runs a `holdfast dev` command and returns its exit code. @throws HoldfastError */
 export async function runDev(args: readonly string[], say: Say): Promise<number> {
-  // The command that follows has options of its own.
+  // The command after `enter` has its own options, which must not be parsed here.
   const enter = args.indexOf('enter');
   const { words, options } = readArguments(enter < 0 ? args : args.slice(0, enter));
   const [command = enter < 0 ? 'start' : 'enter', subject = ''] = words;
@@ -75,7 +75,7 @@ export async function runDev(args: readonly string[], say: Say): Promise<number>
     case 'start':
       return start(place, options, tried, say);
     case 'tour':
-      // Beside the cluster that may be kept there: the tour begins with a new one.
+      // The tour needs a new cluster, so it uses a separate directory and leaves a saved cluster intact.
       return tour(`${place}-tour`, options, tried, say);
     case 'enter':
       return enterPlace(readDevRecord(directory), directory, args.slice(enter + 1));
@@ -106,7 +106,7 @@ function start(
   return live(boot, (cluster, page) => clusterHints(cluster, directory, page), say);
 }
 
-/** Shows a cluster until Ctrl-C, and ends it. */
+/** Boots a cluster, shows its status until Ctrl-C, and then stops it. */
 async function live<C extends { readonly record: DevRecord; stop(): Promise<void> }>(
   boot: (signal: AbortSignal) => Promise<C>,
   hintsFor: (cluster: C, page: string) => readonly string[],
@@ -131,8 +131,8 @@ async function live<C extends { readonly record: DevRecord; stop(): Promise<void
 }
 
 /**
- * Ends a cluster through the process that started it, and waits for that: who types it goes on with the folder. Where
- * the process was killed the daemons are left, and end here.
+ * Signals the cluster's supervisor process and waits for it to exit, so that the directory can be reused. If the
+ * supervisor was killed, kills the orphaned daemons directly.
  */
 async function stop(directory: string, say: Say): Promise<number> {
   const record = readDevRecord(directory);
@@ -226,7 +226,7 @@ function numberOf(flag: string, text: string, most: number): number {
   throw new HoldfastError('USAGE', { problem: `--${flag} is a number from 1 to ${most}, not "${text}"` });
 }
 
-/** The folder that holds `packages` and `examples`, found from this file upwards. */
+/** Finds the directory that contains `packages` and `examples` by searching upwards from this file. */
 function installationRoot(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, 'examples/first-cluster'))) {
@@ -255,13 +255,13 @@ function readArguments(args: readonly string[]): { words: string[]; options: Dev
   }
 }
 
-/** Aborts when somebody wants an end: there are daemons to stop first. */
+/** Returns a signal that aborts on a termination request, so that the daemons can be stopped before exit. */
 function abortOnInterrupt(): AbortSignal {
   const controller = new AbortController();
   const abort = (): void => controller.abort();
-  // To the end: a second Ctrl-C would leave the daemons behind, which are stopped within seconds.
+  // Keep the handlers installed, because a second Ctrl-C would otherwise orphan the daemons.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, abort);
-  // A reader that has seen enough (`| head`) ends other commands at once.
+  // Replace the handler that exits immediately on a broken pipe (`| head`).
   process.stdout.removeAllListeners('error').on('error', abort);
   return controller.signal;
 }

@@ -1,10 +1,10 @@
 import { connect } from 'node:net';
 
-/** One answer of the service, or its absence, as a client outside the cluster saw it. */
+/** The result of one request to the service, as seen by a client outside the cluster. */
 export interface PollSample {
-  /** Time at which the answer came or the try failed, in `performance.now()`. */
+  /** When the response arrived or the request failed, from `performance.now()`. */
   readonly atMs: number;
-  /** `node` and `startId` of the copy that answered; null: no answer. */
+  /** The `node` and `startId` of the instance that responded; null if there was no response. */
   readonly identity: { readonly node: string; readonly startId: string } | null;
 }
 
@@ -13,12 +13,12 @@ export interface ServicePollerOptions {
   readonly endpoint: string;
   /** @default 10 */
   readonly intervalMs?: number;
-  /** Patience with one try. @default 250 */
+  /** Timeout of one request. @default 250 */
   readonly timeoutMs?: number;
   readonly onSample?: (sample: PollSample) => void;
 }
 
-/** Asks the service who it is, again and again, over its public address: what a client sees. */
+/** Repeatedly requests the service's identity through its public address, as a client would. */
 export class ServicePoller {
   readonly samples: PollSample[] = [];
   readonly #options: ServicePollerOptions;
@@ -38,7 +38,7 @@ export class ServicePoller {
     await this.#running;
   }
 
-  /** The newest answer. */
+  /** The latest sample that got a response. */
   get lastAnswer(): PollSample | undefined {
     return this.samples.findLast((sample) => sample.identity !== null);
   }
@@ -54,7 +54,7 @@ export class ServicePoller {
   }
 }
 
-/** Copies that answered again after another copy had taken over: proof that two ran at once. */
+/** Returns the instances that responded again after another had taken over, which proves a split brain. */
 export function findReturnedCopies(samples: readonly PollSample[]): string[] {
   const gone = new Set<string>();
   const returned = new Set<string>();
@@ -70,7 +70,7 @@ export function findReturnedCopies(samples: readonly PollSample[]): string[] {
   return [...returned];
 }
 
-/** One HTTP request by hand: no connection is kept, nothing is cached. */
+/** Sends one HTTP request on a raw socket, so that no connection is reused and nothing is cached. */
 function askIdentity(endpoint: string, timeoutMs: number): Promise<PollSample['identity']> {
   const at = endpoint.lastIndexOf(':');
   return new Promise((resolve) => {

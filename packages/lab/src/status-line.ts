@@ -1,7 +1,7 @@
 import { copiesOf } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
 
-/** The state of a cluster in a few words each: one line for the members, one per group of resources on a node. */
+/** Formats a compact status: one line for the nodes, and one for each set of resources on the same nodes. */
 export function statusLines(status: StatusReport): string[] {
   const nodes = status.nodes.map((node) => {
     const marks = [
@@ -15,7 +15,7 @@ export function statusLines(status: StatusReport): string[] {
   const places = new Map<string, string[]>();
   for (const resource of status.resources) {
     const byState = new Map<string, string[]>();
-    // Copies of a database differ: one of them takes writes.
+    // Group the instances by role, because one instance of a database is the primary.
     for (const { node, role, failed } of copiesOf(resource)) {
       const state = `${role === 'Started' ? '' : ` ${role}`}${failed ? ' failed' : ''}`;
       byState.set(state, [...(byState.get(state) ?? []), node]);

@@ -1,6 +1,6 @@
 import type { StatusReport } from '@holdfast/client';
 
-/** Events after the fault, in milliseconds from it; absent: not seen. */
+/** The time of each failover step in milliseconds after the fault; absent if it was not observed. */
 export interface Timeline {
   detected?: number;
   fencingAsked?: number;
@@ -10,7 +10,7 @@ export interface Timeline {
   rejoined?: number;
 }
 
-/** Fills a timeline from status reports of the surviving members. */
+/** Builds a failover timeline from the status reports of the surviving nodes. */
 export class TimelineRecorder {
   readonly timeline: Timeline = {};
   readonly #victim: string;

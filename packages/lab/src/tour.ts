@@ -13,18 +13,18 @@ export interface TourResult {
   readonly victim: string;
   readonly survivor: string;
   readonly timeline: Timeline;
-  /** From the fault to the last answer of the old copy, and to the first answer of the new one. */
+  /** Time from the fault to the old instance's last response, and to the new instance's first response. */
   readonly lastOldAnswerMs: number;
   readonly firstNewAnswerMs: number;
-  /** Proofs that two copies ran at once; must be empty. */
+  /** Evidence that two instances ran at once. Must be empty. */
   readonly violations: readonly string[];
 }
 
-/** The resource whose node is killed, and whose copies are counted. */
+/** The resource whose node is killed and whose instances are checked for overlap. */
 const SERVICE = 'web';
 const STEP_TIMEOUT_MS = 60_000;
 
-/** Shows a whole failover and measures it from outside; prints through `say`. The cluster is stopped at the end. */
+/** Demonstrates a failover and measures it from a client's viewpoint. Stops the cluster afterwards. */
 export async function runTour(options: DevClusterOptions, say: (line: string) => void): Promise<TourResult> {
   say('Booting three members as three real daemons, joined as in production.');
   const beganMs = performance.now();
@@ -85,7 +85,7 @@ async function killAndWatch(
     { operation: `the rejoin of ${victim}`, timeoutMs: STEP_TIMEOUT_MS, signal },
     () => recorder.timeline.rejoined,
   );
-  // A second copy would show itself now at the latest: the machine that was killed runs again.
+  // The killed node is running again, so wait briefly for a duplicate instance to appear.
   await new Promise((resolve) => setTimeout(resolve, 1_000));
   stop.abort();
   await watching;
@@ -119,7 +119,7 @@ async function watchInto(
     try {
       recorder.see(await clientOf(member).status({ timeoutMs: 1_000, signal }));
     } catch {
-      // No answer just now; the next look will tell.
+      // Ignore the error; the next poll retries.
     }
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
@@ -131,7 +131,7 @@ async function anyStatus(cluster: DevCluster): Promise<StatusReport> {
   return clientOf(member).status();
 }
 
-/** Starts at which the kernel's file lock was held by another copy. */
+/** Returns the recorded starts at which another instance still held the service's file lock. */
 function lockViolations(cluster: DevCluster): string[] {
   const path = join(cluster.record.dataDirectory, 'web', 'violations');
   return existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : [];

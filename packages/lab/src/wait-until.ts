@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/model';
 
 export interface WaitOptions {
-  /** Name of what is waited for, for the error. */
+  /** Name of the awaited operation, for the timeout error. */
   readonly operation: string;
   readonly timeoutMs: number;
   /** @default 50 */
@@ -10,8 +10,8 @@ export interface WaitOptions {
 }
 
 /**
- * Asks again and again until the answer is there. Errors of the asking count as "not yet", and the last one is the reason
- * in the error. @throws HoldfastError TIMEOUT
+ * Polls until the callback returns a value. An exception counts as "not yet", and the last one becomes the reason in
+ * the timeout error. @throws HoldfastError TIMEOUT
  */
 export async function waitUntil<T>(
   options: WaitOptions,

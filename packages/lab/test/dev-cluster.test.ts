@@ -22,7 +22,7 @@ import { statusLines } from '../src/status-line.ts';
 import { TimelineRecorder } from '../src/timeline.ts';
 
 describe('layout of a development cluster', () => {
-  test('gives each member its own addresses, folder and mark', () => {
+  test('gives each node its own addresses, directory and process marker', () => {
     const members = layOutMembers({ directory: '/tmp/x', nodes: 2, subnet: 10, links: 2 });
     expect(members.map((member) => member.addresses)).toEqual([
       ['127.0.10.1:7420', '127.0.11.1:7420'],
@@ -32,14 +32,14 @@ describe('layout of a development cluster', () => {
     expect(members[0]!.socket).toBe('/tmp/x/n1/holdfast.sock');
   });
 
-  test('keeps sockets within the length the system allows, also in deep folders', () => {
+  test("keeps socket paths within the system's length limit, even in deep directories", () => {
     const [member] = layOutMembers({ directory: `/tmp/${'deep/'.repeat(30)}`, nodes: 1, subnet: 10 });
     expect(Buffer.byteLength(member!.socket)).toBeLessThanOrEqual(107);
     expect(member!.pidFile.replace('holdfastd.pid', 'holdfast.sock')).toBe(member!.socket);
   });
 });
 
-test('a new cluster takes the place of one of before, and of nothing else', () => {
+test('a new cluster clears its directory only if that contains nothing but a previous cluster', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-clear-'));
   try {
     for (const name of ['n1', 'data', 'kept.json']) mkdirSync(join(directory, name));
@@ -62,13 +62,13 @@ test.each([['--help'], ['-h'], ['help'], ['tour', '-h']])('%s prints the usage',
   expect(said.join()).toContain('usage: holdfast dev');
 });
 
-test('a word that is no command gets the usage, also where no cluster is', async () => {
+test('an unknown command prints the usage, even without a cluster', async () => {
   const said: string[] = [];
   expect(await runDev(['strat', '--dir', '/nonexistent'], (line) => said.push(line))).toBe(EXIT.usage);
   expect(said.join()).toContain('usage: holdfast dev');
 });
 
-test('a cluster whose terminal was killed is stopped, and not the process that has its number now', async () => {
+test('stops a cluster whose supervisor was killed without signalling the process that reused its pid', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-left-'));
   try {
     const record = {
@@ -90,7 +90,7 @@ test('a cluster whose terminal was killed is stopped, and not the process that h
   }
 });
 
-test('who stops a cluster goes on when it has ended', async () => {
+test('stop returns only after the supervisor has exited', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-ending-'));
   const script =
     "process.on('SIGTERM', () => setTimeout(() => process.exit(), 300)); console.log(); setInterval(() => 0, 99)";
@@ -108,24 +108,24 @@ test('who stops a cluster goes on when it has ended', async () => {
   }
 });
 
-test('names in braces are filled in, except in comments and where there is no value', () => {
+test('placeholders in braces are substituted, except in comments and if they have no value', () => {
   const text = '# {data} is a folder\nprimitive a params x="{data}" y="{other}"';
   expect(fillTemplate(text, { data: '/d' })).toBe(
     '# {data} is a folder\nprimitive a params x="/d" y="{other}"',
   );
 });
 
-describe('the outside client', () => {
+describe('the external client', () => {
   const sample = (copy: string | null): PollSample => ({
     atMs: 0,
     identity: copy === null ? null : { node: copy[0]!, startId: copy },
   });
 
-  test('sees nothing wrong in a hand-over, a gap or a restart', () => {
+  test('accepts a handover, a gap and a restart', () => {
     expect(findReturnedCopies(['a1', 'a1', null, 'b1', 'b2', null, 'a2'].map(sample))).toEqual([]);
   });
 
-  test('names a copy that answers after another one had taken over', () => {
+  test('reports an instance that responds after another one has taken over', () => {
     expect(findReturnedCopies(['a1', 'b1', 'a1', 'b1'].map(sample))).toEqual(['a a1', 'b b1']);
   });
 });
@@ -148,7 +148,7 @@ function statusOf(
   } as unknown as StatusReport;
 }
 
-test('what machines cannot do is told, and where one can enter', async () => {
+test('a container cluster rejects unsupported commands and lists the hosts that can be entered', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-dev-'));
   try {
     const members = layOutMembers({ directory, nodes: 2, subnet: 0 });
@@ -167,7 +167,7 @@ test('what machines cannot do is told, and where one can enter', async () => {
   }
 });
 
-test('the timeline marks each step once, in the order of a failover', () => {
+test('the timeline records each step once, in failover order', () => {
   const options = { victim: 'n1', resource: 'web', faultMs: performance.now(), faultWallMs: 1000 };
   const recorder = new TimelineRecorder(options);
   const here = { role: 'Started', nodes: ['n1'] };
@@ -186,7 +186,7 @@ test('the timeline marks each step once, in the order of a failover', () => {
   expect(Object.keys(recorder.timeline).slice(4)).toEqual(['started', 'rejoined']);
 });
 
-test('the status in a few lines names what does not run', () => {
+test('the short status lists the resources that are not running', () => {
   expect(statusLines(statusOf('unclean', { role: 'Stopped', nodes: [] }))).toEqual([
     'quorate | n1 unclean | n2 online, leader',
     '  nowhere: web Stopped',

@@ -1,4 +1,4 @@
-/** The configurations in examples/, and what their documents say of them. */
+/** Checks the configurations in examples/ against their documentation. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ import { readDesign } from '../src/machines/run-design.ts';
 const ROOT = join(import.meta.dirname, '../../..');
 const OCF_ROOT = '/usr/lib/ocf';
 
-/** Events that a README tells besides the loss of each machine. */
+/** Events that a README documents in addition to the loss of each node. */
 const EVENTS: Readonly<Record<string, ImaginedEvents>> = {
   spares: {
     'n1, n2 lost': { nodesDown: ['n1', 'n2'] },
@@ -37,7 +37,7 @@ const EVENTS: Readonly<Record<string, ImaginedEvents>> = {
   },
 };
 
-/** Values that have no default. */
+/** Values for the placeholders that have no default. */
 const VALUES: Readonly<Record<string, string>> = {
   address: '192.0.2.10',
   address1: '192.0.2.10',
@@ -52,7 +52,7 @@ const VALUES: Readonly<Record<string, string>> = {
   power_password: 'another one',
 };
 
-/** An example for some machines, with everything that it asks for. */
+/** Builds the configuration of an example for the given nodes, with all placeholders filled in. */
 async function configurationOf(example: Example, machines: readonly string[]): Promise<Configuration> {
   const power = machines.map((_, at) => `192.0.2.${101 + at}`).join(',');
   const device = example.name === 'read-only-clones' ? 'files.example.org:/srv' : '/dev/vg/data';
@@ -72,7 +72,7 @@ describe.each(exampleNames())('the example %s', (name) => {
     configuration = await configurationOf(example, machines);
   });
 
-  test('is valid, and its agents have nothing against it', async () => {
+  test('is valid and matches the metadata of its agents', async () => {
     const { errors, warnings } = validateConfiguration(configuration, { nodes: machines });
     expect([...errors, ...warnings].map(({ problem }) => problem)).toEqual([]);
     const agents = await Promise.all([...namedAgents(configuration).keys()].map(describeOnce));
@@ -80,7 +80,7 @@ describe.each(exampleNames())('the example %s', (name) => {
     expect(checkAgents(configuration, known).map(({ problem }) => problem)).toEqual([]);
   });
 
-  test('does after the loss of each machine what its README says', () => {
+  test('behaves as its README describes after the loss of each node', () => {
     const path = join(ROOT, 'examples', name, 'README.md');
     const text = readFileSync(path, 'utf8');
     const lines = foretoldLines(foretell(configuration, machines, EVENTS[name]));
@@ -93,15 +93,15 @@ describe.each(exampleNames())('the example %s', (name) => {
     expect(told).toContain(lines[1]);
   });
 
-  test('loses nothing with any one machine, as the status forecasts it', () => {
+  test('survives the loss of any one node, according to the status forecast', () => {
     const losses = lossesIn(newCluster(configuration, machines));
     expect(machines.map((machine) => losses(machine))).toEqual(machines.map(() => []));
   });
 
-  test('interrupts nothing on other machines when one is lost or comes back', () => {
+  test('interrupts nothing on other nodes when a node fails or returns', () => {
     const all = newCluster(configuration, machines);
     const now = Number(all.header['execution-date']);
-    // Their services return to machines of their own.
+    // In these two examples, services are meant to move back to their preferred nodes.
     const isMeant = ['mutual-takeover', 'spares'].includes(name) ? /^(?:Start|Move)/ : /^(?:Start|Promote)/;
     const found = machines.flatMap((machine) => {
       const lost = settle(injectEvents(all, { nodesDown: [machine] }, now).information, now);
@@ -114,7 +114,7 @@ describe.each(exampleNames())('the example %s', (name) => {
   });
 
   test.runIf(existsSync(join(ROOT, 'examples', name, 'dev.sh')))(
-    'is tried here with all it needs',
+    'has all the values that its development scenario needs',
     async () => {
       const { design, trial } = readDesign(join(ROOT, 'examples', name))!;
       const count = trial.machines ?? Math.min(3, design.machines.most);
@@ -134,14 +134,14 @@ describe.each(exampleNames())('the example %s', (name) => {
     },
   );
 
-  test('is in the table of all examples', () => {
+  test('is listed in the table of examples', () => {
     const table = readFileSync(join(ROOT, 'examples/README.md'), 'utf8').replace(/ +/g, ' ');
     const count = machinesText(example).replace(' machines', '');
     expect(table).toContain(`| [${name}](${name}/README.md) | ${count} | `);
   });
 });
 
-test('examples can be loaded into one cluster, but for those that share their services', () => {
+test('examples can be loaded into one cluster, except those that share services', () => {
   const idsOf = (name: string): string[] =>
     loadExample(name)
       .paragraphs.flatMap((each) => [...each.matchAll(/^(?!#)[a-z]+ (\S+)/gm)])
@@ -152,7 +152,7 @@ test('examples can be loaded into one cluster, but for those that share their se
   expect(ids.filter((id, at) => ids.indexOf(id) !== at)).toEqual([]);
 });
 
-test('an address waits until a machine whose check failed passes again', async () => {
+test('the virtual IP does not return to a node until its failed health check passes again', async () => {
   const all = newCluster(await configurationOf(loadExample('health-check'), ['n1', 'n2']), ['n1', 'n2']);
   const failedAt = Number(all.header['execution-date']);
   const failed = settle(
@@ -160,7 +160,7 @@ test('an address waits until a machine whose check failed passes again', async (
     failedAt,
   );
   expect(failed.active.get('checked-address')?.nodes).toEqual(['n2']);
-  // By now the failure is forgotten, so that n1 is tried again, and the other machine is lost.
+  // The failure has expired by this time, so n1 is retried when the other node is lost.
   const now = failedAt + 60;
   const header = { ...all.header, 'execution-date': String(now) };
   const { information } = injectEvents({ ...failed.information, header }, { nodesDown: ['n2'] }, now);
@@ -176,14 +176,14 @@ test('an address waits until a machine whose check failed passes again', async (
 
 const described = new Map<string, Promise<DescribedAgent | undefined>>();
 
-/** Asks each agent once: some take half a second. */
+/** Queries each agent only once, because some take half a second. */
 function describeOnce(agent: string): Promise<DescribedAgent | undefined> {
   const found = described.get(agent) ?? describeAgent(agent);
   described.set(agent, found);
   return found;
 }
 
-/** An agent's metadata; undefined where it is not installed, and for units of systemd. */
+/** Returns the metadata of an agent, or undefined if it is not installed or is a systemd unit. */
 async function describeAgent(agent: string): Promise<DescribedAgent | undefined> {
   const [standard, provider = '', type = ''] = agent.split(':');
   if (standard === 'systemd') return undefined;

@@ -6,11 +6,11 @@ import type { DevMember } from '../../admin/src/dev-cluster/dev-layout.ts';
 import { listMarkedProcesses, signalProcess } from '../../admin/src/dev-cluster/marked-processes.ts';
 import { killMembers } from '../src/dev-supervisor.ts';
 
-test('what a member starts while it is being killed does not outlive it', async () => {
+test('processes that a node spawns while it is being killed do not survive it', async () => {
   const marker = `test-${randomUUID()}`;
   const member = { marker } as DevMember;
   for (let round = 0; round < 3; round++) {
-    // Starts one program after the other, as a spawner does that tries its alerts again; never more than these.
+    // Start a bounded number of processes in quick succession, like a spawner that retries its alerts.
     const starts = 'for each in $(seq 200); do sleep 30 & done; wait';
     spawn('sh', ['-c', starts], { env: { ...process.env, HOLDFAST_DEV_NODE: marker }, stdio: 'ignore' });
     while (listMarkedProcesses([marker]).length < 20) await sleep(1);

@@ -12,7 +12,7 @@ function foreseen(...stops: readonly string[]): StatusReport {
   } as unknown as StatusReport;
 }
 
-test('a trial moves nothing before the cluster foresees another place for the active service', () => {
+test('a failover test waits until the forecast has another node for the active service', () => {
   expect(canBeLost({} as StatusReport, 'n1', trial)).toBe(false);
   expect(canBeLost(foreseen('address', 'db'), 'n1', trial)).toBe(false);
   expect(canBeLost(foreseen(), 'n2', trial)).toBe(false);

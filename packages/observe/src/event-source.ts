@@ -1,7 +1,7 @@
 import type { Logger, LogRecord } from '@holdfast/ports';
 import { type ClusterEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
 
-/** Takes one event. Called on the main loop: it notes what it needs, and works later. */
+/** Receives one event. Runs on the main loop, so it must defer any expensive work. */
 export type EventListener = (event: TypedEvent) => void;
 
 export interface EventSourceOptions {
@@ -10,8 +10,8 @@ export interface EventSourceOptions {
 }
 
 /**
- * Events of the cluster, as this member tells them: the records of its log that have typed fields (EventFields), at
- * every level, in order. A listener hears everything from its subscription on; one that throws is logged and goes on.
+ * Publishes the log records of this node that have typed fields (`EventFields`), in order and regardless of log level.
+ * A listener that throws is logged and stays subscribed.
  */
 export class EventSource {
   readonly #options: EventSourceOptions;
@@ -21,7 +21,7 @@ export class EventSource {
     this.#options = options;
   }
 
-  /** Returns what ends the subscription. */
+  /** Adds a listener and returns the function that removes it. */
   subscribe(listener: EventListener): () => void {
     this.#listeners.add(listener);
     return () => {
@@ -29,7 +29,7 @@ export class EventSource {
     };
   }
 
-  /** Each record that is logged comes by here. */
+  /** Receives every log record and passes the typed events on to the listeners. */
   take(record: LogRecord): void {
     if (this.#listeners.size === 0) return;
     const event: ClusterEvent = { ...record, atMs: this.#options.wallMs() };

@@ -1,4 +1,4 @@
-/** The value of an answer that is JSON already, in pieces: it is neither read nor written again. */
+/** A response value that is already serialized as JSON chunks, and is sent without being parsed. */
 export class JsonText {
   readonly #pieces: Iterable<string>;
 

@@ -4,7 +4,7 @@ import { MonitorMemory } from '../src/drills/monitor-memory.ts';
 import { WarningDesk, type WarningDeskOptions } from '../src/early-warning/warning-desk.ts';
 import { AgentMeter } from '../src/metrics/agent-meter.ts';
 
-/** A runner that tells at once that a process has ended. */
+/** A runner that reports a process exit as soon as it is started. */
 const runner: AgentRunner = {
   start: async (_, onProcessEnded) => onProcessEnded?.('db'),
   run: () => undefined,
@@ -16,7 +16,7 @@ test.each([
   ['the numbers', () => new AgentMeter().ofAgents(runner)],
   ['early warnings', () => new WarningDesk({} as WarningDeskOptions).ofAgents(runner)],
   ['drills', () => new MonitorMemory(runner)],
-])('%s pass on that a process has ended', async (_, layered) => {
+])('the agent runner decorator for %s forwards process exits', async (_, layered) => {
   const ended: string[] = [];
   await layered().start(
     () => undefined,

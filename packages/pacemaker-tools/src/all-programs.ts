@@ -89,7 +89,7 @@ const TABLE: ReadonlyMap<string, Program> = new Map<string, Program>([
     { standalone: crmVerify, answeredBy: [VERIFY_OPTIONS, cliWith('xml-file', 'xml-pipe', 'save-xml')] },
   ],
   ['iso8601', { standalone: iso8601, answeredBy: [ISO8601_OPTIONS, timeAnswerer] }],
-  // Agents look for it to find out whether a cluster knows their node's name.
+  // Agents look for `pacemakerd` to find out whether a cluster knows their node's name.
   ['pacemakerd', { standalone: async () => say(VERSION) }],
 ]);
 
@@ -120,11 +120,11 @@ function stonithAnswerer(given: GivenOptions): Answerer {
   return ['list', 'list-targets', 'query', 'validate'].some((name) => given.has(name)) ? 'daemon' : 'any';
 }
 
-/** Names of those that answer also where no daemon runs. */
+/** Names of the tools that also work without a running daemon. */
 export const STANDALONE: readonly string[] = [...TABLE].flatMap(([name, row]) =>
   'standalone' in row ? [name] : [],
 );
-/** Names of all commands. */
+/** Names of all emulated Pacemaker and Corosync tools. */
 export const PROGRAMS: readonly string[] = [...TABLE.keys()];
 
 /** Where a call is answered, and the options that decided it. */
@@ -151,8 +151,8 @@ export function routeOf(call: CommandCall): Route {
 }
 
 /**
- * Carries out one call. Whatever goes wrong is an answer, never an exception.
- * @param cluster undefined only for those that ask none
+ * Runs one invocation of a tool. Errors are returned as a result, never thrown.
+ * @param cluster may be undefined only for a standalone invocation
  */
 export async function runProgram(call: CommandCall, cluster: Cluster | undefined): Promise<CommandAnswer> {
   if (call.args.some((word) => word === '-$' || word === '--version')) return say(VERSION);

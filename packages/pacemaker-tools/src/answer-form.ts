@@ -1,7 +1,7 @@
 import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, failedAnswer } from './command-call.ts';
 import { resultXml } from './result-xml.ts';
 
-/** Commands whose answers have a form and a place: `--output-as`, `--output-to`. */
+/** Tools whose `--output-as` and `--output-to` options are handled here. */
 const FORMED: readonly string[] = [
   'attrd_updater',
   'crm_attribute',
@@ -15,8 +15,8 @@ const FORMED: readonly string[] = [
 ];
 
 /**
- * Answers a call without the options that every command has which can answer in several forms, and gives the answer the
- * form and the place that they name. Whatever goes wrong is an answer, too.
+ * Runs a tool and applies the common output options: `--output-as` selects text or XML, and `--output-to` a file.
+ * Errors are returned as a result, never thrown.
  */
 export async function answerInForm(
   call: CommandCall,
@@ -43,12 +43,12 @@ export function takeOutputFile({ program, args }: CommandCall): {
   return { args: rest, file };
 }
 
-/** True for a call that is to be answered in a document. */
+/** Whether the invocation requests XML output. */
 export function isXmlAsked({ args }: CommandCall): boolean {
   return without(args, '--output-as').value === 'xml';
 }
 
-/** A change, or what was refused, says in a document only how it ended. */
+/** Wraps a plain result in a `pacemaker-result` document that holds only the exit status and errors. */
 function inDocument(call: CommandCall, answer: CommandAnswer): CommandAnswer {
   const { code, stdout, stderr } = answer;
   if (stdout.includes('<pacemaker-result')) return answer;
@@ -56,7 +56,7 @@ function inDocument(call: CommandCall, answer: CommandAnswer): CommandAnswer {
   return { ...answer, stdout: resultXml(call, [], { code, errors }), stderr: '' };
 }
 
-/** Takes an option with its value out of the arguments; the last one counts. */
+/** Removes all occurrences of an option from the arguments and returns the value of the last one. */
 function without(
   args: readonly string[],
   name: string,

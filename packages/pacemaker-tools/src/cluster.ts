@@ -12,22 +12,22 @@ import { CommandFailure, EXIT } from './command-call.ts';
 import type { FenceQuestion } from './fencing/fence-questions.ts';
 import { timeText } from './time-text.ts';
 
-/** A machine that the cluster knows. */
+/** A node of the cluster. */
 export interface ClusterNode {
   readonly name: string;
   readonly online: boolean;
 }
 
-/** A change of the configuration, with who made it, by what, and where. */
+/** The time and author of the last configuration change. */
 export interface LastChange {
-  /** As the reference prints it, in the time of this machine. */
+  /** Local time, formatted as Pacemaker prints it. */
   readonly time: string;
   readonly user: string;
   readonly client: string;
   readonly origin: string;
 }
 
-/** The last change of the configuration in a record. */
+/** Finds the last configuration change in the audit records. */
 export function lastChangeIn(records: readonly AuditRecord[]): LastChange | undefined {
   const record = records.findLast(({ action }) => action === 'configure' || action === 'attribute');
   if (!record) return undefined;
@@ -36,7 +36,7 @@ export function lastChangeIn(records: readonly AuditRecord[]): LastChange | unde
   return { time, user: record.who, client: client || 'holdfast', origin: record.host ?? '' };
 }
 
-/** Requests that commands make. A new kind is made known to every cluster: the compiler asks for it. */
+/** The API requests that the tools make. The compiler forces every `Cluster` to handle a new kind. */
 export type CommandRequest = Extract<
   ApiRequest,
   {
@@ -55,32 +55,32 @@ export type CommandRequest = Extract<
   }
 >;
 
-/** The cluster as one of its members sees it: what commands are answered from. */
+/** One node's view of the cluster, against which the tools run. */
 export interface Cluster {
-  /** The member that answers. */
+  /** Name of the local node. */
   readonly self: string;
-  /** Its own name: what `cluster-name` is where nobody has set it. */
+  /** The cluster's own name, which is the default of `cluster-name`. */
   readonly name?: string;
   nodes(): readonly ClusterNode[];
-  /** As far as this member has applied it. */
+  /** Returns the configuration as far as this node has applied the log. */
   configuration(): RevisionedConfiguration;
-  /** Attributes that a member has until its next boot. */
+  /** Returns a node's transient attributes. */
   attributesOf(node: string): Readonly<Record<string, string>>;
   status(): Promise<StatusReport>;
-  /** The last change of the configuration. Absent: nobody knows. */
+  /** Returns the last configuration change, if known. */
   lastChange?(): LastChange | undefined;
-  /** Attributes of the document in a file. Absent, or undefined: a cluster is asked. */
+  /** Returns the root attributes of the CIB if it comes from a file. Undefined for a live cluster. */
   written?(): Readonly<Record<string, string>> | undefined;
-  /** Addresses of the members, and links of the answering one to them. Absent: no daemon is asked. */
+  /** Returns each node's addresses and the state of the local links to it. Absent without a daemon. */
   reach?(): Promise<readonly MemberReach[]>;
-  /** Runs an agent on the answering member. Absent: a process answers that is not its daemon. */
+  /** Runs a resource agent on the local node. Available only inside the daemon. */
   runAgent?(run: Omit<AgentRun, 'runId'>): Promise<AgentResult>;
-  /** Asks a fence agent something, on the answering member. Absent: the same. */
+  /** Runs a read-only fence agent action on the local node. Available only inside the daemon. */
   askFenceAgent?(question: FenceQuestion): Promise<FenceResult>;
   request(request: CommandRequest): Promise<ApiResponse>;
 }
 
-/** The name by which the cluster knows a node; agents may have changed its case. Undefined: nobody has it. */
+/** Returns a node's canonical name, matched case-insensitively because agents may change the case. */
 export function nodeName(cluster: Cluster, text: string): string | undefined {
   const wanted = text.toLowerCase();
   const configured = cluster.configuration().configuration.nodes;
@@ -88,8 +88,8 @@ export function nodeName(cluster: Cluster, text: string): string | undefined {
 }
 
 /**
- * The number that stands for a node: the one it was configured with, as in an imported configuration, else one made of
- * its name. Agents make registration keys of it, so it never changes.
+ * Returns a node's numeric id: the configured one, as in an imported configuration, or else a hash of its name. It must
+ * never change, because agents derive registration keys from it.
  */
 export function nodeNumber(cluster: Cluster, name: string): string {
   const { nodes } = cluster.configuration().configuration;
@@ -107,7 +107,7 @@ export function refuseAgentRun(cluster: Cluster): never {
   throw new CommandFailure(EXIT.usage, 'the daemon of this machine answers this to root alone');
 }
 
-/** Has the cluster do something. @throws CommandFailure in the words of the cluster, where it does not */
+/** Sends a request to the cluster and returns the result. @throws CommandFailure with the cluster's error */
 export async function ask(cluster: Cluster, request: CommandRequest): Promise<unknown> {
   const response = await cluster.request(request);
   if (response.ok) return response.value;
@@ -115,14 +115,14 @@ export async function ask(cluster: Cluster, request: CommandRequest): Promise<un
 }
 
 /**
- * Waits until this member has what the others know. Agents read again what they have just written, and write it anew
- * until they find it.
+ * Waits until this node has applied all committed changes. Agents read back what they have written, and keep rewriting
+ * it until they see it.
  */
 export async function hearOfIt(cluster: Cluster): Promise<void> {
   await ask(cluster, { kind: 'configuration' });
 }
 
-/** An error of the cluster as the end of a command. */
+/** Converts an API error to a command failure with the matching Pacemaker exit code. */
 export function failure({ code, message, why }: ApiError): CommandFailure {
   const exits: Partial<Record<ApiError['code'], number>> = {
     NO_LEADER: EXIT.disconnected,

@@ -1,52 +1,52 @@
-/** The reference's version whose commands and alerts these follow; agents choose between forms by it. */
+/** The Pacemaker version that the tools and alerts emulate. Agents choose their syntax by it. */
 export const PACEMAKER_VERSION = '2.1.5';
 
-/** One call of a command. */
+/** One invocation of a tool. */
 export interface CommandCall {
-  /** Its name, as in `crm_attribute`. */
+  /** Name of the tool, such as `crm_attribute`. */
   readonly program: string;
   readonly args: readonly string[];
-  /** Variables of the caller's environment that the commands look at. */
+  /** The caller's environment variables that the tools use. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /**
-   * Reads a file of the caller, or with `-` its standard input. Absent: the daemon answers, which reads neither.
+   * Reads one of the caller's files, or its standard input for `-`. Absent in the daemon, which reads neither.
    * @throws Error
    */
   readonly readInput?: (path: string) => string;
-  /** Copies of the configuration that the caller has in files. Absent: the daemon answers. */
+  /** The caller's shadow CIB files. Absent in the daemon. */
   readonly copies?: ConfigurationCopies;
 }
 
-/** Copies of the configuration, by their names. Each function throws an Error that says what is wrong. */
+/** Storage for shadow CIBs, by name. Each method throws a descriptive Error on failure. */
 export interface ConfigurationCopies {
   path(name: string): string;
   read(name: string): string;
-  /** @param isReplaced false: refuse where there is one of that name */
+  /** @param isReplaced whether to overwrite an existing shadow CIB instead of failing */
   write(name: string, text: string, isReplaced: boolean): void;
   remove(name: string): void;
 }
 
-/** Answer that the caller gets. Texts end with a line break or are empty. */
+/** The exit code and output of a tool. Each output is empty or ends with a newline. */
 export interface CommandAnswer {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** The caller writes a file instead of standard output, and calls again for what belongs there. */
+  /** Instructs the caller to write the output to a file, repeating the call to obtain the content. */
   readonly report?: Report;
-  /** The same call is to be answered by a process of its own: it needs what the daemon does not read. */
+  /** Set by the daemon if the call must be repeated in the CLI process, for example to read files. */
   readonly apart?: true;
 }
 
-/** A file with the state of the cluster. */
+/** A file to which the caller writes a tool's output. */
 export interface Report {
   readonly file: string;
-  /** 0: once, else again and again by a process that stays. */
+  /** Interval at which a background process rewrites the file. 0 writes it once. */
   readonly everySeconds: number;
-  /** Gets the number of that process; empty: nobody wants it. */
+  /** File for the PID of the background process, or empty for none. */
   readonly pidFile: string;
 }
 
-/** Exit codes of the reference's tools, which agents look at. */
+/** Exit codes of Pacemaker's tools (`CRM_EX_*`), on which agents depend. */
 export const EXIT = {
   ok: 0,
   error: 1,
@@ -71,10 +71,10 @@ export const EXIT = {
   timeout: 124,
 } as const;
 
-/** Ends a command with a message for standard error. */
+/** Aborts a tool with an exit code and a message for standard error. */
 export class CommandFailure extends Error {
   readonly code: number;
-  /** Told on standard output all the same. */
+  /** Printed on standard output despite the failure. */
   readonly stdout: string;
 
   constructor(code: number, message: string, stdout = '') {
@@ -84,7 +84,7 @@ export class CommandFailure extends Error {
   }
 }
 
-/** A file that an option names, or standard input (`-`). */
+/** Reads the file that an option names, or standard input for `-`. */
 export function inputOf({ readInput }: CommandCall, path: string): string {
   try {
     if (!readInput) throw new Error('the daemon reads no files');
@@ -94,10 +94,10 @@ export function inputOf({ readInput }: CommandCall, path: string): string {
   }
 }
 
-/** Ends a command with a text on how it is used. */
+/** Aborts a tool to print its usage. */
 export class HelpAsked extends Error {}
 
-/** The answer to a call that has ended with an error. */
+/** Converts an error thrown by a tool to its result. */
 export function failedAnswer(program: string, error: unknown): CommandAnswer {
   if (error instanceof HelpAsked)
     return say(`Usage:\n  ${program} [OPTION]...\n\nOptions:\n${error.message}`);
@@ -105,7 +105,7 @@ export function failedAnswer(program: string, error: unknown): CommandAnswer {
   return { code, stdout, stderr: `${program}: ${(error as Error).message}\n` };
 }
 
-/** An answer on standard output. */
+/** Returns a successful result with the given standard output. */
 export function say(stdout: string): CommandAnswer {
   return { code: EXIT.ok, stdout, stderr: '' };
 }

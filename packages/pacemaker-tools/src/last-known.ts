@@ -3,8 +3,8 @@ import type { NodeReport, PreviewAnswer, StatusReport } from '@holdfast/protocol
 import { type Cluster, failure, nodeNumber } from './cluster.ts';
 
 /**
- * The cluster as its leader sees it now; without one, as this member knows it: an operator wants to know what runs
- * where just when there is no quorum. @throws CommandFailure where the leader refuses
+ * Returns the leader's view of the cluster or, without a leader, this node's last known state, because operators need
+ * the status most when quorum is lost. @throws CommandFailure if the leader rejects the request
  */
 export async function informationNow(cluster: Cluster, status: StatusReport): Promise<ClusterInformation> {
   const answer = await cluster.request({ kind: 'preview' });
@@ -38,7 +38,7 @@ export function lastKnown(
       inCcm: String(isThere),
       crmd: isThere ? 'online' : 'offline',
       join: isThere ? (state === 'pending' ? 'pending' : 'member') : 'down',
-      // Who is lost without proof, or was not heard of, may still run what it ran.
+      // A node that is lost but not fenced, or whose state is unknown, may still be running its resources.
       expected: state === 'offline' || state === 'fenced' ? 'down' : 'member',
       transientAttributes: pairs.length === 0 ? [] : [{ rules: [], pairs }],
       resources: historiesOn(name, status),
@@ -56,7 +56,7 @@ export function lastKnown(
   };
 }
 
-/** Just so much history that it says what the status says. */
+/** Synthesizes the minimal operation history of a node that reproduces the status report. */
 function historiesOn(node: string, { resources, failures }: StatusReport): ResourceHistory[] {
   return resources.flatMap(({ id: resource, agent, copies = [] }) => {
     const [standard = '', ...names] = agent.split(':');
@@ -70,7 +70,7 @@ function historiesOn(node: string, { resources, failures }: StatusReport): Resou
       const steps = copy ? ['start', ...(copy.role === 'Promoted' ? ['promote'] : [])] : ['stop'];
       const last = failed.at(-1);
       const operations = steps.map((operation, at) => record(id, operation, { callId: at + 2, rcCode: 0 }));
-      // Before the start that has recovered it, if it is well.
+      // If the instance has recovered, the failure is ordered before its start.
       const callId = copy?.failed ? steps.length + 2 : 1;
       if (last)
         operations.push({

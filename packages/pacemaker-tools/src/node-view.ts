@@ -12,7 +12,7 @@ export function statusContext(cluster: Cluster, state: ClusterState): StatusCont
   return { state, pending: true, nodeId, formatTime: timeText };
 }
 
-/** The state of a node in the reference's terms, in its order, which scripts rely on. */
+/** Returns a node's state as Pacemaker's flags, in Pacemaker's order, which scripts rely on. */
 export function nodeFlags({ state, standby, standbyOnFail = false, maintenance }: NodeReport) {
   return {
     online: state === 'online',
@@ -26,7 +26,7 @@ export function nodeFlags({ state, standby, standbyOnFail = false, maintenance }
   };
 }
 
-/** Attributes that a node has until its next boot, without what the cluster keeps there for itself. */
+/** Returns a node's transient attributes, without fail counts, failure times and private attributes. */
 export function shownAttributes(cluster: Cluster, node: string): [name: string, value: string][] {
   return Object.entries(cluster.attributesOf(node)).filter(
     ([name]) => !/^(fail-count|last-failure)-/.test(name) && !isPrivateAttribute(name),

@@ -1,22 +1,23 @@
 import { CommandFailure, EXIT, HelpAsked } from './command-call.ts';
 
-/** Value that an option takes: `maybe` takes the next word unless that is an option itself. */
+/** Whether an option takes a value. `maybe` takes the next argument unless that is itself an option. */
 export type OptionValue = 'none' | 'text' | 'maybe';
 
-/** One option of a command, under all of its names: one letter, or a word. */
+/** An option of a tool, with all of its short and long names. */
 export interface OptionRule {
   readonly names: readonly string[];
   readonly value: OptionValue;
 }
 
-/** Options as they were given, by the first name of their rule; without a value the text is empty. The last counts. */
+/** Parsed options, keyed by the first name in their rule. Flags map to ''. The last occurrence wins. */
 export type GivenOptions = ReadonlyMap<string, string>;
 
 /**
- * Reads arguments as the reference's tools do: `-n NAME`, `-nNAME`, `--name NAME`, `--name=NAME`, letters together.
- * @param each is told every option in its order, for those that may be given several times
- * @param words gets what is no option
- * @throws CommandFailure for what the command does not know
+ * Parses arguments as Pacemaker's tools do: `-n NAME`, `-nNAME`, `--name NAME`, `--name=NAME`, and combined short
+ * options.
+ * @param each called for every option in order, for options that may be repeated
+ * @param words receives the positional arguments
+ * @throws CommandFailure for an unknown option
  */
 export function readOptions(
   args: readonly string[],
@@ -28,12 +29,12 @@ export function readOptions(
   const left = [...args];
   const take = (name: string, shown: string, attached: string | undefined): void => {
     const rule = rules.find(({ names }) => names.includes(name));
-    // Of every command: how a text is laid out.
+    // Every Pacemaker tool accepts this layout option, so it is ignored.
     if (!rule && name === 'text-fancy') return;
     if (!rule && /^(help(-.*)?|h|\?)$/.test(name)) throw new HelpAsked(rules.map(ruleText).join(''));
     if (!rule) throw new CommandFailure(EXIT.usage, `Unknown option ${shown}`);
     const [key = name] = rule.names;
-    // Given again it is the last one, as of two commands the last counts.
+    // Deleting first moves a repeated option to the end of the map, so that the last command wins.
     given.delete(key);
     if (attached !== undefined) given.set(key, attached);
     else if (rule.value === 'text') {
@@ -89,7 +90,7 @@ export function readLeadingOptions(
   }
 }
 
-/** `  -n, --name=VALUE` */
+/** Formats an option for the usage text, such as `-n, --name=VALUE`. */
 function ruleText({ names, value }: OptionRule): string {
   const argument = { none: '', text: '=VALUE', maybe: '[=VALUE]' }[value];
   const letters = names.filter((name) => name.length === 1).map((name) => `-${name}`);
@@ -97,12 +98,12 @@ function ruleText({ names, value }: OptionRule): string {
   return `  ${[...letters, ...words].join(', ')}\n`;
 }
 
-/** The command among several that exclude each other; the last one given counts. */
+/** Returns whichever of several mutually exclusive options was given last. */
 export function lastOf<T extends string>(given: GivenOptions, names: readonly T[]): T | undefined {
   return [...given.keys()].filter((name): name is T => names.includes(name as T)).at(-1);
 }
 
-/** A parameter as an option gives it: `NAME=VALUE`. */
+/** Parses a `NAME=VALUE` argument. */
 export function parameterOf(text: string): Readonly<Record<string, string>> {
   const at = text.indexOf('=');
   return at < 0 ? { [text]: '' } : { [text.slice(0, at)]: text.slice(at + 1) };

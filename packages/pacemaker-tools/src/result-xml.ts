@@ -2,10 +2,10 @@ import { formatXml, type XmlOutput } from '@holdfast/formats';
 import { type CommandCall, EXIT } from './command-call.ts';
 import { errorTexts } from './programs/error-texts.ts';
 
-/** Version of the reference's output schema that this follows. */
+/** Version of Pacemaker's XML output schema that the tools follow. */
 const API_VERSION = '2.25';
 
-/** The document in which each of the reference's commands answers with `--output-as=xml`. */
+/** Formats the `pacemaker-result` document that Pacemaker's tools print for `--output-as=xml`. */
 export function resultXml(
   { program, args }: CommandCall,
   children: readonly XmlOutput[],

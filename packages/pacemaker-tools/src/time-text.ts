@@ -1,10 +1,10 @@
-/** A time as the reference prints it, in that of this machine. @param seconds since the epoch */
+/** Formats a time as Pacemaker does, in the local time zone. @param seconds since the epoch */
 export function timeText(seconds: string | number): string {
   const [day, month, date = '', year, time] = new Date(Number(seconds) * 1000).toString().split(' ');
   return [day, month, date.replace(/^0/, ' '), time, year].join(' ');
 }
 
-/** Seconds by which this machine's time is ahead of UTC. */
+/** Returns the local time zone's offset from UTC in seconds. */
 export function localOffsetSeconds(): number {
   return -new Date().getTimezoneOffset() * 60;
 }

@@ -2,14 +2,14 @@ import { parseBoolean } from '@holdfast/model';
 import { ConfigurationFacts } from '@holdfast/node';
 import type { Cluster } from './cluster.ts';
 
-/** The leader of a cluster when its configuration was written into a file, and what it ran on. */
+/** The cluster stack, DC and quorum state recorded in a CIB file. */
 export interface WrittenCluster {
   readonly stack: string;
   readonly dc?: { readonly name: string; readonly id: string; readonly version: string };
   readonly quorate: boolean;
 }
 
-/** Read from the document and from options that Pacemaker keeps there; undefined for a cluster. */
+/** Reads the summary from a CIB file's root attributes and options. Undefined for a live cluster. */
 export function writtenCluster(cluster: Cluster): WrittenCluster | undefined {
   const header = cluster.written?.();
   if (!header) return undefined;

@@ -18,7 +18,7 @@ const RULES = [
   { names: ['utilization', 'z'], value: 'none' },
 ] as const;
 
-/** Values as `crm_resource` of Pacemaker 2.1.5 tells them of the same configuration. */
+/** The expected values are those that `crm_resource` of Pacemaker 2.1.5 prints for this configuration. */
 test.each([
   ['x', ['-g', 'fake'], 'of-template'],
   ['x', ['-z', '-g', 'cpu'], '4'],
@@ -30,7 +30,7 @@ test.each([
   ['pgs', ['-m', '-g', 'resource-stickiness'], '9'],
   ['pgs', ['-m', '-g', 'migration-threshold'], ''],
   ['pg', ['-g', 'notify'], ''],
-])('%s %j is "%s"', (id, args, value) => {
+])('crm_resource -r %s %j prints "%s"', (id, args, value) => {
   const draft = new ConfigurationDraft();
   draft.update(readStatements(CONFIGURATION, { source: 'test' }), 'create');
   const configuration = draft.configuration();

@@ -1,4 +1,4 @@
-/** @holdfast/simulator: a seeded world for the node core. See README.md. */
+/** @holdfast/simulator: deterministic, seeded simulation of a cluster of node cores. See README.md. */
 export type { Finding } from './checkers/finding.ts';
 export type { FaultKind } from './faults/fault-set.ts';
 export { coverageReport } from './operator/coverage.ts';

@@ -25,27 +25,27 @@ import { World } from './world/world.ts';
 export interface SeedOptions {
   readonly seed: number;
   readonly computePolicy: (input: ClusterInformation) => PolicyAnswer;
-  /** Virtual minutes, the quiet phase at the end included. Default 10. */
+  /** Duration in virtual minutes, including the final quiet phase. Default 10. */
   readonly minutes?: number;
   /** Parts of the cluster that are not drawn from the seed. Default: none. */
   readonly design?: FixedDesign;
-  /** Every kind of fault instead of a drawn set. Default false. */
+  /** Whether to inject every kind of fault instead of a random subset. Default false. */
   readonly allFaults?: boolean;
-  /** These kinds of fault instead of a drawn set. */
+  /** Fault kinds to inject instead of a random subset. */
   readonly faults?: readonly FaultKind[];
-  /** A wide world: slow agents, agents that end when told to, virtual machines, watchdogs. Default false. */
+  /** Whether to add `Extras`: slow and cancellable agents, virtual machines and watchdogs. Default false. */
   readonly wide?: boolean;
-  /** Agents are removed from hosts and come back, and what may be moved alive changes. Default false. */
+  /** Whether agents are temporarily uninstalled and `allow-migrate` is toggled. Default false. */
   readonly byHand?: boolean;
-  /** Operators create, change, rename and delete resources while these run. Default false. */
+  /** Whether operators create, change, rename and delete running resources. Default false. */
   readonly changing?: boolean;
-  /** Trouble strikes at the worst moment. Default false. */
+  /** Whether to also inject faults timed for the worst moment. Default false. */
   readonly aimed?: boolean;
-  /** Clients begin large changes and never end them, or ask and never look. Default false. */
+  /** Whether clients abandon staged changes and never read responses. Default false. */
   readonly hanging?: boolean;
-  /** Messages (a sample of the frequent ones) and disks as bytes and JSON. Default: drawn, one seed in ten. */
+  /** Whether messages (a sample of the frequent ones) and disk writes are serialized. Default: one seed in ten. */
   readonly codec?: boolean;
-  /** Lines of story kept for a failing seed. Default 0. */
+  /** Number of trace lines to keep for a failing seed. Default 0. */
   readonly traceLines?: number;
 }
 
@@ -60,7 +60,7 @@ export interface SeedResult {
   readonly elections: number;
   readonly fencings: number;
   readonly acknowledgedWrites: number;
-  /** Equal for two runs of the same seed and code. */
+  /** Hash of the run, which is equal for two runs with the same seed and code. */
   readonly digest: number;
   readonly trace: readonly string[];
   /** Pairs of feature and event that the run has exercised. Only operator runs record them. */
@@ -70,7 +70,7 @@ export interface SeedResult {
 const QUIET_MS = 120_000;
 const SETUP_MS = 60_000;
 
-/** Runs one seed: a cluster comes up, is disturbed, is left in peace, and must then be as designed. */
+/** Runs one seed: starts a cluster, injects faults, waits through a quiet phase and checks the final state. */
 export function runSeed(options: SeedOptions): SeedResult {
   const random = new SeededRandom(options.seed);
   const drawn = drawClusterDesign(random.fork(), options.design);
@@ -111,7 +111,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   const statusReader = new StatusReader(world, random.fork());
   const endMs = (options.minutes ?? 10) * 60_000;
   const halt = () => world.checkers.findings.length > 0;
-  // It ends and pauses daemons, which is beyond the bounds of recovery without proof.
+  // Targeted faults kill and pause daemons, which unsafe recovery is not designed to survive.
   const aimed = options.aimed && design.shape !== 'unsafe';
   const trouble = aimed ? new AimedTrouble(world, target, options.seed) : undefined;
   trouble?.prepare();
@@ -123,12 +123,12 @@ export function runSeed(options: SeedOptions): SeedResult {
   nemesis.start();
   const isWatched = extras.slow === 0 && stopsSurely(design, faults);
   if (isWatched) world.watchLosingSides();
-  // Without proof of death members have to stop when their lease ends, also when it is the leader that was lost.
+  // With unsafe recovery, nodes must stop resources when their lease expires, even if only the leader failed.
   if (design.shape !== 'unsafe') world.watchMajorities();
   for (const operator of operators) operator.start();
   statusReader.start();
   if (wide) new ExtraChurn(world, target.admin, wide.random).start(endMs - QUIET_MS);
-  // A stop whose agent is missing fails, which is beyond the bounds of both.
+  // A stop fails without its agent, which neither the S8 check nor unsafe recovery can tolerate.
   if (options.byHand && !isWatched && design.shape !== 'unsafe')
     new AgentChurn(world, target, options.seed).start(endMs - QUIET_MS);
   const changes = options.changing ? new ChangeChurn(world, options.seed) : undefined;
@@ -169,7 +169,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   };
 }
 
-/** The policy asks for stops, and every agent does what it is told. */
+/** Returns true if losing quorum must stop all resources: the policy is `stop` and agents are reliable. */
 function stopsSurely({ options }: ClusterDesign, { kinds }: FaultSet): boolean {
   const policy = options.pairs.find(({ name }) => name === 'no-quorum-policy')?.value;
   const unsure = ['agentFailure', 'agentHang', 'agentGarbage', 'agentLie', 'maintenance'] as const;
@@ -182,7 +182,7 @@ function restartWhereHidden(world: World, target: WorldFaultTarget): void {
   }
 }
 
-/** @param looksAnew an operator has everything probed again: where not, what a leader has missed stays missed */
+/** @param reprobes whether the operator also re-probes everything, which could mask a missed update */
 function calmDown(world: World, target: WorldFaultTarget, looksAnew: boolean): void {
   world.note('the quiet phase begins');
   target.calm = true;
@@ -202,17 +202,17 @@ function calmDown(world: World, target: WorldFaultTarget, looksAnew: boolean): v
   }
   target.disturbFencing({ failure: 0, hang: 0, late: 0, twice: 0 }, 1);
   world.observeQuorum();
-  // More than once: before the last host is up again there may be no leader that could be asked.
+  // Repeat the requests, because there may be no leader until the last host is back.
   for (const afterMs of [15_000, 35_000, 55_000]) {
     world.queue.after(afterMs, () => {
       target.endStandby();
       target.admin.calm();
     });
   }
-  // Services hidden by a lying stop are found by the probes of the daemon's next life, and not before.
+  // Services that survived a falsely successful stop are found only by the probes after a daemon restart.
   world.queue.after(40_000, () => restartWhereHidden(world, target));
   for (const afterMs of [25_000, 65_000]) {
-    // To look anew at what is at rest changes nothing.
+    // Re-probing a settled cluster must not change anything.
     const refresh = looksAnew && afterMs === 65_000;
     world.queue.after(afterMs, () => {
       for (const name of world.design.hostNames) {

@@ -8,25 +8,25 @@ import type { Foresee } from './world/forecast.ts';
 import { SeededRandom } from './world/random.ts';
 import { World } from './world/world.ts';
 
-/** Start of a scripted run. */
+/** Options for a scripted run. */
 export interface ScenarioOptions {
   readonly seed: number;
   readonly computePolicy: (input: ClusterInformation) => PolicyAnswer;
   /** Parts of the cluster that are not drawn from the seed. */
   readonly design: FixedDesign;
-  /** Parts of a wide world beside the plain one. Default: none. */
+  /** Optional simulation features. Default: none. */
   readonly extras?: Extras;
-  /** Changes the drawn design. Default: it stays. */
+  /** Modifies the randomly drawn design. Default: no change. */
   readonly reshape?: (drawn: ClusterDesign) => ClusterDesign;
-  /** Answers what would run nowhere without a member. Default: no losses are forecast. */
+  /** Computes which services could not run if a node were lost. Default: no forecasts. */
   readonly foresee?: Foresee;
-  /** Hosts that never had a way to the fence device. Default: none. */
+  /** Hosts that cannot reach the fence device from the start. Default: none. */
   readonly outOfReach?: FenceFaults['outOfReach'];
-  /** Lines of story kept. Default 0. */
+  /** Number of trace lines to keep. Default 0. */
   readonly traceLines?: number;
 }
 
-/** One seed's cluster, up and at rest, for a script that disturbs it in one particular way. */
+/** A started and settled cluster for one seed, for tests that inject a specific fault. */
 export class Scenario {
   readonly world: World;
 
@@ -57,13 +57,13 @@ export class Scenario {
     return this.world.queue.nowMs;
   }
 
-  /** Lets time pass, until a checker fires or the script has seen enough. */
+  /** Advances virtual time by `forMs`, stopping early on a finding or when the condition becomes true. */
   run(forMs: number, enough: () => boolean = () => false): void {
     const { queue, checkers } = this.world;
     queue.runUntil(queue.nowMs + forMs, () => checkers.findings.length > 0 || enough());
   }
 
-  /** Loss of messages on all links, by direction. */
+  /** Sets the message loss probability of all links, for each direction. */
   lose(probability: (from: string, to: string) => number): void {
     const { design, network } = this.world;
     for (const from of design.hostNames) {
@@ -75,7 +75,7 @@ export class Scenario {
     }
   }
 
-  /** A host that gets the processor for `runMs` out of each `everyMs` only, until `untilMs`. */
+  /** Lets a host run for only `runMs` out of every `everyMs`, until `untilMs`. */
   starve(
     name: string,
     times: { readonly runMs: number; readonly everyMs: number; readonly untilMs: number },

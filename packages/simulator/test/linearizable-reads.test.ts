@@ -13,7 +13,7 @@ function checked() {
 }
 
 describe('S3 and S4: reads', () => {
-  it('return what was acknowledged before they began', () => {
+  it('must return every write that was acknowledged before they started', () => {
     const { checker, read } = checked();
     const early = checker.floor();
     checker.acknowledge('a', 1);
@@ -21,7 +21,7 @@ describe('S3 and S4: reads', () => {
     expect(read(checker.floor(), 0, 0)).toEqual(['S3-acknowledged-survives']);
   });
 
-  it('may return what was not acknowledged, but not less after that', () => {
+  it('may return an unacknowledged write, but later reads must then return it too', () => {
     const { checker, read } = checked();
     const early = checker.floor();
     expect(read(early, 1, 0)).toEqual([]);
@@ -29,12 +29,12 @@ describe('S3 and S4: reads', () => {
     expect(read(checker.floor(), 0, 0)).toEqual(['S4-linearizable']);
   });
 
-  it('return nothing that nobody wrote', () => {
+  it('must not return a value that was never written', () => {
     const { checker, read } = checked();
     expect(read(checker.floor(), 3, 0)).toEqual(['S4-linearizable']);
   });
 
-  it('see the writes in one order, also while they overlap', () => {
+  it('must see the writes in a single order, even if the reads overlap', () => {
     const { checker, read } = checked();
     const early = checker.floor();
     expect(read(early, 1, 0)).toEqual([]);

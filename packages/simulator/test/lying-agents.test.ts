@@ -8,7 +8,7 @@ interface Stage {
   readonly fencing?: boolean;
 }
 
-/** A world in which `web` needs `data`, `data` is active nowhere, and n3 leads. */
+/** Returns an order checker for which `web` depends on `data`, `data` is not active and n3 is the leader. */
 function order({ fencing = true }: Stage = {}) {
   const findings: string[] = [];
   const beliefs = new Beliefs({ leaveAlone: !fencing });
@@ -27,7 +27,9 @@ function order({ fencing = true }: Stage = {}) {
     beliefs.reportSent('n1', report, atMs);
     return () => beliefs.reportHeard('n3', 'n1', report);
   };
-  /** The start of `web` on n2 is ordered, and executed some time later. */
+  /**
+   * `starts` orders a start of `web` on n2, calls `meanwhile`, executes the start and returns the number of violations.
+   */
   let orders = 0;
   const starts = (meanwhile: () => void = () => undefined) => {
     const name = `order ${++orders}`;
@@ -39,31 +41,31 @@ function order({ fencing = true }: Stage = {}) {
   return { beliefs, checker, findings, answers, reported, starts };
 }
 
-describe('S7 by what a leader can know', () => {
-  it('fires where nobody has said that the dependency is active', () => {
+describe('the S7 checker, which allows for what the leader can know', () => {
+  it('reports a violation if the dependency was never reported as active', () => {
     expect(order().starts()).toBe(1);
   });
 
-  it('claims nothing while what was said must be believed, however long (40471, 50209)', () => {
+  it('reports nothing as long as the last report shows the dependency as active (seeds 40471, 50209)', () => {
     const { answers, reported, starts } = order();
     answers(100, true);
     reported(101)();
     expect(starts()).toBe(0);
   });
 
-  it('claims at once when the end was told', () => {
+  it('reports a violation once the leader has received a report that the dependency stopped', () => {
     const { answers, reported, starts } = order();
     answers(100, true);
     reported(101)();
     answers(200, false);
     const arrives = reported(201);
-    // Still on its way.
+    // The report is still in flight.
     expect(starts()).toBe(0);
     expect(starts(arrives)).toBe(0);
     expect(starts()).toBe(1);
   });
 
-  it('a report that was first sent before an answer does not tell of it', () => {
+  it('does not count an agent result as known from a report that was first sent before it', () => {
     const { answers, reported, starts } = order();
     const arrives = reported(99);
     answers(100, true);
@@ -71,7 +73,7 @@ describe('S7 by what a leader can know', () => {
     expect(starts()).toBe(1);
   });
 
-  it('a member that leads knows at once what its own agents said', () => {
+  it("assumes that a leader knows its own agents' results immediately", () => {
     const { beliefs, checker, findings, answers } = order();
     answers(100, true);
     checker.startCommanded('n1', 'web', undefined);
@@ -81,7 +83,7 @@ describe('S7 by what a leader can know', () => {
     expect(findings).toHaveLength(1);
   });
 
-  it('claims again when the life that was told has ended', () => {
+  it('reports violations again once the reporting incarnation has been replaced', () => {
     const { beliefs, answers, reported, starts } = order();
     answers(100, true);
     reported(101)();
@@ -89,7 +91,7 @@ describe('S7 by what a leader can know', () => {
     expect(starts()).toBe(1);
   });
 
-  it('with fencing a lost member has no word; without, what it held is left alone', () => {
+  it("disregards a lost node's reports with fencing, but keeps them without fencing", () => {
     for (const fencing of [true, false]) {
       const { beliefs, answers, reported, starts } = order({ fencing });
       answers(100, true);
@@ -100,17 +102,17 @@ describe('S7 by what a leader can know', () => {
   });
 });
 
-describe('S1 where a stop has lied', () => {
+describe('the S1 checker after a stop falsely reported success', () => {
   function exclusive() {
     const findings: string[] = [];
     const checker = new ExclusiveChecker((_, message) => findings.push(message));
     checker.started('n1', 'data', 0);
-    // The stop on n1 lies: the world takes the copy out of the count.
+    // The stop on n1 falsely succeeds, so the checker no longer counts that instance.
     checker.stopped('n1', 'data');
     return { checker, findings };
   }
 
-  it('does not blame the cluster for the copy it could not know of', () => {
+  it('does not blame the cluster for an instance that it could not know about', () => {
     const { checker, findings } = exclusive();
     checker.started('n2', 'data', 1000);
     checker.found('n1', 'data', 50_000);
@@ -118,7 +120,7 @@ describe('S1 where a stop has lied', () => {
     expect(checker.hostsOf('data')).toEqual(['n2', 'n1']);
   });
 
-  it('counts the copy once it was found and the cluster had time to hear of it', () => {
+  it('counts the instance once it has been found and the cluster has had time to learn of it', () => {
     const { checker, findings } = exclusive();
     checker.found('n1', 'data', 50_000);
     checker.started('n3', 'data', 51_000);

@@ -2,7 +2,7 @@ import { type Store, storeComplianceChecks } from '@holdfast/ports';
 import { SeededRandom, SimulatedDisk, WriteQueue } from '@holdfast/simulator';
 import { describe, test } from 'vitest';
 
-/** A disk and its write queue behind the interface that the daemon's store has; each write waits for one sync. */
+/** Wraps a simulated disk and its write queue in the `Store` interface. Each write waits for one sync. */
 function openSimulated(disk: SimulatedDisk, queue: WriteQueue): Store {
   let syncing = false;
   const sync = () => {
@@ -28,7 +28,7 @@ function openSimulated(disk: SimulatedDisk, queue: WriteQueue): Store {
   };
 }
 
-describe.each([false, true])('the simulated store, through JSON: %s', (codec) => {
+describe.each([false, true])('the simulated store (JSON round trip: %s)', (codec) => {
   const checks = storeComplianceChecks(async () => {
     const disk = new SimulatedDisk({ codec });
     let queue = new WriteQueue(disk, new SeededRandom(7));

@@ -8,20 +8,17 @@ import { StoreDamage } from './record-codec.ts';
 const MARK_BYTES = 12;
 
 /**
- * A file beside LevelDB that holds the number of the last acknowledged batch. LevelDB takes a damaged end
- * of its log
- * for a write that never finished and drops it without a word; the mark tells the two apart. It is written
- * after the
- * batch was synced and before it is acknowledged, in place and without a sync of its own: a crash of the
- * process cannot
- * lose it, and a power failure can only leave an older number, which refuses nothing that is sound.
+ * A file next to LevelDB that holds the sequence number of the last acknowledged batch. LevelDB treats a corrupt log
+ * tail as an unfinished write and silently drops it; the mark distinguishes the two cases. It is overwritten in place,
+ * without an fsync, after the batch is synced and before it is acknowledged. A process crash cannot lose it, and a
+ * power failure can only leave an older number, which never causes an intact store to be rejected.
  */
 export class AcknowledgedMark {
   readonly #file: FileHandle;
   readonly #path: string;
-  /** Device and number of the open file. */
+  /** The device and inode numbers of the open file. */
   readonly #identity: string;
-  /** Number read when the file was opened; 0 for a new store. */
+  /** The sequence number read when the file was opened; 0 for a new store. */
   readonly acknowledged: number;
 
   private constructor(file: FileHandle, path: string, acknowledged: number) {
@@ -32,9 +29,9 @@ export class AcknowledgedMark {
   }
 
   /**
-   * Opens the mark, or makes it for a new store.
+   * Opens the mark file, or creates it for a new store.
    *
-   * @throws StoreDamage when it is damaged, or missing although the store exists
+   * @throws StoreDamage if the file is corrupt, or is missing although the store exists
    */
   static async open(path: string, storeExists: boolean): Promise<AcknowledgedMark> {
     const existing = await open(path, 'r+').catch(ignoreMissing);
@@ -55,12 +52,12 @@ export class AcknowledgedMark {
     return mark;
   }
 
-  /** @throws the error of the file system, or an Error when the next start would not find what was written */
+  /** Writes the mark. @throws a file system error, or an Error if the file was removed or replaced */
   write(sequence: number): Promise<void> {
     const bytes = Buffer.alloc(MARK_BYTES);
     bytes.writeBigUInt64BE(BigInt(sequence), 0);
     bytes.writeUInt32BE(crc32(bytes.subarray(0, 8)), 8);
-    // The callback form: this stands between every write of the cluster and its answer, and costs a third.
+    // This is on the path of every cluster write, and the callback API costs a third as much as the promise API.
     return new Promise((resolve, reject) => {
       write(this.#file.fd, bytes, 0, MARK_BYTES, 0, (error, written) => {
         if (error) reject(error);
@@ -73,8 +70,9 @@ export class AcknowledgedMark {
   }
 
   /**
-   * Open files of a deleted folder go on taking writes, synced ones too, and are gone with the process: a promise that
-   * rests on them is none. The kernel answers from memory, in microseconds.
+   * Returns whether the path still refers to the open file. Files in a deleted directory keep accepting writes and
+   * fsyncs but vanish when the process exits, so they are not durable. The stat call is served from cache in
+   * microseconds.
    */
   #isInPlace(): boolean {
     const found = statSync(this.#path, { throwIfNoEntry: false });

@@ -9,7 +9,7 @@ const TABLE = Uint32Array.from({ length: 256 }, (_unused, byte) => {
   return crc >>> 0;
 });
 
-/** CRC-32C as LevelDB stores it: rotated and offset, so that a sum over bytes that hold sums stays meaningful. */
+/** Computes LevelDB's masked CRC-32C, which stays effective over data that itself contains CRCs. */
 export function maskedCrc32c(bytes: Uint8Array): number {
   let crc = 0xffff_ffff;
   for (let at = 0; at < bytes.length; at += 1) crc = (crc >>> 8) ^ TABLE[(crc ^ bytes[at]!) & 0xff]!;
@@ -17,7 +17,7 @@ export function maskedCrc32c(bytes: Uint8Array): number {
   return (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
 }
 
-/** Reads LevelDB's encodings from front to back. Every read throws StoreDamage at the end of the bytes. */
+/** A sequential reader for LevelDB's encodings. Reading past the end throws `StoreDamage`. */
 export class ByteReader {
   readonly #bytes: Buffer;
   #at = 0;
@@ -30,7 +30,7 @@ export class ByteReader {
     return this.#at >= this.#bytes.length;
   }
 
-  /** A number of up to 53 bits, seven bits per byte, lowest first. */
+  /** Reads a varint of up to 53 bits: seven bits per byte, least significant first. */
   varint(): number {
     let value = 0;
     for (let factor = 1; factor < 2 ** 56; factor *= 128) {
@@ -41,7 +41,7 @@ export class ByteReader {
     throw new StoreDamage('a number in a file of LevelDB is too long');
   }
 
-  /** Bytes with their length in front. */
+  /** Reads a length-prefixed byte string. */
   slice(): Buffer {
     return this.take(this.varint());
   }

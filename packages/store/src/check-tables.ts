@@ -6,7 +6,7 @@ import { StoreDamage } from './record-codec.ts';
 
 const FOOTER_BYTES = 48;
 const MAGIC = Buffer.from('57fb808b247547db', 'hex');
-/** Compression type and checksum behind each block. */
+/** Size of the compression type and checksum that follow each block. */
 const TRAILER_BYTES = 5;
 
 interface BlockHandle {
@@ -15,8 +15,8 @@ interface BlockHandle {
 }
 
 /**
- * Checks every block of every table file that is in use, before LevelDB opens them: its binding does not check them,
- * and a damaged block can end the process by an assertion inside LevelDB instead of an error.
+ * Verifies every block of every live table file before LevelDB opens them. The Node binding does not verify checksums,
+ * and a corrupt block can abort the process on a LevelDB assertion instead of returning an error.
  *
  * @throws StoreDamage
  */
@@ -45,7 +45,7 @@ function checkTable(table: Buffer, name: string): void {
   }
 }
 
-/** A block without its trailer. @throws StoreDamage when its checksum does not match */
+/** Verifies a block and returns it without its trailer. @throws StoreDamage on a checksum mismatch */
 function checkBlock(table: Buffer, { offset, size }: BlockHandle, name: string): Buffer {
   const end = offset + size;
   if (end + TRAILER_BYTES > table.length) throw new StoreDamage(`a block of the table ${name} is cut off`);
@@ -55,7 +55,7 @@ function checkBlock(table: Buffer, { offset, size }: BlockHandle, name: string):
   return table.subarray(offset, end);
 }
 
-/** The handles of an index block: its entries are (shared length, own length, value length, key, value). */
+/** Returns the handles in an index block. Entries are (shared, unshared and value lengths, key, value). */
 function handlesIn(block: Buffer): BlockHandle[] {
   if (block.length < 4) throw new StoreDamage('an index block is too short');
   const restartBytes = 4 * (block.readUInt32LE(block.length - 4) + 1);

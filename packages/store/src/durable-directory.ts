@@ -1,7 +1,7 @@
 import { mkdir, open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
-/** Makes a directory, with those above it, so that a power failure does not take its name away again. */
+/** Creates a directory and its parents, and syncs them so that they survive a power failure. */
 export async function makeDurableDirectory(path: string): Promise<void> {
   const first = await mkdir(path, { recursive: true, mode: 0o700 });
   if (first === undefined) return;
@@ -12,7 +12,7 @@ export async function makeDurableDirectory(path: string): Promise<void> {
   }
 }
 
-/** Makes the names in a directory durable. */
+/** Calls fsync on a directory to make its entries durable. */
 export async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r');
   try {

@@ -1,4 +1,4 @@
-/** @holdfast/store: every durable byte. See README.md. */
+/** @holdfast/store: durable storage on LevelDB, and the journal files of the history. See README.md. */
 export { Journal, type JournalOptions } from './journal/journal.ts';
 export { formatLine, type JournalLine, readLines, readLongText } from './journal/journal-line.ts';
 export { Lane } from './journal/lane.ts';

@@ -11,17 +11,17 @@ import { type LevelOperation, StorePlan } from './store-plan.ts';
 
 interface Waiting {
   readonly operations: readonly LevelOperation[];
-  /** The whole store as it is after this call and all before it. */
+  /** The head record as of this write and all earlier ones. */
   readonly head: StoreHead;
   readonly bytes: number;
   readonly resolve: () => void;
   readonly reject: (error: HoldfastError) => void;
 }
 
-/** Encoded, or handed to LevelDB, in one piece: some milliseconds. */
+/** Bytes encoded or passed to LevelDB before yielding to the event loop; a few milliseconds of work. */
 const SLICE_BYTES = 512 * 1024;
 
-/** Parts of an opened store. */
+/** The components and limits of an open store. */
 export interface LevelStoreParts {
   readonly level: Level<string, string>;
   readonly mark: AcknowledgedMark;
@@ -31,7 +31,7 @@ export interface LevelStoreParts {
   readonly maxBatchBytes: number;
 }
 
-/** Calls that come while one sync is under way share the next one (group commit); their order is kept. */
+/** A `Store` on LevelDB. Writes that arrive during a sync share the next one, in order (group commit). */
 export class LevelStore implements Store {
   readonly #parts: LevelStoreParts;
   readonly #plan: StorePlan;
@@ -40,7 +40,7 @@ export class LevelStore implements Store {
   #waiting: Waiting[] = [];
   #queuedBytes = 0;
   #writing: Promise<void> | undefined;
-  /** While a large batch is encoded: settles when nothing waits for that any more. */
+  /** Set while a large batch is being encoded; settles once it and all writes behind it are queued. */
   #planning: Promise<void> | undefined;
   #failure: HoldfastError | undefined;
   #closed = false;
@@ -55,7 +55,7 @@ export class LevelStore implements Store {
   async load(): Promise<StoredState> {
     const state = this.#state;
     assert(state, 'a store is loaded once, before the first write');
-    // Given away, so that the configuration is not held twice in memory.
+    // Drop the reference so that the configuration is not held in memory twice.
     this.#state = undefined;
     return state;
   }
@@ -99,8 +99,8 @@ export class LevelStore implements Store {
   }
 
   /**
-   * Encoding a large batch would hold the main loop up: it is done piece by piece, and what comes behind it waits, so
-   * that the order is kept. Resolves once it stands in line for the disk.
+   * Encodes a large batch in slices so that it does not block the event loop. Later writes wait, which preserves their
+   * order. Resolves once the batch is queued for writing.
    */
   async #planInSlices(batch: readonly StoreOperation[]): Promise<{ readonly written: Promise<void> }> {
     const operations: LevelOperation[] = [];
@@ -123,7 +123,7 @@ export class LevelStore implements Store {
     if (this.#planning === planning) this.#planning = undefined;
   }
 
-  /** A refused batch may be half planned, so nothing may be written after it. */
+  /** Encodes a batch. A rejected batch may be partly applied to the encoder, so it fails the store. */
   #planned(batch: readonly StoreOperation[]): LevelOperation[] {
     try {
       return this.#plan.plan(batch);
@@ -134,7 +134,7 @@ export class LevelStore implements Store {
   }
 
   async #drain(): Promise<void> {
-    // Lets the calls of this turn of the event loop gather.
+    // Yield so that other writes from this turn of the event loop join the group.
     await Promise.resolve();
     while (this.#waiting.length > 0 && !this.#failure) {
       const group = this.#takeGroup();
@@ -172,7 +172,7 @@ export class LevelStore implements Store {
     await this.#parts.mark.write(head.sequence);
   }
 
-  /** One atomic batch all the same; only handing it over is done piece by piece. */
+  /** Writes one atomic batch, but passes its operations to LevelDB in slices. */
   async #writeInSlices(operations: readonly LevelOperation[]): Promise<void> {
     const batch = this.#parts.level.batch();
     let size = 0;
@@ -187,14 +187,14 @@ export class LevelStore implements Store {
     await batch.write({ sync: true });
   }
 
-  /** The first failure is final: what the disk holds from here on is unknown (rule 3). */
+  /** Fails the store permanently, because the disk's content is unknown after a failed write (rule 3). */
   #fail(problem: string): HoldfastError {
     this.#failure ??= new HoldfastError('STORE_WRITE_FAILED', { problem });
     return this.#failure;
   }
 }
 
-/** Only texts can be large: snapshots come in records of text. */
+/** Returns whether a batch needs slicing. Only string values, which hold snapshots, can be large. */
 function isLarge(batch: readonly StoreOperation[]): boolean {
   let size = 0;
   for (const each of batch)
@@ -206,7 +206,7 @@ function addSize(sum: number, operation: LevelOperation): number {
   return sum + operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
 }
 
-/** The innermost cause says what the file system said. */
+/** Returns the message of the innermost cause, which is the file system's own error. */
 export function problemOf(error: unknown): string {
   let innermost = error;
   while (innermost instanceof Error && innermost.cause instanceof Error) innermost = innermost.cause;

@@ -5,14 +5,14 @@ const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;
 const TYPE = { full: 1, first: 2, last: 4 } as const;
 
-/** Numbers of the fields in a version edit, and how to read past each. */
+/** Field tags in a LevelDB version edit. The lists below hold the tags of string and number fields. */
 const TAG = { compactPointer: 5, deletedFile: 6, newFile: 7 } as const;
 const TEXT_TAGS = [1];
 const NUMBER_TAGS = [2, 3, 4, 9];
 
 /**
- * Numbers of the table files that belong to the database, from its manifest (LevelDB's log and version edit formats). A
- * record that is damaged or incomplete ends the reading: LevelDB itself checks the manifest and says what is wrong.
+ * Returns the numbers of the live table files, by parsing the manifest (LevelDB's log and version edit formats).
+ * Parsing stops at a corrupt or incomplete record, because LevelDB itself verifies the manifest and reports errors.
  */
 export function liveTables(manifest: Buffer): Set<number> {
   const live = new Set<number>();
@@ -38,7 +38,7 @@ function* logRecords(log: Buffer): Generator<Buffer> {
   }
 }
 
-/** @throws StoreDamage when the edit cannot be read although its checksum is right */
+/** Applies a version edit to the live set. @throws StoreDamage if it is malformed despite its checksum */
 function applyEdit(edit: ByteReader, live: Set<number>): void {
   while (!edit.atEnd) {
     const tag = edit.varint();

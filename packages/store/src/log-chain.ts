@@ -2,11 +2,11 @@ import { hash } from 'node:crypto';
 import type { StoredEntry } from '@holdfast/ports';
 import { StoreDamage } from './record-codec.ts';
 
-/** Chain value before the first entry of a new store. */
+/** The hash chain value before the first entry of a new store. */
 export const CHAIN_START = '0'.repeat(32);
 const CHAIN_LENGTH = CHAIN_START.length;
 
-/** The chain value after an entry: depends on the entry, its index and every entry before it. */
+/** Returns the hash chain value after an entry, which covers its index, its body and all earlier entries. */
 export function nextChain(previous: string, index: number, body: string): string {
   return hash('sha256', `${previous}\n${index}\n${body}`, 'hex').slice(0, CHAIN_LENGTH);
 }
@@ -15,7 +15,7 @@ export function encodeEntry(entry: StoredEntry): string {
   return JSON.stringify([entry.term, entry.kind, entry.payload ?? null]);
 }
 
-/** @throws StoreDamage when the body is not one of an entry */
+/** Decodes a log entry. @throws StoreDamage if the body is not a valid entry */
 export function decodeEntry(index: number, body: string): StoredEntry {
   const fields: unknown = JSON.parse(body);
   if (!Array.isArray(fields) || fields.length !== 3) throw new StoreDamage(`entry ${index} cannot be read`);
@@ -26,7 +26,7 @@ export function decodeEntry(index: number, body: string): StoredEntry {
   return { index, term, kind, payload };
 }
 
-/** Value of an entry before sealing: its chain value and its body. */
+/** Returns an entry's stored value without the checksum: its hash chain value followed by its body. */
 export function joinChain(chain: string, body: string): string {
   return chain + body;
 }

@@ -12,12 +12,11 @@ import { StoreLock } from './store-lock.ts';
 import { STORE_DEFAULTS, type StoreOptions } from './store-options.ts';
 
 /**
- * Opens the store of one member, or makes a new one, and checks every record in it (rule 16). Nothing is
- * repaired.
+ * Opens or creates a node's store and verifies every record (rule 16). Never attempts a repair.
  *
- * @throws HoldfastError STORE_LOCKED when another daemon, or this process, has it open
- * @throws HoldfastError STORE_CORRUPT when anything acknowledged is missing, damaged or out of place
- * @throws HoldfastError STORE_WRITE_FAILED when the disk is full or refuses access
+ * @throws HoldfastError STORE_LOCKED if this or another process has it open
+ * @throws HoldfastError STORE_CORRUPT if any acknowledged data is missing, corrupt or misplaced
+ * @throws HoldfastError STORE_WRITE_FAILED if the disk is full or access is denied
  */
 export async function openStore(options: StoreOptions): Promise<Store> {
   const lock = await StoreLock.acquire(options.path).catch((error) => refuse(options.path, error));
@@ -55,7 +54,7 @@ async function openLevel(
   acknowledged: number,
 ): Promise<{ level: Level<string, string>; read: ReadResult }> {
   const level = new Level<string, string>(directory, {
-    // Everything is read once, at the start, and kept by the caller: a large cache would only hold memory.
+    // The store is read once at startup and the caller keeps the data, so a large cache would waste memory.
     cacheSize: 256 * 1024,
     writeBufferSize: 1024 * 1024,
     compression: false,

@@ -5,7 +5,7 @@ import { parseKey, recordFingerprint, StoreDamage, unseal } from './record-codec
 import { decodeHead, EMPTY_HEAD, type StoreHead } from './store-head.ts';
 import type { PlanStart } from './store-plan.ts';
 
-/** A store read and checked in full. */
+/** The result of reading and verifying the whole store. */
 export interface ReadResult {
   readonly state: StoredState;
   readonly start: PlanStart;
@@ -21,10 +21,10 @@ interface Collected {
 }
 
 /**
- * Reads everything and compares it with the head.
+ * Reads all records and verifies them against the head record.
  *
- * @param acknowledged number of the last batch that somebody was told is durable
- * @throws StoreDamage at the first contradiction (rule 16)
+ * @param acknowledged sequence number of the last batch that was acknowledged as durable
+ * @throws StoreDamage at the first inconsistency (rule 16)
  */
 export async function readStore(level: Level<string, string>, acknowledged: number): Promise<ReadResult> {
   const found: Collected = {

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 
-/** Damage that the checks found; the opener turns it into STORE_CORRUPT with the path. */
+/** Corruption found by verification. `openStore` converts it to STORE_CORRUPT with the store's path. */
 export class StoreDamage extends Error {
   override readonly name = 'StoreDamage';
 }
@@ -9,7 +9,7 @@ export class StoreDamage extends Error {
 const SUM_LENGTH = 8;
 const INDEX_DIGITS = 16;
 
-/** Key of the record that describes the whole store as of the batch it was written in. */
+/** Key of the head record, which summarizes the whole store as of the latest batch. */
 export const HEAD_KEY = 'h';
 const RECORD_PREFIX = 'r/';
 const ENTRY_PREFIX = 'e/';
@@ -27,7 +27,7 @@ export type ParsedKey =
   | { readonly kind: 'record'; readonly name: string }
   | { readonly kind: 'entry'; readonly index: number };
 
-/** @throws StoreDamage when no key of this store looks like that */
+/** Parses a LevelDB key. @throws StoreDamage if it is not a valid key for this store */
 export function parseKey(key: string): ParsedKey {
   if (key === HEAD_KEY) return { kind: 'head' };
   if (key.startsWith(RECORD_PREFIX)) return { kind: 'record', name: key.slice(RECORD_PREFIX.length) };
@@ -40,15 +40,12 @@ export function parseKey(key: string): ParsedKey {
   return { kind: 'entry', index };
 }
 
-/**
- * A value as stored: checksum of key and body, then the body. The key is summed too, so that a swap is
- * found.
- */
+/** Prefixes a body with its checksum. The checksum also covers the key, to detect swapped values. */
 export function seal(key: string, body: string): string {
   return checksum(key, body) + body;
 }
 
-/** Takes the checksum off. @throws StoreDamage when it does not match */
+/** Verifies and strips the checksum. @throws StoreDamage on a mismatch */
 export function unseal(key: string, value: string): string {
   const body = value.slice(SUM_LENGTH);
   if (value.length < SUM_LENGTH || value.slice(0, SUM_LENGTH) !== checksum(key, body)) {
@@ -63,7 +60,7 @@ function checksum(key: string, body: string): string {
     .padStart(SUM_LENGTH, '0');
 }
 
-/** 64 bits that stand for one record in the digest of all records. */
+/** Returns the 64-bit hash that a record contributes to the digest of all records. */
 export function recordFingerprint(key: string, value: string): bigint {
   return BigInt(`0x${hash('sha256', `${key}\n${value}`, 'hex').slice(0, 16)}`);
 }

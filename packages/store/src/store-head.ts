@@ -3,14 +3,14 @@ import { HEAD_KEY, StoreDamage, seal, unseal } from './record-codec.ts';
 import { STORE_FORMAT } from './store-options.ts';
 
 /**
- * Outline of the whole store; written in every batch. A record lost, kept too long or exchanged anywhere in the store
- * contradicts it.
+ * A summary of the whole store, written with every batch. Any record that is lost, stale or swapped is inconsistent
+ * with it.
  */
 export interface StoreHead {
   readonly format: number;
-  /** Number of this batch; the first one is 1. */
+  /** Sequence number of the batch, starting at 1. */
   readonly sequence: number;
-  /** Index before the first entry held, and the chain value after it. */
+  /** The index just before the first stored entry; `baseChain` is the hash chain value at that index. */
   readonly baseIndex: number;
   readonly baseChain: string;
   readonly lastIndex: number;
@@ -35,7 +35,7 @@ export function encodeHead(head: StoreHead): string {
   return seal(HEAD_KEY, JSON.stringify(head));
 }
 
-/** @throws StoreDamage when the head is damaged or of an unknown format */
+/** Decodes the head record. @throws StoreDamage if it is corrupt or has an unknown format */
 export function decodeHead(value: string): StoreHead {
   const head = JSON.parse(unseal(HEAD_KEY, value)) as StoreHead;
   if (head.format !== STORE_FORMAT) {

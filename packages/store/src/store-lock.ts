@@ -4,22 +4,16 @@ import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { makeDurableDirectory } from './durable-directory.ts';
 
-/**
- * Stores this process holds. LevelDB's own lock is lost when a second open in one process fails, so none is
- * tried.
- */
+/** Stores locked by this process. A failed second open in one process would release LevelDB's own lock. */
 const heldHere = new Set<string>();
 
 interface LockOwner {
   readonly pid: number;
-  /** Tells a process from a later one of the same number; absent where the system does not say. */
+  /** The process start time, which detects PID reuse; undefined if the system does not provide it. */
   readonly startTime: string | undefined;
 }
 
-/**
- * The right to open one store. LevelDB's kernel lock beneath it decides when two starters find the same
- * stale file.
- */
+/** A store's lock file. If two processes take over the same stale file, LevelDB's kernel lock decides. */
 export class StoreLock {
   readonly #directory: string;
 
@@ -27,7 +21,7 @@ export class StoreLock {
     this.#directory = directory;
   }
 
-  /** @throws HoldfastError STORE_LOCKED when this or another living process holds the store */
+  /** Locks a store. @throws HoldfastError STORE_LOCKED if this or another running process holds it */
   static async acquire(path: string): Promise<StoreLock> {
     await makeDurableDirectory(path);
     const directory = await realpath(path);
@@ -63,10 +57,7 @@ async function takeFile(file: string, path: string): Promise<void> {
   throw new HoldfastError('STORE_LOCKED', { path });
 }
 
-/**
- * A lock file that cannot be read was being written when its owner died: a living one finishes within the
- * same call.
- */
+/** Reads the lock's owner. An unreadable file means that the owner died while writing it. */
 async function readOwner(file: string): Promise<LockOwner | undefined> {
   try {
     return JSON.parse(await readFile(file, 'utf8')) as LockOwner;
@@ -77,8 +68,7 @@ async function readOwner(file: string): Promise<LockOwner | undefined> {
 
 function isAlive(owner: LockOwner | undefined): boolean {
   if (!owner || !Number.isSafeInteger(owner.pid) || owner.pid <= 0) return false;
-  // A lock with our own number that this process does not hold is from before a reboot or from another
-  // container.
+  // A lock with this process's PID that it does not hold predates a reboot or comes from another container.
   if (owner.pid === process.pid) return false;
   try {
     process.kill(owner.pid, 0);
@@ -89,7 +79,7 @@ function isAlive(owner: LockOwner | undefined): boolean {
   return startTime === undefined || owner.startTime === undefined || startTime === owner.startTime;
 }
 
-/** Boot identity and start time in clock ticks (proc(5), field 22 of stat). */
+/** Returns the boot id and the process start time in clock ticks (proc(5), field 22 of stat). */
 function startTimeOf(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

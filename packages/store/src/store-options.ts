@@ -1,15 +1,13 @@
 /** Options for opening a store. */
 export interface StoreOptions {
-  /** Directory of the store; made if it does not exist. Nothing else may be kept in it. */
+  /** The store's directory, created if missing. It must not be used for anything else. */
   readonly path: string;
   /**
-   * Bytes of writes that may wait for the disk. Above it a write fails, because a disk that far behind
-   * cannot keep
-   * promises in useful time. A larger value survives longer stalls and costs that much memory. Default 64
-   * MiB.
+   * Maximum bytes of queued writes. Beyond it a write fails, because a disk that is so far behind cannot acknowledge
+   * writes in useful time. A larger value survives longer stalls but uses more memory. Default 64 MiB.
    */
   readonly maxQueuedBytes?: number;
-  /** Bytes merged at most into one synced batch; bounds the time one sync can take. Default 4 MiB. */
+  /** Maximum bytes merged into one synced batch, which bounds the duration of a sync. Default 4 MiB. */
   readonly maxBatchBytes?: number;
 }
 

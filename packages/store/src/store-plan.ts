@@ -4,24 +4,23 @@ import { entryKey, recordFingerprint, recordKey, seal } from './record-codec.ts'
 import type { StoreHead } from './store-head.ts';
 import { STORE_FORMAT } from './store-options.ts';
 
-/** One change of LevelDB. */
+/** One LevelDB write operation. */
 export type LevelOperation =
   | { readonly type: 'put'; readonly key: string; readonly value: string }
   | { readonly type: 'del'; readonly key: string };
 
-/** Facts of a loaded store that the plan has to remember. */
+/** The state of a loaded store from which a `StorePlan` starts. */
 export interface PlanStart {
   readonly head: StoreHead;
-  /** Chain values of the entries held, in order. */
+  /** Hash chain values of the stored entries, in order. */
   readonly chains: readonly string[];
   /** Fingerprint of each record by its key. */
   readonly fingerprints: ReadonlyMap<string, bigint>;
 }
 
 /**
- * Turns batches into LevelDB operations and knows what the store will look like after them. It runs ahead
- * of the disk;
- * that is safe because the first failed write ends the store for good.
+ * Converts batches to LevelDB operations and tracks the resulting head record. It runs ahead of the disk, which is safe
+ * because the first failed write fails the store permanently.
  */
 export class StorePlan {
   readonly #fingerprints: Map<string, bigint>;
@@ -38,14 +37,14 @@ export class StorePlan {
     this.#digest = BigInt(`0x${start.head.recordDigest}`);
   }
 
-  /** Plans one batch. @throws AssertionFailure when the batch would leave a hole in the log */
+  /** Encodes one batch. @throws AssertionFailure if it would leave a gap in the log */
   plan(batch: readonly StoreOperation[]): LevelOperation[] {
     const result: LevelOperation[] = [];
     for (const operation of batch) this.#planOne(operation, result);
     return result;
   }
 
-  /** The head as it is after everything planned so far. */
+  /** Returns the head record as of all batches encoded so far. */
   head(sequence: number): StoreHead {
     return {
       format: STORE_FORMAT,
@@ -120,7 +119,7 @@ export class StorePlan {
     this.#chains.length = Math.min(this.#chains.length, index - 1 - this.#baseIndex);
   }
 
-  /** Compacting past the end is how a snapshot of the leader replaces the whole log. */
+  /** Deletes entries up to `index`. An index past the end lets a leader's snapshot replace the whole log. */
   #compactTo(index: number, result: LevelOperation[]): void {
     if (index <= this.#baseIndex) return;
     const removed = Math.min(index - this.#baseIndex, this.#chains.length);

@@ -35,7 +35,7 @@ async function checkEverythingAcknowledged(path: string, acknowledged: number): 
 
 describe('a failing disk', () => {
   test.skipIf(!haveShim)(
-    'that fails to sync ends all writing for good, and nothing is acknowledged',
+    'whose fsync fails stops all writes permanently, and the failed write is not acknowledged',
     async () => {
       const path = join(root, 'fsync');
       const trigger = join(root, 'fails-now');
@@ -49,33 +49,29 @@ describe('a failing disk', () => {
     },
   );
 
-  test.skipIf(!haveSmallDisk)(
-    'that is full is reported, and what was acknowledged is still there',
-    async () => {
-      try {
-        const path = join(small, 'store');
-        const writer = runWriter(path);
-        expect(await writer.ended).toBe(1);
-        expect(writer.output()).toMatch(/failed STORE_WRITE_FAILED .*No space left on device/);
-        const acknowledged = writer.acknowledged();
-        expect(acknowledged).toBeGreaterThan(20);
-        // Opening needs a little room for a new log; on a full disk it says so instead of calling the store
-        // damaged.
-        const outcome = await openStore({ path }).then(
-          (store) => store.close(),
-          (error: HoldfastError) => error.code,
-        );
-        expect([undefined, 'STORE_WRITE_FAILED']).toContain(outcome);
-        expect(run('mount', '-o', 'remount,size=30m', small)).toBe(true);
-        await checkEverythingAcknowledged(path, acknowledged);
-      } finally {
-        run('umount', small);
-      }
-    },
-  );
+  test.skipIf(!haveSmallDisk)('that is full is reported, and all acknowledged writes survive', async () => {
+    try {
+      const path = join(small, 'store');
+      const writer = runWriter(path);
+      expect(await writer.ended).toBe(1);
+      expect(writer.output()).toMatch(/failed STORE_WRITE_FAILED .*No space left on device/);
+      const acknowledged = writer.acknowledged();
+      expect(acknowledged).toBeGreaterThan(20);
+      // Opening needs some space for a new log. On a full disk it must report a write failure, not corruption.
+      const outcome = await openStore({ path }).then(
+        (store) => store.close(),
+        (error: HoldfastError) => error.code,
+      );
+      expect([undefined, 'STORE_WRITE_FAILED']).toContain(outcome);
+      expect(run('mount', '-o', 'remount,size=30m', small)).toBe(true);
+      await checkEverythingAcknowledged(path, acknowledged);
+    } finally {
+      run('umount', small);
+    }
+  });
 
   test.each(['deleted', 'moved away', 'replaced by a copy'])(
-    'whose folder is %s under a running daemon ends all writing: the next start would not find it',
+    'whose directory is %s while in use fails further writes, which the next start would not find',
     async (fate) => {
       const path = join(root, fate);
       const store = await openStore({ path });
@@ -88,7 +84,7 @@ describe('a failing disk', () => {
     },
   );
 
-  test('that falls too far behind is a failed write', async () => {
+  test('that falls too far behind causes a write failure', async () => {
     const store = await openStore({ path: join(root, 'slow'), maxQueuedBytes: 10_000 });
     const writes = Array.from({ length: 5 }, () =>
       store.write([{ op: 'put', key: 'a', value: 'x'.repeat(4000) }]),

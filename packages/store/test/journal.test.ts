@@ -48,7 +48,7 @@ async function numbers(journal: Journal, sinceMs?: number): Promise<number[]> {
 const upTo = (to: number, from = 1) => Array.from({ length: to - from + 1 }, (_, at) => from + at);
 
 describe('a journal', () => {
-  test('has what was written, also after a restart, and is for its owner only', async () => {
+  test('keeps its lines across a restart, and is accessible only to its owner', async () => {
     const journal = open();
     write(journal, 1, 3);
     await journal.flush();
@@ -60,7 +60,7 @@ describe('a journal', () => {
     expect(statSync(folder).mode & 0o777).toBe(0o700);
   });
 
-  test('finds lines that are newer than the time of their file, but no files that are older', async () => {
+  test("finds lines slightly newer than their file's mtime, but skips files that are much older", async () => {
     const journal = open();
     write(journal, 1_000_000, 1_000_001);
     await journal.flush();
@@ -71,7 +71,7 @@ describe('a journal', () => {
     expect(await numbers(journal, 1_000_000)).toEqual([]);
   });
 
-  test('stays within its size: full files are packed, the oldest go', async () => {
+  test('stays within its size limit by compressing full files and deleting the oldest', async () => {
     const journal = open({ segmentBytes: 2000, totalBytes: 4000 });
     for (let n = 1; n <= 2000; n += 10) {
       write(journal, n, n + 9);
@@ -85,7 +85,7 @@ describe('a journal', () => {
     expect(readdirSync(folder).filter((file) => file.endsWith('.gz')).length).toBeGreaterThan(1);
   });
 
-  test('damage costs the lines that it hit', async () => {
+  test('loses only the lines that are corrupted', async () => {
     const journal = open();
     write(journal, 1, 5);
     await journal.flush();
@@ -101,7 +101,7 @@ describe('a journal', () => {
     expect(problems).toEqual([]);
   });
 
-  test('a crash while a file is packed loses nothing', async () => {
+  test('loses nothing in a crash during compression', async () => {
     const journal = open({ segmentBytes: 100 });
     write(journal, 1, 5);
     await journal.flush();
@@ -112,7 +112,7 @@ describe('a journal', () => {
     expect(readdirSync(folder).filter((file) => file.endsWith('.tmp'))).toEqual([]);
   });
 
-  test('a long text is read in pieces, and others have their turn in between', async () => {
+  test('parses a long file in chunks and yields to the event loop in between', async () => {
     const text = upTo(20_000)
       .map((n) => formatLine({ kind: 'e', atMs: n, id: `${n}`, text: `"${'x'.repeat(n % 100)}"` }))
       .join('');
@@ -124,7 +124,7 @@ describe('a journal', () => {
     expect(await readLongText('')).toEqual([]);
   });
 
-  test('a folder that is removed is made anew, and one that cannot be written costs lines, told once', async () => {
+  test('recreates a removed directory, and drops lines with a single report if it cannot be written', async () => {
     const journal = open();
     write(journal, 1, 2);
     await journal.flush();

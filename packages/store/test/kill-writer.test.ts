@@ -7,7 +7,7 @@ import { scratchDirectory } from './scratch-store.ts';
 const ROUNDS = 12;
 
 describe('a writer killed with SIGKILL', () => {
-  test(`leaves every acknowledged write behind, ${ROUNDS} times on one store`, {
+  test(`loses no acknowledged write, in ${ROUNDS} rounds on one store`, {
     timeout: 120_000,
   }, async () => {
     const path = join(scratchDirectory(), 'store');

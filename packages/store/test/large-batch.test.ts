@@ -16,7 +16,7 @@ async function recordsOf(path: string): Promise<ReadonlyMap<string, unknown>> {
   return records;
 }
 
-test('a batch of 10 MB is written piece by piece: others get their turn meanwhile', async () => {
+test('a 10 MB batch is encoded in chunks, yielding to the event loop in between', async () => {
   const store = await openStore({ path: join(root, 'turns') });
   let turns = 0;
   let done = false;
@@ -31,7 +31,7 @@ test('a batch of 10 MB is written piece by piece: others get their turn meanwhil
   await store.close();
 });
 
-test('what is written behind a large batch comes after it, and all of it is there', async () => {
+test('writes queued behind a large batch are applied after it, and none is lost', async () => {
   const path = join(root, 'order');
   const store = await openStore({ path });
   const order: string[] = [];
@@ -53,7 +53,7 @@ test('what is written behind a large batch comes after it, and all of it is ther
   expect(records.has('large/39')).toBe(false);
 });
 
-test('closing waits for a large batch that was not encoded yet', async () => {
+test('closing waits for a large batch that has not been encoded yet', async () => {
   const path = join(root, 'close');
   const store = await openStore({ path });
   const written = store.write(large('a'));
@@ -62,7 +62,7 @@ test('closing waits for a large batch that was not encoded yet', async () => {
   expect((await recordsOf(path)).size).toBe(40);
 });
 
-test('a large batch that would leave a hole in the log ends all writing, also of what waits behind it', async () => {
+test('a large batch that would leave a gap in the log fails, as do the writes queued behind it', async () => {
   const path = join(root, 'hole');
   const store = await openStore({ path });
   await store.write([put('a', 1)]);

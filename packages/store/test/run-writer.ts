@@ -4,14 +4,14 @@ import { fileURLToPath } from 'node:url';
 
 export interface Writer {
   readonly child: ChildProcess;
-  /** Highest number acknowledged so far. */
+  /** Returns the highest index acknowledged so far. */
   readonly acknowledged: () => number;
   readonly output: () => string;
   /** Resolves to the exit code or the signal's name. */
   readonly ended: Promise<number | string>;
 }
 
-/** Starts the writer on a store. */
+/** Spawns `writer-process.ts` on the store at `path`. */
 export function runWriter(
   path: string,
   options: { limit?: number; env?: Record<string, string> } = {},

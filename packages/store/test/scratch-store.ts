@@ -7,14 +7,14 @@ process.once('exit', () => {
   for (const path of made) rmSync(path, { recursive: true, force: true });
 });
 
-/** An empty directory that is removed at the end of the test process. */
+/** Creates an empty directory that is removed when the test process exits. */
 export function scratchDirectory(): string {
   const path = mkdtempSync(join(tmpdir(), 'holdfast-store-'));
   made.push(path);
   return path;
 }
 
-/** Copies a store as a disk image would be: everything but the lock. */
+/** Copies a store's files except for the lock, as a disk image would capture them. */
 export function copyStore(from: string, to: string): string {
   mkdirSync(join(to, 'db'), { recursive: true });
   copyFileSync(join(from, 'acknowledged'), join(to, 'acknowledged'));

@@ -4,7 +4,7 @@ import { describe, test } from 'vitest';
 import { openStore } from '../src/index.ts';
 import { copyStore, scratchDirectory } from './scratch-store.ts';
 
-describe('the store on LevelDB', () => {
+describe('the LevelDB store', () => {
   const checks = storeComplianceChecks(async () => {
     const root = scratchDirectory();
     const open = new Set<Store>();
@@ -15,7 +15,7 @@ describe('the store on LevelDB', () => {
         open.add(store);
         return store;
       },
-      // The files as they are at this moment are what a killed process leaves behind.
+      // A copy of the files at this moment is equivalent to the state after a process is killed.
       crash: async () => {
         copyStore(join(root, String(generation)), join(root, String(generation + 1)));
         generation += 1;

@@ -17,7 +17,7 @@ const root = scratchDirectory();
 const sound = join(root, 'sound');
 const WRITES = 300;
 
-/** Enough data that LevelDB has table files as well as a log. */
+/** Write enough data for LevelDB to have table files as well as a log. */
 beforeAll(async () => {
   const store = await openStore({ path: join(root, 'live') });
   await store.load();
@@ -27,7 +27,8 @@ beforeAll(async () => {
       { op: 'put', key: `record-${index % 20}`, value: index },
     ]);
   }
-  // As a killed process leaves it: the log not folded into tables, the mark at the last acknowledged write.
+  // Copy before closing, to get the state after a kill: an uncompacted log and the marker at the last acknowledged
+  // write.
   copyStore(join(root, 'live'), sound);
   await store.close();
 });
@@ -38,7 +39,7 @@ function freshCopy(): string {
   return copyStore(sound, join(root, `copy-${copies}`));
 }
 
-/** 'whole' when everything written is there, else the code of the refusal. Anything else fails the test. */
+/** Returns 'whole' if all written data is present, or the error code if the store is rejected. Throws otherwise. */
 async function outcome(path: string): Promise<string> {
   try {
     const store = await openStore({ path });
@@ -71,7 +72,7 @@ async function outcomesOf(pattern: RegExp, damage: (file: string, round: number)
     expect(files.length).toBeGreaterThan(0);
     damage(files[round % files.length]!, round);
     results.push(await outcome(path));
-    // A refusal stays a refusal: opening must not have repaired anything.
+    // A second attempt must fail in the same way, because opening must not repair anything.
     if (results.at(-1) !== 'whole') expect(await outcome(path)).toBe(results.at(-1));
     rmSync(path, { recursive: true });
   }
@@ -90,7 +91,7 @@ function truncate(file: string, round: number): void {
 }
 
 describe('a damaged store', () => {
-  test('is whole when it is not damaged', async () => {
+  test('has an undamaged original that loads completely', async () => {
     expect(filesLike(sound, /\.ldb$/).length).toBeGreaterThan(0);
     expect(await outcome(freshCopy())).toBe('whole');
   });
@@ -100,19 +101,19 @@ describe('a damaged store', () => {
     ['table', /\.ldb$/],
     ['manifest', /^MANIFEST/],
   ] as const) {
-    test(`is refused or whole after one bit of a ${kind} file was flipped`, async () => {
+    test(`is either rejected or intact after a bit flip in a ${kind} file`, async () => {
       const results = await outcomesOf(pattern, flipOneBit);
       expect(results.filter((result) => result !== 'whole' && result !== 'STORE_CORRUPT')).toEqual([]);
       if (kind !== 'manifest') expect(results).toContain('STORE_CORRUPT');
     });
-    test(`is refused or whole after a ${kind} file was truncated`, async () => {
+    test(`is either rejected or intact after a ${kind} file is truncated`, async () => {
       const results = await outcomesOf(pattern, truncate);
       expect(results.filter((result) => result !== 'whole' && result !== 'STORE_CORRUPT')).toEqual([]);
       expect(results).toContain('STORE_CORRUPT');
     });
   }
 
-  test('is refused, and the process lives, after a bit flip in the index of a table', async () => {
+  test('is rejected without crashing the process after a bit flip in a table index', async () => {
     const results = await outcomesOf(/\.ldb$/, (file, round) => {
       const bytes = readFileSync(file);
       bytes[bytes.length - 49 - round * 29]! ^= 1 << (round % 8);
@@ -121,7 +122,7 @@ describe('a damaged store', () => {
     expect(new Set(results)).toEqual(new Set(['STORE_CORRUPT']));
   });
 
-  test('is refused after any file of it was removed', async () => {
+  test('is rejected if any of its files is removed', async () => {
     for (const name of readdirSync(join(sound, 'db')).filter((file) =>
       /CURRENT|MANIFEST|ldb|log$/.test(file),
     )) {
@@ -134,7 +135,7 @@ describe('a damaged store', () => {
     expect(await outcome(path)).toBe('STORE_CORRUPT');
   });
 
-  test('is refused when its acknowledged end is cut off, and not when an open write is torn', async () => {
+  test('is rejected if an acknowledged write is truncated, but not if an unacknowledged one is torn', async () => {
     const cut = freshCopy();
     const log = filesLike(cut, /\.log$/)[0]!;
     truncateSync(log, statSync(log).size - 10);
@@ -142,12 +143,12 @@ describe('a damaged store', () => {
 
     const torn = freshCopy();
     const tornLog = filesLike(torn, /\.log$/)[0]!;
-    // The first bytes of a record whose rest never reached the disk.
+    // Append the first bytes of a record whose remainder never reached the disk.
     writeFileSync(tornLog, Buffer.concat([readFileSync(tornLog), readFileSync(tornLog).subarray(0, 200)]));
     expect(await outcome(torn)).toBe('whole');
   });
 
-  test('is refused when a record was replaced by an older one of the same key', async () => {
+  test("is rejected if a record has a wrong checksum, has another key's value or is missing", async () => {
     const { Level } = await import('level');
     const path = freshCopy();
     const level = new Level<string, string>(join(path, 'db'));

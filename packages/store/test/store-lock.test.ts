@@ -6,7 +6,7 @@ import { openStore } from '../src/index.ts';
 import { runWriter, until } from './run-writer.ts';
 import { scratchDirectory } from './scratch-store.ts';
 
-describe('the lock of a store', () => {
+describe('the store lock', () => {
   test('refuses a second open in the same process and keeps the first one usable', async () => {
     const path = join(scratchDirectory(), 'store');
     const store = await openStore({ path });
@@ -22,7 +22,7 @@ describe('the lock of a store', () => {
     await again.close();
   });
 
-  test('refuses an open while another process holds it, and gives way once that one is killed', async () => {
+  test('refuses an open while another process holds it, and is released when that process is killed', async () => {
     const path = join(scratchDirectory(), 'store');
     const writer = runWriter(path);
     await until(() => writer.acknowledged() > 0);
@@ -33,7 +33,7 @@ describe('the lock of a store', () => {
     await store.close();
   });
 
-  test('of a dead process, of a reused process number or half written does not stay', async () => {
+  test('is taken over if its owner is dead, its pid was reused or it is partially written', async () => {
     const path = join(scratchDirectory(), 'store');
     mkdirSync(path);
     const dead = spawnSync(process.execPath, ['-e', '0']).pid;

@@ -1,8 +1,7 @@
 import { openStore } from '../src/index.ts';
 
-// Writes sequenced records and entries without end and prints each number once it is acknowledged. Started
-// by tests
-// that kill it. With a second argument, stops by itself after that many.
+// Writes numbered records and log entries indefinitely, and prints each index once it is acknowledged. Tests spawn this
+// process and kill it. An optional second argument limits the number of writes.
 const [path, limitText] = process.argv.slice(2);
 if (!path) throw new Error('usage: writer-process PATH [LIMIT]');
 const limit = Number(limitText ?? Number.MAX_SAFE_INTEGER);

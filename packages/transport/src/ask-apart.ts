@@ -6,7 +6,7 @@ import { toMultiaddr } from './peer-address.ts';
 import { sendRequest } from './request-streams.ts';
 import { TRANSPORT_LIMITS, TRANSPORT_TIMING } from './transport-options.ts';
 
-/** One question to several peers. */
+/** One request to be sent to several peers over temporary connections. */
 export interface ApartQuestion {
   readonly identity: Identity;
   readonly peers: readonly TransportPeer[];
@@ -17,8 +17,8 @@ export interface ApartQuestion {
 }
 
 /**
- * Asks peers over connections that become no links, so that a link which another process has under the same identity
- * stays what it is. Returns the answers of those who gave one in time; never rejects for one who does not.
+ * Sends a request to peers over temporary connections, which do not disturb links that another process holds under the
+ * same identity. Returns the responses that arrive in time; peers that fail to respond are omitted.
  */
 export async function askApart(question: ApartQuestion): Promise<readonly Uint8Array[]> {
   const { identity, peers, timeoutMs } = question;

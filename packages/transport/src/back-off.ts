@@ -1,7 +1,4 @@
-/**
- * Pauses that double from a minimum to a maximum, each shortened by up to a quarter so that peers do not
- * act in step.
- */
+/** Exponential backoff. Each delay is shortened by up to 25 % jitter so that peers do not synchronize. */
 export class BackOff {
   readonly #minMs: number;
   readonly #maxMs: number;
@@ -13,7 +10,7 @@ export class BackOff {
     this.#nextMs = minMs;
   }
 
-  /** The pause before the next try. */
+  /** Returns the delay before the next attempt, and doubles the one after it. */
   takeMs(): number {
     const pauseMs = this.#nextMs * (1 - Math.random() / 4);
     this.#nextMs = Math.min(this.#nextMs * 2, this.#maxMs);

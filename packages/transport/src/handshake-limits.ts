@@ -1,8 +1,8 @@
 import type { MultiaddrConnection } from '@libp2p/interface';
 
-/** Most bytes received before authentication. A handshake needs less than 1 KiB. */
+/** Maximum bytes accepted before authentication. A handshake needs less than 1 KiB. */
 const MAX_BYTES = 64 * 1024;
-/** Most messages sent before authentication. A handshake needs three; libp2p would answer proposals without end. */
+/** Maximum messages sent before authentication. A handshake needs three, but libp2p sets no limit. */
 const MAX_REPLIES = 16;
 
 interface Receiving {
@@ -37,7 +37,7 @@ export class HandshakeLimits {
       this.#schedule();
     };
     connection.send = (data) => {
-      // A send on an aborted connection throws, which ends the negotiation.
+      // Sending on an aborted connection throws, which stops the protocol negotiation.
       if (++replies > MAX_REPLIES) connection.abort(new Error('too many messages before authentication'));
       return send(data);
     };

@@ -11,33 +11,32 @@ import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id';
 
 const SEED_BYTES = 32;
 
-/** Identity of a member: an Ed25519 key and the PeerId derived from it. */
+/** A node's identity: an Ed25519 key and the PeerId derived from it. */
 export interface Identity {
-  /** PeerId as base58btc text. */
+  /** The PeerId as a base58btc string. */
   readonly peerId: string;
   readonly privateKey: PrivateKey;
 }
 
-/** A new identity, kept nowhere yet. */
+/** Generates a new identity without storing it. */
 export async function generateIdentity(): Promise<Identity> {
   return identityOf(await generateKeyPair('Ed25519'));
 }
 
-/** The secret key as one word of text, for a join token. Whoever reads it can be that peer. */
+/** Encodes the private key for a join token. Anyone who has the result can impersonate that peer. */
 export function identityToText(identity: Identity): string {
   return Buffer.from(privateKeyToProtobuf(identity.privateKey)).toString('base64url');
 }
 
-/** @throws Error when the text holds no key */
+/** Decodes an identity. @throws Error if the string is not a valid key */
 export function identityFromText(text: string): Identity {
   return identityOf(privateKeyFromProtobuf(Buffer.from(text.trim(), 'base64url')));
 }
 
 /**
- * Makes an identity and stores it in a file only the owner may read. The file is there complete or not at
- * all.
+ * Generates an identity and stores it atomically in a file that only its owner can read.
  *
- * @throws Error EEXIST when the file is there already
+ * @throws Error EEXIST if the file already exists
  */
 export async function createIdentity(path: string): Promise<Identity> {
   const identity = await generateIdentity();
@@ -58,15 +57,12 @@ export async function createIdentity(path: string): Promise<Identity> {
   return identity;
 }
 
-/**
- * Reads a stored identity and takes access away from others. @throws Error ENOENT, or when the file holds
- * no key
- */
+/** Reads an identity file and resets its mode to 0600. @throws Error ENOENT, or if the key is invalid */
 export async function loadIdentity(path: string): Promise<Identity> {
   const text = await readFile(path, 'utf8');
   await chmod(path, 0o600);
   const identity = identityFromText(text);
-  // The file holds the public half as well, and the PeerId tells nothing about the secret one.
+  // The file also holds the public key, so a valid PeerId does not show that the private key is intact.
   const whole = await generateKeyPairFromSeed('Ed25519', identity.privateKey.raw.subarray(0, SEED_BYTES));
   const isWhole =
     whole.publicKey.equals(identity.privateKey.publicKey) && identityToText(identity) === text.trim();
@@ -74,7 +70,7 @@ export async function loadIdentity(path: string): Promise<Identity> {
   return identity;
 }
 
-/** Reads the identity, or makes one at the first start. */
+/** Reads the identity, or creates it on the first start. */
 export async function loadOrCreateIdentity(path: string): Promise<Identity> {
   try {
     return await loadIdentity(path);
@@ -84,7 +80,7 @@ export async function loadOrCreateIdentity(path: string): Promise<Identity> {
   }
 }
 
-/** The one spelling of a PeerId used for comparison. @throws Error when the text is no PeerId */
+/** Returns the canonical form of a PeerId, for comparison. @throws Error if it is not a PeerId */
 export function normalPeerId(text: string): string {
   return peerIdFromString(text).toString();
 }
@@ -95,7 +91,7 @@ function identityOf(privateKey: PrivateKey): Identity {
   return { peerId: peerIdFromPrivateKey(privateKey).toString(), privateKey };
 }
 
-/** Without it a power failure could take the new name away, and with it the membership. */
+/** Syncs a directory, so that a power failure cannot lose the key file and with it the node's membership. */
 async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r');
   try {

@@ -1,4 +1,4 @@
-/** @holdfast/transport: libp2p links between members. See README.md. */
+/** @holdfast/transport: authenticated links between nodes, over libp2p. See README.md. */
 export { type ApartQuestion, askApart } from './ask-apart.ts';
 export * from './identity.ts';
 export { Libp2pTransport } from './libp2p-transport.ts';

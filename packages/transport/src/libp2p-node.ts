@@ -15,14 +15,11 @@ const WINDOW_BYTES = 1024 * 1024;
 export interface DialOptions {
   readonly signal: AbortSignal;
   readonly localAddress?: string;
-  /** Told of each step, by name. */
+  /** Called with the name of each step of the dial. */
   readonly onProgress?: (step: { readonly type: string }) => void;
 }
 
-/**
- * The part of libp2p's transport manager used here: below its dial queue, which would join dials to one
- * peer.
- */
+/** A subset of libp2p's transport manager. It bypasses the dial queue, which merges dials to one peer. */
 export interface Dialer {
   dial(address: Multiaddr, options: DialOptions): Promise<Connection>;
   listen(addresses: Multiaddr[]): Promise<void>;
@@ -34,10 +31,7 @@ export interface Libp2pNode {
   readonly dialer: Dialer;
 }
 
-/**
- * Sets libp2p up with everything switched off that acts by itself: this package connects, watches and
- * chooses.
- */
+/** Creates a libp2p node with automatic dialing and monitoring disabled, as this package does both. */
 export async function makeLibp2pNode(
   options: TransportOptions,
   parts: { gater: ConnectionGater; gossip: MemberGossip; upgradeTimeoutMs: number },
@@ -48,7 +42,7 @@ export async function makeLibp2pNode(
     privateKey: options.identity.privateKey,
     nodeInfo: { name: 'holdfast', version: '1', userAgent: 'holdfast' },
     logger: quietLogger,
-    // Inactivity is judged by heartbeats; 0 switches the socket's own timer off.
+    // Heartbeats detect inactivity, so 0 disables the socket's own timeout.
     transports: [
       tcp({ inboundSocketInactivityTimeout: 0, outboundSocketInactivityTimeout: 0, backlog: 128 }),
     ],
@@ -71,7 +65,7 @@ export async function makeLibp2pNode(
       inboundUpgradeTimeout: parts.upgradeTimeoutMs,
     },
     services: {
-      // Gossipsub asks for it to be there; it never runs by itself.
+      // Gossipsub requires the identify service to be present, but it is never run.
       identify: identify({ runOnConnectionOpen: false }),
       pubsub: (components) => parts.gossip.service(components),
       dialer: (components) => {

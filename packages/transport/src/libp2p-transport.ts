@@ -25,7 +25,7 @@ import {
 
 const CHECK_INTERVAL_MS = 1000;
 
-/** Links between members over libp2p: TCP, noise, yamux, gossipsub. */
+/** A `Transport` over libp2p, using TCP, Noise, yamux and gossipsub. */
 export class Libp2pTransport implements Transport {
   readonly #options: TransportOptions;
   readonly #timing: TransportTiming;
@@ -137,7 +137,7 @@ export class Libp2pTransport implements Transport {
     return this.#table.states();
   }
 
-  /** Own addresses really listened on, `host:port` per link; differs from the option where its port was 0. */
+  /** Returns the bound `host:port` of each link, which differs from the option if that had port 0. */
   listenAddresses(): string[] {
     return this.#listeners?.addresses() ?? [];
   }
@@ -161,7 +161,7 @@ export class Libp2pTransport implements Transport {
     });
   }
 
-  /** Admission. It runs once noise has proved who the other side is, before any stream can be opened. */
+  /** Builds the admission filter. It runs after Noise authenticates the peer and before any stream is opened. */
   #gater(): ConnectionGater {
     const handshakes = new HandshakeLimits();
     return {
@@ -180,7 +180,7 @@ export class Libp2pTransport implements Transport {
           return true;
         }
         handshakes.release(socket);
-        // One that knocks although it can be heard has a question: `accept` takes no link of it.
+        // A reachable peer that dials out of turn only wants to send a request; `accept` does not make that a link.
         if (!this.#directory.dials(peer) || this.#table.isHeard(peer.name)) return false;
         this.#table.knocked(peer.name);
         return true;
@@ -236,7 +236,7 @@ export class Libp2pTransport implements Transport {
     this.#closeIdle();
   }
 
-  /** A connection that was admitted but never became a link would otherwise stay for ever. */
+  /** Closes admitted connections that never became links, which would otherwise stay open forever. */
   #closeIdle(): void {
     const links = new Set(this.#table.all().map((link) => link.current?.connection));
     for (const connection of this.#node?.libp2p.getConnections() ?? []) {

@@ -3,19 +3,18 @@ import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface';
 import { abortConnection, pingOf } from './stream-tuning.ts';
 import { MAX_LINKS, type TransportLimits } from './transport-options.ts';
 
-/** Events of a link connection, for its owner. */
+/** Callbacks from a `LinkConnection` to its owner. */
 export interface LinkConnectionEvents {
-  /** The other side said which link this is; the first thing that happens. */
+  /** Called first, when the peer's hello identifies the link. */
   readonly onHello: (connection: LinkConnection, link: number) => void;
   readonly onFrame: (connection: LinkConnection, payload: Uint8Array) => void;
-  /** Called once. The reason is absent when the other side or this one closed it in order. */
+  /** Called once. The reason is undefined if either side closed the connection cleanly. */
   readonly onClosed: (connection: LinkConnection, reason: Error | undefined) => void;
 }
 
 /**
- * One authenticated connection that serves one link, with its long-lived stream of frames. Each direction
- * of the stream
- * is independent of the other. The first frame of each side is its hello.
+ * An authenticated connection that serves one link, with its long-lived frame stream. The two directions of the stream
+ * are independent. The first frame from each side is a hello.
  */
 export class LinkConnection {
   readonly connection: Connection;
@@ -24,20 +23,20 @@ export class LinkConnection {
   readonly #decoder: FrameDecoder;
   readonly #limits: TransportLimits;
   readonly #events: LinkConnectionEvents;
-  /** Frames of this turn that are not handed to the stream yet, and their bytes. */
+  /** Frames from this turn of the event loop that have not been passed to the stream yet. */
   #gathered: Uint8Array[] = [];
   #gatheredBytes = 0;
   #helloSeen = false;
   #closed = false;
   #closedBy: Error | undefined;
   #lastReceivedMs = performance.now();
-  /** Last time anything waiting was passed on, or began to wait. */
+  /** The last time the send queue drained or became non-empty. */
   #progressMs = 0;
-  /** Last time that nothing waited any more. */
+  /** The last time the send queue drained. */
   #drainedMs = Number.NEGATIVE_INFINITY;
-  /** Time at which the oldest frame without an answer was sent; undefined when there is none. */
+  /** Time of the oldest send since data was last received; undefined if there is none. */
   #unansweredMs: number | undefined;
-  /** Time of the last question whether bytes arrive, and if it has no answer yet. */
+  /** Time at which the last ping was sent. */
   #askedMs = Number.NEGATIVE_INFINITY;
   #isAsking = false;
 
@@ -59,14 +58,14 @@ export class LinkConnection {
     connection.addEventListener('close', (event) => this.#onClosed(event.error));
   }
 
-  /** Says which link this is. */
+  /** Sends the hello frame, which identifies the link. */
   sendHello(link: number): void {
     this.#write(Buffer.from(JSON.stringify({ version: 1, link })));
   }
 
   /**
-   * Sends one frame or queues it; the frames of one turn leave in one piece. False when it was dropped:
-   * closed, too large, or the queue is full.
+   * Queues a frame; frames from one turn of the event loop are written together. Returns false if the frame was dropped
+   * because the connection is closed, the frame is too large or the queue is full.
    */
   send(payload: Uint8Array): boolean {
     if (this.#closed || payload.length > this.#limits.maxFrameBytes) return false;
@@ -81,22 +80,22 @@ export class LinkConnection {
     return this.#closed ? 0 : this.#stream.writeBufferLength + this.#gatheredBytes;
   }
 
-  /** Time since the last byte came in. */
+  /** Returns the time since data was last received. */
   silentMs(nowMs: number): number {
     return nowMs - this.#lastReceivedMs;
   }
 
-  /** True when bytes wait and none of them could be passed on for that long. */
+  /** Returns whether queued data has made no progress for `stuckMs`. */
   isStuck(nowMs: number, stuckMs: number): boolean {
     return this.queuedBytes > 0 && nowMs - this.#progressMs > stuckMs;
   }
 
-  /** True when frames were sent and nothing came back for that long. */
+  /** Returns whether frames were sent and nothing has been received for `stallMs` since. */
   isStalled(nowMs: number, stallMs: number): boolean {
     return this.#unansweredMs !== undefined && nowMs - this.#unansweredMs > stallMs;
   }
 
-  /** Has the other side confirm that what was sent before has arrived; asks at most once in `everyMs`. */
+  /** Pings the peer to confirm that earlier data has arrived, at most once per `everyMs`. */
   ask(nowMs: number, everyMs: number): void {
     if (this.#isAsking || this.#closed || nowMs - this.#askedMs < everyMs) return;
     this.#askedMs = nowMs;
@@ -105,21 +104,21 @@ export class LinkConnection {
       () => {
         this.#isAsking = false;
       },
-      // The connection has ended.
+      // The connection has closed.
       () => undefined,
     );
   }
 
   /**
-   * True when the other side had so long to confirm what was sent, and did not: a way that loses everything in one
-   * direction, or what is large. Bytes that still leave this side are no such case.
-   * @param heardAtMs last time that it sent anything, on any link: one that is busy answers late on all of them
+   * Returns whether a ping has gone unanswered for `forMs`, which indicates a path that drops all traffic in one
+   * direction, or all large packets. Time in which the send queue was still draining does not count.
+   * @param heardAtMs when the peer last sent anything on any link, since a busy peer replies late on all of them
    */
   isUnheard(heardAtMs: number, forMs: number): boolean {
     return this.#isAsking && heardAtMs - Math.max(this.#askedMs, this.#drainedMs) > forMs;
   }
 
-  /** Ends the connection without waiting for the other side. */
+  /** Aborts the connection without waiting for the peer. */
   close(reason?: Error): void {
     if (this.#closed) return;
     this.#closedBy = reason;
@@ -140,7 +139,7 @@ export class LinkConnection {
     }
   }
 
-  /** Each piece costs an encryption and a system call, whatever its size. */
+  /** Writes the buffered frames at once, as each write costs an encryption and a system call. */
   #flush(): void {
     const frames = this.#gathered;
     this.#gathered = [];
@@ -157,7 +156,7 @@ export class LinkConnection {
   #onBytes(event: StreamMessageEvent): void {
     this.#lastReceivedMs = performance.now();
     this.#unansweredMs = undefined;
-    // Errors that the owner throws are no fault of the peer's and are not caught here: they must end the process.
+    // Errors thrown by the owner's callbacks are not the peer's fault. They are not caught, so that the process exits.
     for (const payload of this.#decode(event)) {
       if (this.#closed) return;
       if (this.#helloSeen) this.#events.onFrame(this, payload);
@@ -187,7 +186,7 @@ export class LinkConnection {
   #onClosed(error: Error | undefined): void {
     if (this.#closed) return;
     this.#closed = true;
-    // A stream that ends takes its connection along: one does not serve without the other.
+    // The connection is useless without its stream, so it is closed too.
     abortConnection(this.connection, error ?? new Error('the link stream ended'));
     this.#events.onClosed(this, this.#closedBy ?? error);
   }
@@ -195,7 +194,7 @@ export class LinkConnection {
 
 const MAX_HELLO_BYTES = 256;
 
-/** The link a hello names, or undefined when it is none. */
+/** Returns the link number in a hello frame, or undefined if the frame is not a valid hello. */
 function parseHello(payload: Uint8Array): number | undefined {
   if (payload.length > MAX_HELLO_BYTES) return undefined;
   try {

@@ -1,4 +1,4 @@
-/** libp2p protocol of the long-lived stream of each link. */
+/** The libp2p protocol id of each link's long-lived stream. */
 export const LINK_PROTOCOL = '/holdfast/link/1';
-/** libp2p protocol of a stream that carries one request and its response. */
+/** The libp2p protocol id of a stream that carries one request and its response. */
 export const REQUEST_PROTOCOL = '/holdfast/request/1';

@@ -5,10 +5,10 @@ import type { PeerDirectory } from './peer-directory.ts';
 import { PeerLink, type PeerLinkOwner } from './peer-link.ts';
 import { abortConnection } from './stream-tuning.ts';
 
-/** Longer than the pause between two heartbeats. */
+/** How recently a peer must have sent data to count as reachable; longer than the heartbeat interval. */
 const HEARD_MS = 1000;
 
-/** All links of all peers. */
+/** The links to all peers. */
 export class LinkTable {
   readonly #directory: PeerDirectory;
   readonly #owner: PeerLinkOwner;
@@ -19,7 +19,7 @@ export class LinkTable {
     this.#owner = owner;
   }
 
-  /** Makes the links match the directory: ends those of peers that left or changed, dials new ones. */
+  /** Reconciles the links with the peer directory: closes those of removed or changed peers, dials new ones. */
   update(): void {
     const next = new Map<string, PeerLink[]>();
     const added: PeerLink[] = [];
@@ -31,7 +31,7 @@ export class LinkTable {
         this.#links.delete(peer.name);
         continue;
       }
-      // A joiner's addresses are not known before it has joined; it comes in on one link.
+      // A joiner's addresses are unknown until it has joined, so it gets a single link.
       const count = Math.max(Math.min(peer.addresses.length, this.#owner.ownLinks), 1);
       const links = Array.from({ length: count }, (_unused, link) => new PeerLink(peer, link, this.#owner));
       next.set(peer.name, links);
@@ -51,7 +51,7 @@ export class LinkTable {
     return [...this.#links.values()].flat();
   }
 
-  /** A stream of the link protocol came in: it is a link once its hello said which one. */
+  /** Accepts an inbound link stream. It becomes a link once its hello identifies which one. */
   accept(stream: Stream, connection: Connection): void {
     let link: PeerLink | undefined;
     const peer = this.#directory.byId(connection.remotePeer.toString());
@@ -82,8 +82,8 @@ export class LinkTable {
   }
 
   /**
-   * The link to use when any will do: the first connected one, but rather one that passes bytes on than one that does
-   * not, one that has kept doing so, and one that was heard from than one that has gone silent meanwhile.
+   * Returns the best connected link to a peer. Links that are delivering data are preferred, then those that have not
+   * failed recently, then those that have not gone silent. Among equals the first link wins.
    */
   best(name: string): PeerLink | undefined {
     const connected = this.of(name).filter((link) => link.current);
@@ -96,15 +96,12 @@ export class LinkTable {
     const candidates = choices.find(({ length }) => length > 0)!;
     const heardMs = Math.min(...candidates.map((link) => link.current!.silentMs(nowMs)));
     const chosen = candidates.find((link) => link.current!.silentMs(nowMs) <= heardMs + stuckMs);
-    // That something comes in from the other side does not tell that anything arrives there.
+    // Receiving data does not prove that the outbound direction works, so verify it with a ping.
     chosen?.current?.ask(nowMs, stuckMs);
     return chosen;
   }
 
-  /**
-   * The peer tried to connect although this side dials: it has started, or lost a link this side may
-   * believe in.
-   */
+  /** Redials quiet links after a peer that this side dials tried to connect: it has started or lost a link. */
   knocked(name: string): void {
     const nowMs = performance.now();
     const doubtfulMs = this.#owner.timing.stallMs / 2;
@@ -113,7 +110,7 @@ export class LinkTable {
     }
   }
 
-  /** Something came in from the peer lately, on any link. */
+  /** Returns whether data was recently received from the peer on any link. */
   isHeard(name: string): boolean {
     const nowMs = performance.now();
     return this.of(name).some(
@@ -134,7 +131,7 @@ export class LinkTable {
     }
   }
 
-  /** Links on which what is sent arrives, as far as can be told. */
+  /** Returns the links that appear to be delivering outbound data. */
   #passing(links: readonly PeerLink[], nowMs: number): PeerLink[] {
     const { stuckMs } = this.#owner.timing;
     const heardAtMs = newestMs(links, nowMs);
@@ -155,7 +152,7 @@ export class LinkTable {
   }
 }
 
-/** Last time at which anything came in on any of these links. */
+/** Returns the last time at which data was received on any of the links. */
 function newestMs(links: readonly PeerLink[], nowMs: number): number {
   return Math.max(
     ...links.map(({ current }) => nowMs - (current?.silentMs(nowMs) ?? Number.POSITIVE_INFINITY)),
@@ -172,7 +169,7 @@ export function linkState(link: PeerLink): LinkState {
   };
 }
 
-/** True if links to the one are links to the other; it may have moved to other addresses. */
+/** Returns whether two entries describe the same peer and links, even if the addresses have changed. */
 function isSamePeer(one: TransportPeer, other: TransportPeer): boolean {
   const hasAsMany = one.addresses.length === other.addresses.length;
   return one.peerId === other.peerId && one.role === other.role && hasAsMany;

@@ -4,7 +4,7 @@ const WINDOW_MS = 10_000;
 const PER_EVENT = 100;
 const PER_PEER = 20;
 
-/** Passes the first records of each event and peer on and drops the rest, so that nobody outside can fill the log. */
+/** Rate-limits log records per event and per peer, so that a remote host cannot flood the log. */
 export class LogThrottle {
   readonly #logger: Logger | undefined;
   readonly #counts = new Map<string, number>();
@@ -20,7 +20,7 @@ export class LogThrottle {
       this.#counts.clear();
       this.#windowStartMs = nowMs;
     }
-    // The event is counted first: strangers with ever new identities must not grow the table either.
+    // Check the per-event limit first, so that peers with ever-changing identities cannot grow the map.
     if (this.#count(record.event) > PER_EVENT) return;
     if (this.#count(`${record.event} ${String(record.fields.peer ?? record.fields.node)}`) > PER_PEER) return;
     this.#logger?.log(record);

@@ -4,7 +4,7 @@ import type { TransportLimits } from './transport-options.ts';
 
 const NOTHING = new Uint8Array();
 
-/** Facts about the members that gossip needs. */
+/** Options of `MemberGossip`. */
 export interface MemberGossipOptions {
   readonly topics: readonly string[];
   readonly limits: TransportLimits;
@@ -13,9 +13,8 @@ export interface MemberGossipOptions {
 }
 
 /**
- * Gossipsub among members only. It sees the rest of libp2p through a registrar of our own: streams of
- * others are
- * refused, and which connection carries the gossip of a peer is decided by the links, not by identify.
+ * Gossipsub restricted to cluster nodes. It reaches libp2p through a wrapped registrar, which rejects streams from
+ * other peers and lets the link table, rather than identify, choose the connection that carries a peer's gossip.
  */
 export class MemberGossip {
   readonly #options: MemberGossipOptions;
@@ -26,7 +25,7 @@ export class MemberGossip {
     this.#options = options;
   }
 
-  /** Makes the libp2p service. */
+  /** Creates the libp2p service. */
   service(components: GossipSubComponents): GossipSub {
     const gossip = gossipsub({
       allowPublishToZeroTopicPeers: true,
@@ -37,8 +36,7 @@ export class MemberGossip {
       fastMsgIdFn: copyId,
       maxInboundDataLength: this.#options.limits.maxGossipBytes + 64 * 1024,
       maxOutboundBufferSize: 4 * this.#options.limits.maxGossipBytes,
-      // Members are trusted to this extent: scoring by address or behaviour could only cut off an
-      // overloaded one.
+      // Peer scoring is disabled: cluster nodes are trusted, and scoring could only cut off an overloaded one.
       scoreParams: {
         IPColocationFactorWeight: 0,
         behaviourPenaltyWeight: 0,
@@ -68,16 +66,16 @@ export class MemberGossip {
 
   publish(topic: string, bytes: Uint8Array): void {
     if (bytes.length > this.#options.limits.maxGossipBytes) return;
-    // Dissemination is best effort; a peer that was missed asks for what it lacks.
+    // Gossip is best effort; a peer that misses a message requests it later.
     this.#gossip?.publish(topic, bytes).catch(() => undefined);
   }
 
-  /** Gossip with this peer may use this connection; does nothing when it already has a live stream. */
+  /** Offers a connection for gossip with its peer. A no-op if the peer already has an open stream. */
   attach(connection: Connection): void {
     for (const topology of this.#topologies.values()) topology.onConnect?.(connection.remotePeer, connection);
   }
 
-  /** The peer has no link left. */
+  /** Stops gossip with a peer that has no links left. */
   detach(peerId: PeerId): void {
     for (const topology of this.#topologies.values()) topology.onDisconnect?.(peerId);
   }
@@ -100,7 +98,7 @@ export class MemberGossip {
         }
         if (property === 'register') {
           return async (protocol: string, topology: Topology) => {
-            // All protocol versions share one topology object; one entry is enough.
+            // All protocol versions share one topology object, so one entry is enough.
             if (topologies.size === 0) topologies.set(protocol, topology);
             return protocol;
           };
@@ -113,7 +111,7 @@ export class MemberGossip {
   }
 }
 
-/** Recognizes a further copy of a message by its author and number, before its signature is checked again. */
+/** Identifies a message by author and sequence number, so that duplicates skip signature verification. */
 function copyId({ from, seqno }: { readonly from?: Uint8Array; readonly seqno?: Uint8Array }): string {
   return Buffer.concat([from ?? NOTHING, seqno ?? NOTHING]).toString('latin1');
 }

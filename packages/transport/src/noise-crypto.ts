@@ -5,17 +5,17 @@ import { defaultCrypto } from '@libp2p/noise/crypto';
 const CIPHER = 'chacha20-poly1305';
 const TAG_BYTES = 16;
 const WITH_TAG = { authTagLength: TAG_BYTES } as const;
-/** Below, the compiled code that noise brings along takes less time than to set a cipher of OpenSSL up: 4 to 7 us. */
+/** Below this size, Noise's bundled cipher is faster than setting up an OpenSSL cipher (4 to 7 us). */
 const OPENSSL_FROM_BYTES = 512;
 
-/** The keys of a connection are used for each of its messages; an entry goes with the connection. */
+/** Cache of key objects, which a connection uses for every message. Entries are freed with the connection. */
 const keys = new WeakMap<Uint8Array, KeyObject>();
 
 type Bytes = Parameters<ICryptoInterface['chaCha20Poly1305Encrypt']>[0];
 
 /**
- * The cryptography of noise, with the same algorithms, but a key is given to OpenSSL once and not with each message:
- * to find out that bytes are no key object costs Node an error with its stack, four times the encryption itself.
+ * Noise's default algorithms, but with cached key objects. Given raw key bytes, Node creates an error with a stack
+ * trace on every call to find that they are not a key object, which costs four times as much as the encryption.
  */
 export const noiseCrypto: ICryptoInterface = {
   ...defaultCrypto,
@@ -37,7 +37,7 @@ export const noiseCrypto: ICryptoInterface = {
     if (ad.length > 0) decipher.setAAD(ad, { plaintextLength: length });
     decipher.setAuthTag(bytes.subarray(length));
     const text = decipher.update(bytes.subarray(0, length));
-    // Throws when the tag does not match: nothing of the text is used before.
+    // This throws if the authentication tag does not match, before any plaintext is used.
     decipher.final();
     return text;
   },

@@ -3,7 +3,7 @@ import { toMultiaddr } from './peer-address.ts';
 
 const RETRY_MS = 2000;
 
-/** The addresses of this node, one per link. */
+/** This node's listening sockets, one per link. */
 export class OwnListeners {
   readonly #dialer: Dialer;
   readonly #onFailed: (address: string, problem: Error) => void;
@@ -16,11 +16,10 @@ export class OwnListeners {
   }
 
   /**
-   * Listens on all of them. One that does not exist yet is tried again later: a network card that comes up
-   * late must
-   * not keep the daemon from its other links.
+   * Listens on all addresses. An address that does not exist yet is retried later, so that an interface that comes up
+   * late does not block the other links.
    *
-   * @throws the system's error when all fail, or one is used by another process (EADDRINUSE)
+   * @throws the system error if all addresses fail, or if one is in use by another process (EADDRINUSE)
    */
   async start(addresses: readonly string[]): Promise<void> {
     const failed: string[] = [];
@@ -34,7 +33,7 @@ export class OwnListeners {
     for (const address of failed) this.#listenLater(address);
   }
 
-  /** The addresses really listened on, as `host:port`. */
+  /** Returns the bound addresses as `host:port`. */
   addresses(): string[] {
     const addresses = this.#dialer.getListeners().flatMap((listener) => listener.getAddrs());
     return addresses.map((address) => {
@@ -68,7 +67,7 @@ export class OwnListeners {
   }
 }
 
-/** libp2p keeps only the text of what the system said. */
+/** Recovers the system error code, which libp2p preserves only in the message. */
 function systemError(error: Error): NodeJS.ErrnoException {
   const said = /listen (E[A-Z]+): .*/.exec(error.message);
   return said ? Object.assign(new Error(said[0]), { code: said[1] }) : error;

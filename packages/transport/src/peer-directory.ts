@@ -1,10 +1,10 @@
 import type { TransportPeer } from '@holdfast/ports';
 import { normalPeerId } from './identity.ts';
 
-/** The admission list: who may connect, by name and by PeerId. */
+/** The allow-list of peers, indexed by name and by PeerId. */
 export class PeerDirectory {
   readonly #ownPeerId: string;
-  /** True for a joiner, which nobody can dial. */
+  /** Whether this side dials every peer. True for a joiner, which does not listen. */
   readonly #dialsAll: boolean;
   #byName = new Map<string, TransportPeer>();
   #byId = new Map<string, TransportPeer>();
@@ -14,7 +14,7 @@ export class PeerDirectory {
     this.#dialsAll = dialsAll;
   }
 
-  /** Replaces the list; the own entry is left out. @throws Error when an entry's PeerId cannot be read */
+  /** Replaces the list, omitting this node's own entry. @throws Error if a PeerId is malformed */
   set(peers: readonly TransportPeer[]): void {
     const normal = peers
       .map((peer) => ({ ...peer, peerId: normalPeerId(peer.peerId) }))
@@ -36,9 +36,8 @@ export class PeerDirectory {
   }
 
   /**
-   * True when this side makes the connections to the peer. Of two members the one with the smaller PeerId
-   * does, so that
-   * there is one connection per link; a joiner is never dialled, and neither is a peer without addresses.
+   * Returns whether this side dials the peer. Of two nodes, the one with the smaller PeerId dials, so that each link
+   * has one connection. Joiners and peers without addresses are never dialled.
    */
   dials(peer: TransportPeer): boolean {
     if (peer.role !== 'member' || peer.addresses.length === 0) return false;

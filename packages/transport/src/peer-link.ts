@@ -6,37 +6,36 @@ import { LINK_PROTOCOL } from './link-names.ts';
 import { abortConnection } from './stream-tuning.ts';
 import type { TransportLimits, TransportTiming } from './transport-options.ts';
 
-/** How long a link that carried nothing is avoided once it is back, first and at most; it doubles. Milliseconds. */
+/** Initial and maximum time for which a failed link is avoided; it doubles on repeats. Milliseconds. */
 const DOUBT_MIN_MS = 10_000;
 const DOUBT_MAX_MS = 600_000;
-/** So many questions in a row that a machine did not answer show that the way to it was cut, not that it was busy. */
+/** Number of consecutive failed TCP probes that indicate a broken path rather than a busy host. */
 const CUT_MISSES = 2;
 
 export interface DialAttempt {
   readonly signal: AbortSignal;
-  /** The peer's machine has taken the connection. */
+  /** Called when the peer's host has accepted the TCP connection. */
   readonly onAnswer: () => void;
 }
 
-/** Surroundings that one link of one peer needs. */
+/** The settings and callbacks that a `PeerLink` needs from its transport. */
 export interface PeerLinkOwner {
   readonly timing: TransportTiming;
-  /** Links this side has; a peer with more is reached over as many. */
+  /** The number of local links. A peer's links beyond that number are not used. */
   readonly ownLinks: number;
   readonly limits: TransportLimits;
-  /** True when this side makes the connections; the other side only knocks. */
+  /** Returns whether this side dials. The other side only knocks: it connects to request a dial. */
   readonly dials: (peer: TransportPeer) => boolean;
   readonly dial: (peer: TransportPeer, link: number, attempt: DialAttempt) => Promise<Connection>;
-  /** True as soon as the peer's machine takes a connection on this link; false if it has not within `wayMs`. */
+  /** Resolves to true once the peer's host accepts a TCP connection on this link, or false after `wayMs`. */
   readonly isReached: (peer: TransportPeer, link: number) => Promise<boolean>;
   readonly onFrame: (link: PeerLink, payload: Uint8Array) => void;
   readonly onChange: (link: PeerLink, reason: Error | undefined) => void;
 }
 
 /**
- * One link to one peer: the connection that serves it now, and the reconnector. A new connection takes the
- * place of the
- * old one only when it is ready, so that dialling a link that merely seems stalled loses nothing.
+ * One link to one peer: its current connection and the logic to reconnect. A new connection replaces the old one only
+ * once it is ready, so redialling a link that merely seems stalled loses nothing.
  */
 export class PeerLink {
   readonly link: number;
@@ -48,11 +47,11 @@ export class PeerLink {
   #dialling: AbortController | undefined;
   #ended = false;
   #isWatchingWay = false;
-  /** The peer's machine has taken the connection that is being made. */
+  /** Whether the peer's host has accepted the TCP connection of the dial in progress. */
   #isAnswered = false;
-  /** The way has opened while one was being made that will not notice. */
+  /** Whether the path recovered during the current dial, which must then be retried. */
   #isWayOpen = false;
-  /** Until when it is avoided, and for how long it was. */
+  /** The time until which this link is avoided after a failure. */
   #doubtedUntilMs = Number.NEGATIVE_INFINITY;
   #doubtMs = 0;
 
@@ -71,8 +70,8 @@ export class PeerLink {
   }
 
   /**
-   * The peer has other addresses from now on. A connection that works stays: nobody may listen at the new one yet, and
-   * a healthy member would be lost.
+   * Updates the peer's addresses. A working connection is kept, because the peer may not be listening on the new
+   * address yet and would be declared lost while healthy.
    */
   follow(peer: TransportPeer): void {
     const hasMoved = this.#peer.addresses[this.link] !== peer.addresses[this.link];
@@ -84,20 +83,20 @@ export class PeerLink {
     return this.#current;
   }
 
-  /** Dials now, or soon after the dial under way if that fails. */
+  /** Dials now, or, if a dial is in progress and fails, soon after it. */
   dialNow(): void {
     this.#backOff.reset();
     clearTimeout(this.#timer);
     if (!this.#dialling) void this.#dial();
   }
 
-  /** A connection made by the peer says that it is this link. */
+  /** Adopts an inbound connection whose hello named this link. */
   accept(connection: LinkConnection): void {
     connection.sendHello(this.link);
     this.#use(connection);
   }
 
-  /** Sends or queues a frame; false when it was dropped. */
+  /** Sends or queues a frame. Returns false if it was dropped. */
   send(payload: Uint8Array): boolean {
     const connection = this.#current;
     if (!connection) return false;
@@ -105,18 +104,18 @@ export class PeerLink {
     return connection.send(payload);
   }
 
-  /** Called now and then: replaces a connection that seems stalled. */
+  /** Redials if the connection seems stalled. Called periodically. */
   check(nowMs: number): void {
     const stalled = this.#current?.isStalled(nowMs, this.#owner.timing.stallMs) ?? false;
     if (stalled && !this.#dialling && !this.#timer) void this.#dial();
   }
 
-  /** True for a while after it was given up: what was lost on it may get lost again, small messages passing or not. */
+  /** Returns whether the link failed recently. It may fail again even though small messages get through. */
   isDoubted(nowMs: number): boolean {
     return nowMs < this.#doubtedUntilMs;
   }
 
-  /** Ends a connection on which nothing arrives, for links that have another one beside them. */
+  /** Closes a connection that delivers nothing and avoids the link for a while. Requires another working link. */
   giveUp(nowMs: number): void {
     const isHeard = (this.#current?.silentMs(nowMs) ?? 0) < this.#owner.timing.stallMs;
     const isAgain = nowMs < this.#doubtedUntilMs + this.#doubtMs;
@@ -135,7 +134,7 @@ export class PeerLink {
     this.#current?.close(reason);
   }
 
-  /** Handlers for a connection of this link, whoever made it. */
+  /** Handles the closing of an inbound or outbound connection of this link. */
   lost(connection: LinkConnection, reason: Error | undefined): void {
     if (this.#current !== connection) return;
     this.#current = undefined;
@@ -178,7 +177,7 @@ export class PeerLink {
       const connection = await this.#owner.dial(this.peer, this.link, { signal: abort.signal, onAnswer });
       await this.#shakeHands(connection, abort.signal);
     } catch {
-      // Counted by the pause that follows; a link that is down is reported when it goes down.
+      // A failed dial only increases the backoff; the link was already reported when it went down.
     } finally {
       clearTimeout(timer);
       clearTimeout(unanswered);
@@ -194,8 +193,8 @@ export class PeerLink {
   }
 
   /**
-   * Dials anew as soon as a way that was cut is open again; what was sent before waits for TCP's next try, which comes
-   * the later the longer the way was cut. A machine that takes connections all the while is busy, and is left alone.
+   * Probes a silent path and redials as soon as it recovers, instead of waiting for TCP retransmission, whose delay
+   * grows with the length of the outage. A host that accepts every probe is merely busy and is not redialled.
    */
   async #watchWay(isShut: () => boolean): Promise<void> {
     if (this.#isWatchingWay || !this.#owner.dials(this.peer)) return;
@@ -210,14 +209,14 @@ export class PeerLink {
     if (!isOpen || misses < CUT_MISSES || !isShut() || this.#ended) return;
     if (!this.#dialling) this.dialNow();
     else if (!this.#isAnswered) {
-      // It has asked while the way was cut, and waits for TCP as well; the next one follows it at once.
+      // The current dial started during the outage and is also waiting for TCP, so abort it and dial again.
       this.#backOff.reset();
       this.#isWayOpen = true;
       this.#dialling.abort();
     }
   }
 
-  /** Opens the stream of the link and waits for the peer's hello. */
+  /** Opens the link stream and waits for the peer's hello. */
   async #shakeHands(connection: Connection, signal: AbortSignal): Promise<void> {
     try {
       const stream = await connection.newStream(LINK_PROTOCOL, { signal });

@@ -2,8 +2,7 @@ import type { ComponentLogger, Logger } from '@libp2p/interface';
 
 const ignore = (): void => {};
 
-// One logger for every component and scope: libp2p makes a new scope for each stream and calls it for each
-// frame.
+// A no-op logger, shared because libp2p creates a scope for each stream and logs each frame.
 const quiet: Logger = Object.assign(ignore, {
   error: ignore,
   trace: ignore,
@@ -11,5 +10,5 @@ const quiet: Logger = Object.assign(ignore, {
   newScope: (): Logger => quiet,
 });
 
-/** libp2p's own log lines are dropped; what matters is reported by this package. */
+/** Discards libp2p's own log output. This package logs the relevant events itself. */
 export const quietLogger: ComponentLogger = { forComponent: () => quiet };

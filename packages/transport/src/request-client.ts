@@ -6,7 +6,7 @@ import type { TransportLimits } from './transport-options.ts';
 /** The argument of `Transport.request`. */
 export type TransportRequest = Parameters<Transport['request']>[0];
 
-/** Why a request has no response. Whether the peer acted on it is unknown except for `not-connected`. */
+/** A request got no response. Except for `not-connected`, the peer may still have executed it. */
 export class RequestFailed extends Error {
   override readonly name = 'RequestFailed';
   readonly reason: 'not-connected' | 'timeout' | 'aborted' | 'closed' | 'too-large';
@@ -17,25 +17,25 @@ export class RequestFailed extends Error {
   }
 }
 
-/** Surroundings that requests need. */
+/** The limits and lookups that a `RequestClient` needs from its transport. */
 export interface RequestClientOwner {
   readonly limits: TransportLimits;
   readonly isKnown: (name: string) => boolean;
   readonly connectionTo: (name: string) => Connection | undefined;
 }
 
-/** Sends requests, each bounded by its timeout and signal; waits for a link that is not up yet. */
+/** Sends requests, each bounded by its timeout and signal. Waits for a link if none is up yet. */
 export class RequestClient {
   readonly #owner: RequestClientOwner;
   readonly #links = new EventTarget();
-  /** Requests under way. Signals of their own, because one derived from a lasting signal is never freed. */
+  /** In-flight requests. Each has its own controller, as signals derived from a long-lived one would leak. */
   readonly #active = new Set<AbortController>();
 
   constructor(owner: RequestClientOwner) {
     this.#owner = owner;
   }
 
-  /** Some link has come up. */
+  /** Wakes the requests that are waiting for a link. */
   linkUp(): void {
     this.#links.dispatchEvent(new Event('up'));
   }
@@ -64,7 +64,7 @@ export class RequestClient {
     }
   }
 
-  /** Ends all requests under way. */
+  /** Aborts all in-flight requests. */
   stop(): void {
     for (const abort of this.#active) abort.abort(new Error('stopped'));
   }

@@ -6,10 +6,7 @@ import type { TransportLimits, TransportTiming } from './transport-options.ts';
 
 const MAX_PROTOCOL_BYTES = 256;
 
-/**
- * Sends one request over a connection and reads its response. Rejects with whatever the signal or stream
- * says.
- */
+/** Sends one request over a connection and reads the response. Rejects on an abort or stream error. */
 export async function sendRequest(
   connection: Connection,
   request: { protocol: string; bytes: Uint8Array; signal: AbortSignal },
@@ -30,7 +27,7 @@ export async function sendRequest(
   }
 }
 
-/** Part that answers requests. */
+/** The handler and limits for inbound requests. */
 export interface RequestServer {
   readonly timing: TransportTiming;
   readonly limits: TransportLimits;
@@ -43,7 +40,7 @@ export interface RequestServer {
   ) => Promise<Uint8Array>;
 }
 
-/** Reads one request from a stream that came in, has it answered, and writes the response. Never rejects. */
+/** Reads one request from an inbound stream, runs the handler and writes the response. Never rejects. */
 export async function serveRequest(
   stream: Stream,
   peer: TransportPeer,
@@ -63,14 +60,14 @@ export async function serveRequest(
     await stream.close({ signal: ended.signal });
   } catch (error) {
     stream.abort(error as Error);
-    // A failed assertion ends the process; nothing else in an answer may.
+    // A failed assertion must crash the process, but no other error from a handler may.
     if (error instanceof AssertionFailure) rethrowLater(error);
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** The next frames of a stream. Rejects when it ends before they are complete or the signal aborts. */
+/** Reads `count` frames from a stream. Rejects if the stream closes first or the signal aborts. */
 function readFrames(
   stream: Stream,
   options: { count: number; maxBytes: number; signal: AbortSignal },

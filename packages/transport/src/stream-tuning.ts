@@ -1,9 +1,6 @@
 import type { Connection } from '@libp2p/interface';
 
-/**
- * Ends a connection at once. A muxer whose socket has gone throws on the first try and lets the second one
- * through.
- */
+/** Aborts a connection. If its socket is gone, the muxer throws on the first attempt but not the second. */
 export function abortConnection(connection: Connection, reason: Error): void {
   try {
     connection.abort(reason);
@@ -11,7 +8,7 @@ export function abortConnection(connection: Connection, reason: Error): void {
     try {
       connection.abort(reason);
     } catch {
-      // The socket is closed: nothing is left to end.
+      // The socket is already closed, so there is nothing left to abort.
     }
   }
 }

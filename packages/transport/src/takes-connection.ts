@@ -1,16 +1,16 @@
 import { connect } from 'node:net';
 import { parseHostPort } from './peer-address.ts';
 
-/** A machine that is asked. */
+/** The target and timeout of a TCP probe. */
 export interface AskedMachine {
   /** `host:port` */
   readonly address: string;
-  /** Own address to ask from. @default as the system chooses */
+  /** The source address. @default chosen by the operating system */
   readonly localAddress?: string | undefined;
   readonly withinMs: number;
 }
 
-/** True as soon as the machine takes a connection; false if it has not in that time, and never earlier. */
+/** Resolves to true once the host accepts a TCP connection, or to false after `withinMs`, never sooner. */
 export function takesConnection({ address, localAddress, withinMs }: AskedMachine): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ ...parseHostPort(address), ...(localAddress ? { localAddress } : {}) });
@@ -19,10 +19,10 @@ export function takesConnection({ address, localAddress, withinMs }: AskedMachin
       socket.destroy();
       resolve(isTaken);
     };
-    // A process that gets the processor late hears of its timers first, and then of answers that came long before.
+    // After CPU starvation, timers fire before pending I/O events, so let a completed connect be handled first.
     const timer = setTimeout(() => setImmediate(() => end(false)), withinMs);
     socket.once('connect', () => end(true));
-    // Refused or unreachable: that may change within the time that is left for whoever asks again.
+    // Errors also wait for the timeout, which paces a caller that retries while the host is unreachable.
     socket.on('error', () => undefined);
   });
 }

@@ -2,86 +2,77 @@ import type { Logger } from '@holdfast/ports';
 import { MAX_FRAME_BYTES } from '@holdfast/protocol';
 import type { Identity } from './identity.ts';
 
-/** Settings for the transport of one process. All times are in milliseconds. */
+/** Transport settings. All times are in milliseconds. */
 export interface TransportOptions {
   readonly identity: Identity;
   /**
-   * One own `host:port` per link, index = link number. Empty for a joiner, which takes no connections and
-   * dials
-   * everybody it is told of.
+   * One local `host:port` per link, indexed by link number. Empty for a joiner, which does not listen and dials all of
+   * its peers.
    */
   readonly listen: readonly string[];
-  /** Gossip topics this node takes part in. Default none. */
+  /** Gossip topics that this node subscribes to. Default none. */
   readonly topics?: readonly string[];
   /** Request protocols a joiner may use. Default none. */
   readonly joinerProtocols?: readonly string[];
-  /** Refusals and losses are reported here. Default: nowhere. */
+  /** Logger for rejected peers and link changes. Default: no logging. */
   readonly logger?: Logger;
   readonly timing?: Partial<TransportTiming>;
   readonly limits?: Partial<TransportLimits>;
 }
 
-/** See each value in TRANSPORT_TIMING. */
+/** Transport timeouts and delays. `TRANSPORT_TIMING` has the defaults. */
 export interface TransportTiming {
   /**
-   * Time until the peer's machine takes a connection; several round trips, since a first packet may get lost. A dead
-   * host holds only its own link that long.
+   * Timeout for the TCP connect. Allow several round trips, since the first packet may be lost. A dead host delays only
+   * its own link.
    */
   readonly dialTimeoutMs: number;
-  /** First pause between two dials of a link that is down; doubles up to the maximum, with 25 % jitter. */
+  /** Initial delay between dials of a link that is down. It doubles up to the maximum, with 25 % jitter. */
   readonly redialMinMs: number;
   /**
-   * Longest pause between two dials. After a partition heals a link is back within dialTimeoutMs +
-   * redialMaxMs; a peer
-   * that starts makes itself known at once. Shorter costs one SYN each.
+   * Maximum delay between dials. After a partition heals, a link is back within dialTimeoutMs + redialMaxMs; a peer
+   * that starts announces itself at once. A shorter delay costs more SYN packets.
    */
   readonly redialMaxMs: number;
-  /** Pauses of the side that does not dial by rule and only makes itself known to the other. */
+  /** Backoff between knocks, which the non-dialing side sends to prompt the other side to dial. */
   readonly knockMinMs: number;
   readonly knockMaxMs: number;
   /**
-   * A link on which nothing came in for so long, though frames were sent, is dialled anew beside the old
-   * connection,
-   * because TCP itself resumes only after its own retransmission pause. Must be several heartbeat intervals.
+   * If nothing is received for this long after sending, the link is redialled while the old connection stays open,
+   * because TCP would resume only after its retransmission backoff. Must be several heartbeat intervals.
    */
   readonly stallMs: number;
   /**
-   * A link on which nothing came in for so long, though frames were sent, may be cut: the peer's machine is asked again
-   * and again whether it takes connections, and the link dialled anew once it does so after a time in which it did not.
-   * So links that fail in turn do not leave a gap as long as TCP's own pause. Must be longer than the pause between two
-   * heartbeats. Shorter costs a SYN each time that a peer is busy.
+   * If nothing is received for this long after sending, the path may be down. The peer's host is then probed with TCP
+   * connects, and the link is redialled when a probe succeeds after failures. This keeps links that fail in turn from
+   * leaving a gap as long as TCP's retransmission backoff. Must exceed the heartbeat interval. A shorter value costs a
+   * SYN whenever a peer is busy.
    */
   readonly silentMs: number;
-  /** Time that it is given for each answer: more than a round trip. */
+  /** Timeout of each TCP probe of a silent path; more than one round trip. */
   readonly wayMs: number;
-  /**
-   * A link whose waiting bytes made no progress for so long, or that is silent so long while another is
-   * not, is avoided.
-   */
+  /** A link is avoided if its send queue is stuck for this long, or it is silent this much longer than another. */
   readonly stuckMs: number;
   /**
-   * Time from there until the link is ready, for noise, yamux and hello: seven round trips. An authenticated connection
-   * may take as long to say which link it is.
+   * Timeout from the TCP connect until the link is ready. Noise, yamux and the hello take seven round trips. An
+   * authenticated inbound connection has the same time to send its hello.
    */
   readonly helloTimeoutMs: number;
-  /** Longest time a handler of a request may take. */
+  /** Timeout for a request handler. */
   readonly handlerTimeoutMs: number;
 }
 
-/** Bounds on what one peer can make this process hold. */
+/** Limits on the memory that one peer can make this process use. */
 export interface TransportLimits {
-  /** Payload bytes of one frame, request or response; bytes are held only as they come in. */
+  /** Maximum payload of a frame, request or response. Memory is allocated only as bytes arrive. */
   readonly maxFrameBytes: number;
-  /**
-   * Bytes that may wait on one link; a frame above it is refused. A queue that is empty takes any legal
-   * frame.
-   */
+  /** Maximum bytes queued on one link; further frames are dropped. An empty queue accepts any valid frame. */
   readonly maxQueuedBytes: number;
-  /** Bytes of one gossip message. */
+  /** Maximum size of a gossip message in bytes. */
   readonly maxGossipBytes: number;
-  /** Bytes of one request of a joiner. */
+  /** Maximum size of a joiner's request in bytes. */
   readonly maxJoinerBytes: number;
-  /** Requests of one peer under way at once on one link. */
+  /** Maximum concurrent requests per peer and link. */
   readonly maxRequests: number;
 }
 
@@ -109,5 +100,5 @@ export const TRANSPORT_LIMITS: TransportLimits = {
   maxRequests: 32,
 };
 
-/** Links a member may have; a hello that names a higher one is refused. */
+/** Maximum number of links per node. A hello with a higher link number is rejected. */
 export const MAX_LINKS = 8;

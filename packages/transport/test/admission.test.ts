@@ -15,7 +15,7 @@ afterEach(stopMembers);
 const ask = { protocol: '/join/1', bytes: Buffer.from('q'), timeoutMs: 30_000 };
 
 describe('admission', () => {
-  test('refuses an unknown peer, says so in the log, and lets it open no stream', async () => {
+  test('refuses an unknown peer, logs the refusal and lets it open no stream', async () => {
     const member = await startMember('member');
     const stranger = await startMember('stranger', { listen: [] });
     stranger.transport.setPeers([member.peer]);
@@ -33,7 +33,7 @@ describe('admission', () => {
     });
   });
 
-  test('refuses whoever answers at the address of a member without being it', async () => {
+  test("refuses a peer that listens at a member's address with another identity", async () => {
     const [first, second] = await dialOrder();
     const member = await startMember('member', { identity: first });
     const impostor = await startMember('impostor', { identity: await generateIdentity() });
@@ -43,7 +43,7 @@ describe('admission', () => {
     expect(member.transport.links().some((link) => link.connected)).toBe(false);
   });
 
-  test('lets a joiner use the join protocol and nothing else', async () => {
+  test('allows a joining node to use the join protocol and nothing else', async () => {
     const member = await startMember('member', { joinerProtocols: ['/join/1'] });
     const joiner = await startMember('joiner', { listen: [] });
     member.transport.setPeers([{ ...joiner.peer, name: 'invited', addresses: [], role: 'joiner' }]);
@@ -68,11 +68,11 @@ describe('admission', () => {
     expect(joiner.gossip).toEqual([]);
     expect(member.transport.links()).toEqual([]);
     expect(member.transport.send('invited', Buffer.from('x'))).toBe(false);
-    // The refusals did not cost the joiner its way in.
+    // The joining node can still use the join protocol after those refusals.
     await joiner.transport.request({ ...ask, to: 'member' });
   });
 
-  test('turns a joiner into a member when the list says so', async () => {
+  test('turns a joining node into a member when the peer list changes its role', async () => {
     const member = await startMember('member');
     const other = await startMember('other');
     member.transport.setPeers([{ ...other.peer, addresses: [], role: 'joiner' }]);
@@ -84,7 +84,7 @@ describe('admission', () => {
     await until(() => member.received.length === 1);
   });
 
-  test('cannot be had by a list with an identity nobody could read', async () => {
+  test('rejects a peer list with a malformed peer id', async () => {
     const member = await startMember('member');
     expect(() => member.transport.setPeers([{ ...member.peer, name: 'x', peerId: 'nonsense' }])).toThrow();
   });

@@ -23,7 +23,7 @@ async function startSilent(identity: Identity, member: TestMember): Promise<stri
 }
 
 describe('a peer that never reads', () => {
-  test('fills a bounded queue, holds up nobody, and is served again when it reads', async () => {
+  test('fills a bounded queue, does not block other peers and is served again once it reads', async () => {
     const maxQueuedBytes = 2 * 1024 * 1024;
     const a = await startMember('a', { limits: { maxQueuedBytes }, timing: { stallMs: 60_000 } });
     const c = await startMember('c');
@@ -49,10 +49,10 @@ describe('a peer that never reads', () => {
     expect(link.connected).toBe(true);
     expect(link.queuedBytes).toBeGreaterThan(0);
     expect(link.queuedBytes).toBeLessThanOrEqual(maxQueuedBytes + frame.length);
-    // The queue, what lies in the layers below it, and nothing for what was refused.
+    // Memory is used only for the queue and lower-layer buffers, not for the refused frames.
     expect(process.memoryUsage().arrayBuffers - beforeBytes).toBeLessThan(16 * 1024 * 1024);
 
-    // The other link still takes frames, and another peer is served while the queue is still full.
+    // The other link still accepts frames, and another peer is served while the queue is full.
     expect(a.transport.send('b', Buffer.from('beat'), 1)).toBe(true);
     await pause(400);
     expect(a.transport.send('b', Buffer.from('chosen'))).toBe(true);
@@ -65,7 +65,7 @@ describe('a peer that never reads', () => {
     await until(() => a.transport.links().every((one) => one.queuedBytes === 0));
     const ask = { to: 'b', protocol: '/count/1', bytes: new Uint8Array(), timeoutMs: 5000 };
     await until(() => a.transport.send('b', Buffer.from('last'), 0));
-    // The question may overtake frames that the peer has not read yet.
+    // Poll, because the request may overtake frames that the peer has not read yet.
     await expect.poll(async () => Number(Buffer.from(await a.transport.request(ask)))).toBe(taken + 3);
   });
 });

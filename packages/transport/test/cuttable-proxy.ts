@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { Transform } from 'node:stream';
 
-/** Passes TCP connections on to one address, until it is told to cut or to swallow them. */
+/** A TCP proxy to one address that can cut, stall or delay its connections. */
 export class CuttableProxy {
   readonly address: string;
   readonly #server: Server;
@@ -9,7 +9,7 @@ export class CuttableProxy {
   readonly #sockets = new Set<Socket>();
   #mode: 'pass' | 'refuse' | 'swallow' = 'pass';
   #largestBytes = Number.POSITIVE_INFINITY;
-  /** Time that bytes take in each direction. Milliseconds. */
+  /** Latency in each direction, in milliseconds. */
   delayMs = 0;
 
   private constructor(server: Server, target: { host: string; port: number }) {
@@ -26,7 +26,7 @@ export class CuttableProxy {
     return new CuttableProxy(server, { host: host!, port: Number(port) });
   }
 
-  /** Ends every connection and refuses new ones. */
+  /** Closes every connection and refuses new ones. */
   cut(): void {
     this.#mode = 'refuse';
     for (const socket of this.#sockets) socket.destroy();
@@ -36,7 +36,7 @@ export class CuttableProxy {
     this.#mode = 'pass';
   }
 
-  /** Keeps every connection open, old and new, and lets nothing through. */
+  /** Keeps existing and new connections open, but forwards nothing. */
   stall(): void {
     this.#mode = 'swallow';
     for (const socket of this.#sockets) {
@@ -46,14 +46,14 @@ export class CuttableProxy {
   }
 
   /**
-   * As where a switch takes smaller frames than the machines send: what is larger never arrives at the target, nor does
-   * anything behind it on that connection. The other direction is well.
+   * Simulates an MTU mismatch. A chunk larger than `bytes` never reaches the target, and neither does later data on
+   * that connection. The reverse direction is unaffected.
    */
   loseAbove(bytes: number): void {
     this.#largestBytes = bytes;
   }
 
-  /** As when a cable is unplugged: what is open gets nothing through, hears of nothing, and nobody answers. */
+  /** Simulates an unplugged cable: open connections stall without an error, and new ones cannot be made. */
   async unplug(): Promise<void> {
     this.stall();
     await new Promise((resolve) => {
@@ -63,14 +63,14 @@ export class CuttableProxy {
     });
   }
 
-  /** New connections pass; the old ones stay silent, as they do until TCP tries again. */
+  /** Accepts new connections again. The old ones stay stalled, as they would until TCP retransmits. */
   async plugIn(): Promise<void> {
     this.#mode = 'pass';
     const [host, port] = this.address.split(':');
     await new Promise<void>((resolve) => this.#server.listen(Number(port), host, resolve));
   }
 
-  /** New connections pass again; the old ones stay stalled, as after a change of routers. */
+  /** Forwards new connections again. The old ones stay stalled, as after a router failover. */
   passNewConnections(): void {
     this.#mode = 'pass';
   }

@@ -13,7 +13,7 @@ import {
 afterEach(stopMembers);
 
 describe('gossip', () => {
-  test('reaches members that are not connected to the author', async () => {
+  test('reaches members that are not directly connected to the publisher', async () => {
     const members = [await startMember('a'), await startMember('b'), await startMember('c')] as const;
     const [a, b, c] = members;
     a.transport.setPeers([b.peer, { ...c.peer, addresses: ['127.0.0.1:1', '127.0.0.2:1'] }]);
@@ -30,7 +30,7 @@ describe('gossip', () => {
     expect(c.gossip[0]).toMatch(/^a compliance /);
   });
 
-  test('moves to the other link when the one it used dies', async () => {
+  test('fails over to the other link when its link dies', async () => {
     const [first, second] = await dialOrder();
     const a = await startMember('a', { identity: first });
     const b = await startMember('b', { identity: second });
@@ -56,7 +56,7 @@ describe('gossip', () => {
     await proxy.stop();
   });
 
-  test('drops what is too large and topics nobody agreed on', async () => {
+  test('drops oversized messages and unconfigured topics', async () => {
     const a = await startMember('a', { limits: { maxGossipBytes: 1000 } });
     const b = await startMember('b', { limits: { maxGossipBytes: 1000 } });
     await connectMembers(a, b);

@@ -4,7 +4,7 @@ import { startMember, stopMembers } from './test-members.ts';
 
 afterEach(stopMembers);
 
-test('a client that proposes protocols without end gets a few answers and is disconnected', async () => {
+test('a client that keeps proposing protocols gets a few responses and is then disconnected', async () => {
   const member = await startMember('member');
   const [host = '', port] = member.peer.addresses[0]!.split(':');
   const socket = connect({ host, port: Number(port) });

@@ -25,7 +25,7 @@ afterEach(async () => {
   await stopMembers();
 });
 
-/** A member, and a peer on its list that says what it likes. */
+/** Starts a member, and an admitted peer that can send it arbitrary bytes. */
 async function memberAndRawPeer(): Promise<{ member: TestMember; raw: RawPeer }> {
   const [first, second] = await dialOrder();
   const member = await startMember('member', { identity: second });
@@ -48,14 +48,14 @@ function heapMiB(): number {
   return (heapUsed + arrayBuffers) / 1024 / 1024;
 }
 
-/** Resolves when the other side has ended the connection. */
+/** Resolves when the connection is closed. */
 function ended(socket: Socket): Promise<void> {
   socket.on('error', () => undefined);
   return new Promise((resolve) => socket.once('close', () => resolve()));
 }
 
-describe('bytes of strangers on the port', () => {
-  test('end their connection and nothing else, with memory bounded', async () => {
+describe('garbage from unauthenticated clients', () => {
+  test('closes only their own connections, and memory use stays bounded', async () => {
     const a = await startMember('a');
     const b = await startMember('b');
     await connectMembers(a, b);
@@ -67,10 +67,10 @@ describe('bytes of strangers on the port', () => {
       closings.push(ended(socket));
       if (round % 4 === 0) socket.write(randomBytes(100_000));
       if (round % 4 === 1) socket.write('GET / HTTP/1.1\r\n\r\n');
-      // The right first words, then an endless length.
+      // Send a valid multistream header, then a length prefix that never terminates.
       if (round % 4 === 2)
         socket.write(Buffer.concat([Buffer.from('\x13/multistream/1.0.0\n'), Buffer.alloc(50_000, 0xff)]));
-      // Says nothing at all: closed when its time is up.
+      // Every fourth client sends nothing and is disconnected by the timeout.
     }
     let peakMiB = 0;
     const flood = connect(port, '127.0.0.1');
@@ -88,8 +88,8 @@ describe('bytes of strangers on the port', () => {
   }, 60_000);
 });
 
-describe('a member that does not keep to the protocol', () => {
-  test('loses its link over a frame above the limit, before memory is taken for it', async () => {
+describe('a member that violates the protocol', () => {
+  test('loses its link for an oversized frame, before memory is allocated for the frame', async () => {
     const { member, raw } = await memberAndRawPeer();
     const { connection, stream } = await raw.openLink();
     stream.send(hello);
@@ -106,7 +106,7 @@ describe('a member that does not keep to the protocol', () => {
     await until(() => member.transport.links()[0]!.connected);
   });
 
-  test('does not get a link by a wrong hello', async () => {
+  test('gets no link with an invalid hello', async () => {
     const { member, raw } = await memberAndRawPeer();
     const wrong = [
       randomBytes(500),
@@ -126,19 +126,20 @@ describe('a member that does not keep to the protocol', () => {
     expect(member.transport.links().some((link) => link.connected)).toBe(false);
   });
 
-  test('is cut off when it connects and then says nothing', async () => {
+  test('is disconnected if it connects and then sends nothing', async () => {
     const { raw } = await memberAndRawPeer();
     const silent = await raw.connect();
     const withStream = await raw.openLink();
     await until(() => silent.status !== 'open' && withStream.connection.status !== 'open');
   });
 
-  test('has its requests refused when they are garbage, and cannot open streams without end', async () => {
+  test('has malformed requests refused, and cannot open an unlimited number of streams', async () => {
     const { member, raw } = await memberAndRawPeer();
     const { connection, stream } = await raw.openLink();
     stream.send(hello);
     await until(() => member.transport.links()[0]!.connected);
-    // Random bytes may begin with a legal length, and the member would rightly wait for the rest of that frame.
+    // The garbage is not random, because random bytes may start with a valid length, and the member would then wait for
+    // the rest of the frame.
     for (const bytes of [Buffer.alloc(2000, 'garbage'), frameHeader(0xffff_ffff)]) {
       const request = await connection.newStream(REQUEST_PROTOCOL);
       request.send(bytes);

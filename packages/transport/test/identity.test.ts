@@ -14,7 +14,7 @@ const directory = mkdtempSync(join(tmpdir(), 'holdfast-identity-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 describe('an identity', () => {
-  test('is stored for the owner only and read back the same', async () => {
+  test('is stored with owner-only permissions and is read back unchanged', async () => {
     const path = join(directory, 'identity');
     const made = await loadOrCreateIdentity(path);
     expect(made.peerId).toMatch(/^12D3KooW/);
@@ -27,7 +27,7 @@ describe('an identity', () => {
     expect(readdirSync(directory)).toEqual(['identity']);
   });
 
-  test('is never replaced, and a damaged one is an error', async () => {
+  test('is never overwritten, and a corrupt file is an error', async () => {
     const path = join(directory, 'other');
     await createIdentity(path);
     await expect(createIdentity(path)).rejects.toMatchObject({ code: 'EEXIST' });
@@ -35,7 +35,7 @@ describe('an identity', () => {
     await expect(loadOrCreateIdentity(path)).rejects.toThrow();
   });
 
-  test('with one bit of its file flipped is an error, or another identity', async () => {
+  test('fails to load or yields another peer id if one bit of its file is flipped', async () => {
     const path = join(directory, 'flipped');
     const { peerId } = await createIdentity(path);
     const bytes = Buffer.from(readFileSync(path, 'utf8').trim(), 'base64url');

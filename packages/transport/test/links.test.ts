@@ -22,10 +22,10 @@ function missedProbes(): number {
 
 describe('links', () => {
   for (const restarted of ['the member that dials', 'the member that is dialled'] as const) {
-    test(`are back with the restart of ${restarted}, whatever the pause between tries`, async () => {
+    test(`reconnect after a restart of ${restarted}, regardless of the redial backoff`, async () => {
       const [first, second] = await dialOrder();
       const dials = restarted === 'the member that dials';
-      // The one that stays would not try again before the test is over.
+      // With these delays, the member that stays up would not retry before the test is over.
       const timing = { redialMinMs: 600_000, redialMaxMs: 600_000, knockMinMs: 600_000, knockMaxMs: 600_000 };
       const stays = await startMember('stays', { identity: dials ? second : first, timing });
       const identity = dials ? first : second;
@@ -41,7 +41,7 @@ describe('links', () => {
     });
   }
 
-  test('stay when the other side is to have another address, and find it there once it has', async () => {
+  test("stay connected when the peer's address is changed, and use the new one once the peer has moved", async () => {
     const [first, second] = await dialOrder();
     const a = await startMember('a', { identity: first });
     const before = await startMember('b', { identity: second });
@@ -59,10 +59,10 @@ describe('links', () => {
     await until(() => isConnected(a) && isConnected(after));
   });
 
-  test('carry on over the second one when the first dies, and the first comes back', async () => {
+  test('fail over to the second link when the first dies, and the first reconnects later', async () => {
     const [first, second] = await dialOrder();
     const a = await startMember('a', { identity: first });
-    // Only the dialling side's own retries can bring the link back.
+    // With these delays, only the dialling side's own retries can restore the link.
     const timing = { knockMinMs: 600_000, knockMaxMs: 600_000 };
     const b = await startMember('b', { identity: second, timing });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
@@ -93,7 +93,7 @@ describe('links', () => {
     await proxy.stop();
   });
 
-  test('that stall without an error are avoided at once and replaced when the network is back', async () => {
+  test('that stall without an error are avoided immediately and replaced when the network is back', async () => {
     const [first, second] = await dialOrder();
     const timing = { stallMs: 600, stuckMs: 150 };
     const a = await startMember('a', { identity: first, timing });
@@ -117,7 +117,7 @@ describe('links', () => {
       });
       expect(a.transport.links().map((link) => link.connected)).toEqual([true, true]);
       a.transport.send('b', Buffer.from('chosen'));
-      // On the stalled link it would never arrive.
+      // The message would never arrive if it had been sent on the stalled link.
       await until(() => b.received.some((one) => Buffer.from(one.bytes).toString() === 'chosen'));
       await pause(800);
       const heardBefore = b.received.filter((one) => one.link === 0).length;
@@ -129,9 +129,9 @@ describe('links', () => {
     }
   });
 
-  test('that were cut are back as soon as the way is open, long before TCP tries again', async () => {
+  test('that were cut reconnect as soon as the path is open, long before TCP would retransmit', async () => {
     const [first, second] = await dialOrder();
-    // Nothing but the way that opens may bring it back.
+    // Stall detection is disabled, so only the detection of the reopened path can restore the link.
     const timing = { stallMs: 600_000, silentMs: 150, wayMs: 100 };
     const a = await startMember('a', { identity: first, timing });
     const b = await startMember('b', { identity: second, timing, listen: ['127.0.0.1:0'] });
@@ -148,7 +148,7 @@ describe('links', () => {
         const before = b.received.length;
         await until(() => b.received.length > before + 5);
         await proxy.unplug();
-        // Two unanswered probes in a row make a way count as cut. One more may belong to an earlier silence.
+        // A path counts as cut after two failed probes in a row. A third may belong to an earlier outage.
         const missedBefore = missedProbes();
         await until(() => missedProbes() >= missedBefore + 3);
         const cut = b.received.length;
@@ -161,7 +161,7 @@ describe('links', () => {
     }
   });
 
-  test('that lose what is large are left, although small messages pass both ways', async () => {
+  test('that drop large packets are avoided, even though small messages pass in both directions', async () => {
     const [first, second] = await dialOrder();
     const timing = { stallMs: 600, stuckMs: 150 };
     const a = await startMember('a', { identity: first, timing });
@@ -178,7 +178,7 @@ describe('links', () => {
       }
       round += 1;
       a.transport.publish('compliance', Buffer.from(`${round}`));
-      // Rarely enough that they never fill what may wait on the link.
+      // Send large messages rarely enough that they never fill the link's queue.
       if (round % 8 === 0) a.transport.send('b', Buffer.from(`${round}`.padEnd(5000)));
     }, 20);
     const arrived = () =>
@@ -187,7 +187,8 @@ describe('links', () => {
       await until(() => arrived().length > 0 && b.gossip.length > 0);
       proxy.loseAbove(4000);
       const before = round;
-      // In a row for longer than it takes to connect the link again, which is not trusted at once.
+      // Require an unbroken sequence that outlasts a reconnect of the faulty link, which must not be trusted
+      // immediately.
       await until(() => {
         const [first = 0, ...others] = arrived().slice(-12);
         return first > before && others.at(-1) === first + 8 * 11;
@@ -199,7 +200,7 @@ describe('links', () => {
     }
   });
 
-  test('to a peer so far away that the handshake takes longer than a dial may come up', async () => {
+  test('connect to a distant peer even if the handshake takes longer than the dial timeout', async () => {
     const [first, second] = await dialOrder();
     const a = await startMember('a', { identity: first, timing: { dialTimeoutMs: 150 } });
     const b = await startMember('b', { identity: second, listen: ['127.0.0.1:0'] });
@@ -211,13 +212,13 @@ describe('links', () => {
     await proxy.stop();
   });
 
-  test('to a host that never answers do not hold up the others', async () => {
+  test('to a host that never responds do not delay other links', async () => {
     const silent: Socket[] = [];
     const server = createServer((socket) => silent.push(socket)).listen(0, '127.0.0.1');
     await until(() => server.listening);
     const port = (server.address() as { port: number }).port;
     const [first, second] = await dialOrder();
-    // Anything that waits for the silent host outlasts the test: the other link, and the stop.
+    // With this timeout, the test would hang if the other link or the shutdown waited for the unresponsive host.
     const a = await startMember('a', { identity: first, timing: { dialTimeoutMs: 600_000 } });
     const b = await startMember('b', { identity: second });
     const addresses = [`127.0.0.1:${port}`, b.peer.addresses[1]!];
@@ -230,7 +231,7 @@ describe('links', () => {
     server.close();
   });
 
-  test('stay one per link and peer however often both sides start at once', async () => {
+  test('keep one connection per link and peer when all members start at the same time', async () => {
     const members = await Promise.all(['a', 'b', 'c', 'd'].map((name) => startMember(name)));
     await connectMembers(...members);
     await pause(1500);
@@ -240,7 +241,7 @@ describe('links', () => {
     }
   });
 
-  test('are as many as both sides have', async () => {
+  test('are limited to the number of addresses that both sides have', async () => {
     const one = await startMember('one', { listen: ['127.0.0.1:0'] });
     const two = await startMember('two');
     await connectMembers(one, two);
@@ -248,7 +249,7 @@ describe('links', () => {
     expect(two.transport.links().length).toBe(1);
   });
 
-  test('start when one of the own addresses does not exist yet, and not when a port is taken', async () => {
+  test('start if a local address does not exist yet, but not if a port is in use', async () => {
     const a = await startMember('a', { listen: ['127.0.0.1:0', '198.51.100.7:0'] });
     expect(a.log.map((record) => record.event)).toContain('listen-failed');
     const taken = a.peer.addresses[0]!;

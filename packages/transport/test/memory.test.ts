@@ -14,10 +14,10 @@ function heapKiB(): number {
   return process.memoryUsage().heapUsed / 1024;
 }
 
-/** The timeouts of libp2p keep a connection that was closed soon after its handshake for up to 10 s. */
+/** libp2p's timeouts retain a connection for up to 10 s if it is closed soon after its handshake. */
 const EXPIRY_MS = 11_000;
 
-/** Returns the growth of the heap per round, after a batch that warms up. Each batch ends with a pause. */
+/** Returns the heap growth per round, measured after a warm-up batch. Each batch is followed by a pause. */
 async function growthPerRoundKiB(
   rounds: number,
   pauseMs: number,
@@ -37,7 +37,7 @@ describe('memory', () => {
     const a = await startMember('a');
     const b = await startMember('b');
     await connectMembers(a, b);
-    // Connections that were not freed would be 60 KiB per round, requests 6 KiB.
+    // A leak would be about 60 KiB per round for connections and 6 KiB for requests.
     const perReconnect = await growthPerRoundKiB(60, EXPIRY_MS, async () => {
       a.transport.setPeers([]);
       a.transport.setPeers([b.peer]);

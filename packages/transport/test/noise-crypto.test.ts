@@ -8,8 +8,8 @@ const NONCE = randomBytes(12);
 const NO_DATA = new Uint8Array(0);
 const SIZES = [0, 1, 495, 496, 511, 512, 1200, 65_519];
 
-describe('the ciphers of noise', () => {
-  it.each(SIZES)('read what the reference writes, and the other way round: %i bytes', (size) => {
+describe('the Noise ciphers', () => {
+  it.each(SIZES)('interoperate with the pure JavaScript implementation: %i bytes', (size) => {
     const key = randomBytes(32);
     const plain = randomBytes(size);
     for (const ad of [NO_DATA, randomBytes(32)]) {
@@ -21,7 +21,7 @@ describe('the ciphers of noise', () => {
     }
   });
 
-  it('take what comes in pieces', () => {
+  it('accept input in several chunks', () => {
     const key = randomBytes(32);
     const plain = new Uint8ArrayList(randomBytes(700), randomBytes(900));
     const sealed = noiseCrypto.chaCha20Poly1305Encrypt(plain, NONCE, NO_DATA, key).subarray();
@@ -30,7 +30,7 @@ describe('the ciphers of noise', () => {
     expect(Buffer.from(read)).toEqual(Buffer.from(plain.subarray()));
   });
 
-  it.each([100, 2000])('refuse another key, other data and any flipped bit: %i bytes', (size) => {
+  it.each([100, 2000])('reject a wrong key, wrong associated data and any flipped bit: %i bytes', (size) => {
     const key = randomBytes(32);
     const ad = randomBytes(8);
     const sealed = noiseCrypto.chaCha20Poly1305Encrypt(randomBytes(size), NONCE, ad, key).subarray();

@@ -7,7 +7,7 @@ import type { Identity } from '../src/index.ts';
 import { LINK_PROTOCOL } from '../src/link-names.ts';
 import { toMultiaddr } from '../src/peer-address.ts';
 
-/** A peer with a valid identity that does not keep to the protocol above libp2p. */
+/** A peer with a valid identity that can violate the protocol above libp2p. */
 export interface RawPeer {
   readonly connect: () => Promise<Connection>;
   /** Opens a stream of the link protocol. */

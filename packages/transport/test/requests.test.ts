@@ -4,7 +4,7 @@ import { connectMembers, pause, startMember, stopMembers, until } from './test-m
 afterEach(stopMembers);
 
 describe('requests', () => {
-  test('carry megabytes both ways beside other requests', async () => {
+  test('carry megabytes in both directions, concurrently with other requests', async () => {
     const a = await startMember('a');
     const b = await startMember('b', { handlers: { onRequest: async (_from, _protocol, bytes) => bytes } });
     await connectMembers(a, b);
@@ -20,12 +20,12 @@ describe('requests', () => {
     );
   });
 
-  test('wait for a peer that is not connected yet, and not longer than their timeout', async () => {
+  test('wait for a peer that is not connected yet, up to their timeout', async () => {
     const a = await startMember('a');
     const b = await startMember('b');
     a.transport.setPeers([b.peer]);
     const given = { to: 'b', protocol: '/x/1', bytes: Buffer.from('q') };
-    // Timers fire in the order of their deadlines, however busy the machine is.
+    // This race is deterministic, because timers fire in deadline order however busy the host is.
     const request = a.transport.request({ ...given, timeoutMs: 100 });
     await expect(Promise.race([request, pause(250)])).rejects.toMatchObject({
       name: 'RequestFailed',
@@ -37,7 +37,7 @@ describe('requests', () => {
     expect(Buffer.from(await early).toString()).toBe('a /x/1 q');
   });
 
-  test('say why they failed, and tell the handler that nobody waits any more', async () => {
+  test('report why they failed, and abort the handler when the caller stops waiting', async () => {
     let handlerEnded = 0;
     const a = await startMember('a', { limits: { maxFrameBytes: 1000 } });
     const b = await startMember('b', {
@@ -53,7 +53,7 @@ describe('requests', () => {
     });
     await connectMembers(a, b);
     const given = { to: 'b', protocol: '/x/1', bytes: Buffer.from('q') };
-    // The request has to reach its handler within this time.
+    // The timeout must be long enough for the request to reach its handler.
     await expect(a.transport.request({ ...given, timeoutMs: 1000 })).rejects.toMatchObject({
       reason: 'timeout',
     });

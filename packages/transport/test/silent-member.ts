@@ -1,6 +1,6 @@
 import { identityFromText, Libp2pTransport } from '../src/index.ts';
 
-// A member in a process of its own, to be stopped with SIGSTOP: its kernel still takes connections, it reads nothing.
+// Runs a member in its own process. After SIGSTOP its kernel still accepts connections, but it reads nothing.
 const [identityText, name, peerId, ...addresses] = process.argv.slice(2);
 const transport = new Libp2pTransport({
   identity: identityFromText(identityText!),

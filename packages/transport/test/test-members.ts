@@ -12,7 +12,7 @@ export interface TestMember {
 
 const started = new Set<Libp2pTransport>();
 
-/** Two identities, the one that dials the other first. */
+/** Returns two identities, ordered so that the first dials the second. */
 export async function dialOrder(): Promise<[Identity, Identity]> {
   const pair = [await generateIdentity(), await generateIdentity()].sort((a, b) =>
     a.peerId < b.peerId ? -1 : 1,
@@ -20,7 +20,7 @@ export async function dialOrder(): Promise<[Identity, Identity]> {
   return [pair[0]!, pair[1]!];
 }
 
-/** Starts a member on loopback addresses; port 0 takes any free one. */
+/** Starts a member that listens on free ports of two loopback addresses. */
 export async function startMember(
   name: string,
   options: Partial<TransportOptions> & { handlers?: Partial<TransportHandlers> } = {},
@@ -53,7 +53,7 @@ export async function startMember(
   return { transport, peer, identity, received, gossip, log };
 }
 
-/** Makes all of them members of each other and waits for every link. */
+/** Adds the members to each other's peer lists and waits until every link is connected. */
 export async function connectMembers(...members: readonly TestMember[]): Promise<void> {
   const peers = members.map((member) => member.peer);
   for (const member of members) member.transport.setPeers(peers);

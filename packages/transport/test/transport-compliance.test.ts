@@ -2,7 +2,7 @@ import { transportComplianceChecks } from '@holdfast/ports';
 import { describe, test } from 'vitest';
 import { startMember, stopMembers, until } from './test-members.ts';
 
-describe('the transport on libp2p', () => {
+describe('the libp2p transport', () => {
   const checks = transportComplianceChecks(async () => ({
     start: (name, handlers) => startMember(name, { handlers }),
     until: (condition) => until(condition),

@@ -3,17 +3,17 @@ import { checkAgents, knownAgents, suggestAgent } from '@holdfast/formats';
 import { type Configuration, EMPTY_CONFIGURATION, HoldfastError, namedAgents } from '@holdfast/model';
 import type { AgentSource } from './installed-agents.ts';
 
-/** Objections of the agents of a configuration. */
+/** Problems found by checking a configuration against the metadata of its agents. */
 export interface AgentFindings {
-  /** Things that cannot work: these keep a change from being applied, unless it is forced. */
+  /** Problems that block a change unless it is forced. */
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
 }
 
 /**
- * Compares a configuration with what its agents say about themselves, wherever in the cluster they are installed.
- * Findings that `before` had are not told again, and agents whose resources did not change are not asked for. A daemon
- * of an earlier version can only tell which agents its own machine lacks.
+ * Checks a configuration against the metadata of its agents, on whichever node they are installed. Omits findings that
+ * `before` already had, and queries only the agents of changed resources. An older daemon can report only which agents
+ * are missing on its own node.
  * @throws HoldfastError NOT_CONNECTED, TIMEOUT
  */
 export async function agentFindings(
@@ -44,14 +44,14 @@ async function askFor(
   try {
     return await client.describeAgents(names);
   } catch (error) {
-    // A daemon too old to be asked says nothing.
+    // An older daemon does not support this request, so the check is skipped.
     if (error instanceof HoldfastError && error.code === 'REQUEST_INVALID') return undefined;
     if (error instanceof HoldfastError && error.code === 'TIMEOUT') return 'late';
     throw error;
   }
 }
 
-/** Resources and templates that are not the same value as before; primitives made from a changed template count too. */
+/** Keeps only the resources and templates that differ from `before`, compared by object identity. */
 function changedPart(configuration: Configuration, before: Configuration): Configuration {
   const old = new Set<unknown>([...before.resources, ...before.templates]);
   return {
@@ -69,7 +69,7 @@ interface Missing {
   readonly problem: string;
 }
 
-/** An agent that no member has can run nowhere; of units and init scripts a package may bring them later. */
+/** Reports missing agents. A missing unit or init script is only a warning: it may be installed later. */
 function missingAgents(report: AgentsReport, configuration: Configuration, before: Configuration): Missing[] {
   const { node, descriptions, unheard = [], installed = [] } = report;
   const users = namedAgents(configuration);

@@ -25,31 +25,31 @@ export async function fetchConfiguration(client: ControlClient): Promise<Revisio
 
 /** Options for committing a change. */
 export interface CommitOptions {
-  /** Check and plan only; nothing is applied. @default false */
+  /** Whether to only validate and preview the change. @default false */
   readonly dryRun?: boolean;
-  /** Apply what the agents' metadata speaks against; each point is told. @default false */
+  /** Whether to apply the change despite agent metadata errors, which become warnings. @default false */
   readonly force?: boolean;
   /**
-   * Called with what the change would lead to before it is applied; throws to keep it from being applied. Undefined:
-   * the cluster cannot tell. Without this nothing is planned.
+   * Callback that receives the predicted actions (undefined if the cluster cannot predict them) before the change is
+   * applied, and throws to cancel it. Without it, only a dry run computes a preview.
    */
   readonly consent?: (plan: Plan | undefined) => Promise<void>;
-  /** Told before the change is applied which member could not be lost any more. Without it nobody asks. */
+  /** Callback for warnings about lost redundancy, called before the commit. Omit it to skip that check. */
   readonly tell?: (sentence: string) => void;
 }
 
 /** Options for making a change. */
 export interface EditOptions extends CommitOptions {
   /**
-   * The configuration that the edit is based on, where a person saw it some time ago: if one of the objects was changed
-   * since, the edit is refused with CONFIG_CONFLICT. @default the configuration of now
+   * The configuration that the user saw and based the edit on. If an edited object has changed since, the edit fails
+   * with CONFIG_CONFLICT. @default the current configuration
    */
   readonly base?: RevisionedConfiguration;
 }
 
 /** Result of a change. */
 export interface EditResult {
-  /** True when there was something to change. */
+  /** Whether the edit differs from the current configuration. */
   readonly changed: boolean;
   readonly applied: boolean;
   /** One entry for each object written or removed. */
@@ -58,18 +58,18 @@ export interface EditResult {
     readonly kind: string;
     readonly id: string;
   }[];
-  /** Changes beyond what was asked. */
+  /** Side effects of the edit that the user did not request. */
   readonly notes: readonly string[];
-  /** Things worth knowing about the result that were not so before. */
+  /** Warnings that the change introduces. */
   readonly warnings: readonly string[];
-  /** Plan that a dry run would have led to; absent where the cluster cannot tell. */
+  /** The actions predicted by a dry run; absent if the cluster cannot predict them. */
   readonly plan?: Plan;
 }
 
 /**
- * Changes the cluster's configuration in one transaction: reads it, edits a draft, checks the result whole, and commits
- * with the revisions read, so that nobody's change is overwritten.
- * @throws HoldfastError from the edit, CONFIG_INVALID, CONFIG_CONFLICT, or what the cluster answers
+ * Changes the configuration in one transaction: reads it, edits a draft, validates the result, and commits with the
+ * revisions it read, so that no concurrent change is overwritten.
+ * @throws HoldfastError from the edit, CONFIG_INVALID, CONFIG_CONFLICT, or any error from the cluster
  */
 export function editConfiguration(
   client: ControlClient,
@@ -84,8 +84,8 @@ export function editConfiguration(
 }
 
 /**
- * Checks a draft that was made of a state, and commits the difference in one transaction.
- * @throws HoldfastError CONFIG_INVALID, AGENT_REFUSES, CONFIG_CONFLICT, or what the cluster answers
+ * Validates a draft of `state` and commits the difference in one transaction.
+ * @throws HoldfastError CONFIG_INVALID, AGENT_REFUSES, CONFIG_CONFLICT, or any error from the cluster
  */
 export function commitDraft(
   client: ControlClient,
@@ -142,7 +142,7 @@ async function checkAndSend(
     for (const sentence of await lostSafety(client, () => previewChange(client, json))) tell(sentence);
   const plan = dryRun || consent ? await planChange(client, json) : undefined;
   if (!dryRun) await consent?.(plan);
-  // The agents were asked above.
+  // A dry run sets `force` because the agent metadata was already checked above.
   await client.change({ change: json, ...(dryRun ? { dryRun, force: true } : {}) });
   return { warnings, ...(dryRun && plan ? { plan } : {}) };
 }
@@ -155,7 +155,7 @@ function agentError(errors: readonly string[]): HoldfastError {
   return new HoldfastError('AGENT_REFUSES', { problem, count: errors.length });
 }
 
-/** @throws HoldfastError CONFIG_INVALID; returns warnings that the change brought */
+/** Validates the new configuration and returns its new warnings. @throws HoldfastError CONFIG_INVALID */
 async function checkResult(
   client: ControlClient,
   before: Configuration,
@@ -174,7 +174,7 @@ async function checkResult(
   return warnings.filter(isNew(old.warnings)).map(({ problem }) => problem);
 }
 
-/** True if a location names a node that is not configured; members need not be, so the cluster must be asked. */
+/** Returns true if a location constraint names an unconfigured node, which may still be a cluster member. */
 function namesAnotherNode({ constraints, nodes }: Configuration): boolean {
   const configured = new Set(nodes.flatMap((each) => [each.id, each.name]));
   return constraints.some(

@@ -13,12 +13,12 @@ export interface EditedText {
   readonly remove: () => void;
 }
 
-/** Lets a person edit a text in a file of its own. @throws HoldfastError EDITOR_FAILED */
+/** Opens a text in the user's editor, using a temporary file. @throws HoldfastError EDITOR_FAILED */
 export function editText(text: string, editor: string): EditedText {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-edit-'));
   const file = join(folder, 'configuration.crm');
   writeFileSync(file, text, { mode: 0o600 });
-  // Through the shell, because EDITOR may hold arguments.
+  // The editor runs through the shell because EDITOR may contain arguments.
   const { status, error } = spawnSync('/bin/sh', ['-c', `${editor} "$1"`, 'sh', file], { stdio: 'inherit' });
   if (error || status !== 0)
     throw new HoldfastError('EDITOR_FAILED', {

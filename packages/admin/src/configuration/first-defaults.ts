@@ -3,8 +3,8 @@ import type { ControlClient } from '@holdfast/client';
 import { type AttributeBlock, changeToJson, HoldfastError } from '@holdfast/model';
 
 /**
- * Settings by which a new cluster differs from Pacemaker without being told; docs/operations.md has the reasons. An
- * imported configuration has its own `rsc_defaults`, and with them the behaviour it had.
+ * Resource defaults in which a new cluster differs from Pacemaker; docs/operations.md gives the reasons. An imported
+ * configuration has its own `rsc_defaults` and so keeps its behaviour.
  */
 const VALUES: Readonly<Record<string, string>> = {
   'resource-stickiness': '1',
@@ -13,7 +13,7 @@ const VALUES: Readonly<Record<string, string>> = {
 };
 const ID = 'rsc-options';
 
-/** The same as an object of the configuration. */
+/** The `rsc_defaults` block that a new cluster starts with. */
 export const FIRST_DEFAULTS: AttributeBlock = {
   id: ID,
   rules: [],
@@ -23,7 +23,7 @@ export const FIRST_DEFAULTS: AttributeBlock = {
 const ATTEMPTS = 20;
 const PAUSE_MS = 500;
 
-/** Writes them into the empty configuration of a cluster that was just made, as soon as that has a leader. */
+/** Writes the initial resource defaults into a new cluster, retrying until it has a leader. */
 export async function writeFirstDefaults(client: ControlClient): Promise<void> {
   const entity = { kind: 'resource-defaults', value: FIRST_DEFAULTS } as const;
   const change = changeToJson({ operations: [{ kind: 'put', entity }] });

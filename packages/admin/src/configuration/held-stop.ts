@@ -5,13 +5,13 @@ import { editConfiguration } from './edit-configuration.ts';
 import { leaderNowMs, retryUntil, ruleDate } from './timed-edit.ts';
 
 /**
- * A stop that ends: by `release`, or at its time by the cluster itself, whatever has become of this process, of its
- * connection or of the leader.
+ * A temporary stop of a resource. `release` lifts it. Otherwise the cluster lets it expire, even if this process, its
+ * connection or the leader has failed.
  */
 export class HeldStop {
   readonly #client: ControlClient;
   readonly #target: string;
-  /** Role asked of the resource before, for who may change nothing but that. */
+  /** The previous `target-role`. Set only if ACLs allow the user to change nothing but that attribute. */
   #before: string | null | undefined;
   #endsAtMs = 0;
   #beginning: Promise<void> | undefined;
@@ -21,14 +21,14 @@ export class HeldStop {
     this.#target = target;
   }
 
-  /** Fate of the resource if it cannot be released. */
+  /** Describes what happens to the resource if `release` fails. */
   get end(): string {
     return this.#before === undefined
       ? `starts again by itself, at ${new Date(this.#endsAtMs).toISOString()} at the latest`
       : `stays stopped until somebody types: holdfast resource start ${this.#target}`;
   }
 
-  /** @throws HoldfastError what the cluster answers; the stop may have begun all the same, so release it then too */
+  /** Stops the resource. Call `release` even on error, as the stop may be in effect. @throws HoldfastError */
   begin(longestMs: number): Promise<void> {
     this.#beginning = this.#stop(longestMs);
     return this.#beginning;
@@ -49,18 +49,18 @@ export class HeldStop {
   }
 
   /**
-   * Lets it start again. Goes on trying until the stop has ended by itself.
-   * @throws HoldfastError what the cluster has answered last
+   * Lets the resource start again. Retries transient errors until the stop would have expired.
+   * @throws HoldfastError the last error from the cluster
    */
   async release(): Promise<void> {
-    // What is under way would come after this.
+    // A stop request that is still in flight could otherwise be applied after the release.
     await this.#beginning?.catch(() => undefined);
     await retryUntil(this.#endsAtMs, () =>
       editConfiguration(this.#client, (draft) => {
         endStop(draft, this.#target);
         const now = resourceValue(draft, this.#target, 'meta', 'target-role') ?? null;
         const role = this.#before === undefined ? now : this.#before;
-        // A restart starts what was stopped before, too.
+        // A restart also starts a resource that was stopped beforehand.
         const wanted = role === 'Stopped' ? 'Started' : role;
         if (this.#before !== undefined || wanted !== role)
           setResourceValue(draft, this.#target, 'meta', 'target-role', wanted);

@@ -1,13 +1,13 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { primitivesIn } from './primitives-in.ts';
 
-/** The cluster after a node has left it, or was switched off. */
+/** Returns the simulated cluster state after a node has left or was powered off. */
 export async function withoutNode(now: ClusterInformation, node: string): Promise<ClusterInformation> {
   const { executionDate, injectEvents } = await import('@holdfast/simulate');
   return injectEvents(now, { nodesDown: [node] }, executionDate(now) ?? 0).information;
 }
 
-/** The cluster after everything was told to stop. */
+/** Returns the simulated cluster state with `stop-all-resources` set. */
 export function withEverythingStopped(now: ClusterInformation): ClusterInformation {
   const id = 'imagined-stop';
   const pairs = [{ id: `${id}-all`, name: 'stop-all-resources', value: 'true' }];
@@ -18,7 +18,7 @@ export function withEverythingStopped(now: ClusterInformation): ClusterInformati
   return { ...now, configuration: { ...now.configuration, options: [...others, { id, rules: [], pairs }] } };
 }
 
-/** The cluster after a cleanup of a resource, or of all, on a node, or on all. */
+/** Returns the simulated cluster state after a cleanup. An undefined resource or node means all of them. */
 export async function withoutFailures(
   now: ClusterInformation,
   resource: string | undefined,

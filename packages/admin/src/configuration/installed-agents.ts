@@ -2,20 +2,21 @@ import type { ControlClient } from '@holdfast/client';
 import { type AdvisedAction, type AgentMetadata, knownAgents } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 
-/** Anybody who has descriptions of agents. */
+/** A provider of agent metadata. */
 export type AgentSource = Pick<ControlClient, 'describeAgents'>;
 
-/** A name that no agent has: a daemon that misses one tells those it has. */
+/** A name that no agent has. A daemon that cannot find an agent responds with its installed agents. */
 const NOBODY = 'ocf:holdfast:-';
 
-/** Names of the agents with metadata on the machine of the daemon. @throws HoldfastError what the daemon answers */
+/** Returns the names of the agents that have metadata on the daemon's node. @throws HoldfastError */
 export async function installedAgents(client: AgentSource): Promise<readonly string[]> {
   const { installed = [] } = await client.describeAgents([NOBODY]);
   return [...installed].sort();
 }
 
 /**
- * The description of an agent, from any member that has it. `ocf:` and `heartbeat:` may be left out, as in a statement.
+ * Returns the metadata of an agent from any node that has it. As in a crmsh statement, `ocf:` and `heartbeat:` may be
+ * omitted.
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export async function describeAgent(client: AgentSource, name: string): Promise<AgentMetadata> {
@@ -29,12 +30,12 @@ export async function describeAgent(client: AgentSource, name: string): Promise<
   throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'description of the agent', id: name });
 }
 
-/** Times that an agent advises for its actions. @throws HoldfastError as `describeAgent` */
+/** Fetches the timeouts and intervals that an agent recommends. @throws HoldfastError as `describeAgent` */
 export async function advisedActions(client: AgentSource, name: string): Promise<AdvisedAction[]> {
   return adviceOf(await describeAgent(client, name));
 }
 
-/** Times that an agent's description advises for its actions. */
+/** Extracts the recommended timeouts and intervals from an agent's metadata. */
 export function adviceOf({ actions }: AgentMetadata): AdvisedAction[] {
   return actions.map((each) => ({
     name: each.name,
@@ -44,7 +45,7 @@ export function adviceOf({ actions }: AgentMetadata): AdvisedAction[] {
   }));
 }
 
-/** A duration as people write it. */
+/** Formats a duration in seconds, such as `20s`. */
 export function seconds(ms: number): string {
   return `${ms / 1000}s`;
 }

@@ -2,14 +2,14 @@ import { HoldfastError, parseDurationMs } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { ruleDate } from './timed-edit.ts';
 
-/** The flag of commands whose constraint may end by itself. */
+/** The `--for` flag of commands that can create an expiring constraint. */
 export const LIFETIME_FLAGS = {
   for: Flags.string({
     description: 'only for this time, such as 2h or PT5M; without it, until it is cleared',
   }),
 };
 
-/** The end of a time that begins now, as a rule takes it. @throws HoldfastError USAGE */
+/** Returns the expiry date, in rule syntax, of a lifetime that starts now. @throws HoldfastError USAGE */
 export function endOf(lifetime: string | undefined): { until?: string } {
   if (lifetime === undefined) return {};
   const ms = parseDurationMs(lifetime);

@@ -3,13 +3,13 @@ import type { Configuration, ConfigurationChange, Resource } from '@holdfast/mod
 import { standbyRisks } from '../database/standby-risks.ts';
 import type { Preview } from './change-plan.ts';
 
-/** Time for it: a very large cluster hears of the rest from its own forecast, right after the change. Milliseconds. */
+/** Time budget of the check. The cluster's own forecast covers skipped nodes right after the change. */
 const BUDGET_MS = 3000;
 const DATABASE_AGENTS = /^ocf:holdfast:(postgres|mariadb|mongodb)$/;
 
 /**
- * Members whose loss would stop more after a change than now: one sentence for each, about what is new. Nothing is
- * planned where no member can be lost anyway, or where no forecast is known.
+ * Returns a warning for each node whose loss would stop more resources after a change than it does now. Simulates no
+ * node loss if the cluster has no forecast or cannot survive the loss of any node anyway.
  */
 export async function lostSafety(
   client: ControlClient,
@@ -35,7 +35,7 @@ export async function lostSafety(
   return found;
 }
 
-/** True if a change may matter for where something can run: parameters and operations alone do not. */
+/** Returns true if a change may affect placement. Changes to parameters and operations alone do not. */
 export function concernsPlaces({ operations }: ConfigurationChange, before: Configuration): boolean {
   const known = new Map(before.resources.map((each) => [each.id, each]));
   return operations.some((each) => {

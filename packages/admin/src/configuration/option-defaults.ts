@@ -1,10 +1,10 @@
 import { findInBlocks } from '@holdfast/formats';
 import { type AttributeBlock, currentOptionName, OPTION_DEFAULTS } from '@holdfast/model';
 
-/** The word of Pacemaker that is nearest to what a cluster does where nothing is set: scripts ask for it. */
+/** The Pacemaker value that is closest to Holdfast's default behaviour, for scripts that query the option. */
 const NEAREST: Readonly<Record<string, string>> = { 'no-quorum-policy': 'stop' };
 
-/** The value of an option, under its old name or the current one, or its default; undefined: it has none. */
+/** Returns an option's value, set under its legacy or current name, or else its default if it has one. */
 export function optionOrDefault(options: readonly AttributeBlock[], name: string): string | undefined {
   const current = currentOptionName(name);
   const names = options.flatMap(({ pairs }) => pairs.flatMap((each) => each.name ?? []));

@@ -1,6 +1,6 @@
 import { type Configuration, primitivesOf, type Resource } from '@holdfast/model';
 
-/** The primitives that an id stands for: its own, or those inside. */
+/** Returns the ids of the primitives in a resource, or `id` itself if it names no container. */
 export function primitivesIn({ resources }: Configuration, id: string): string[] {
   const find = (resource: Resource): Resource | undefined => {
     if (resource.id === id) return resource;

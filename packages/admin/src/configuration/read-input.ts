@@ -3,11 +3,11 @@ import { readFile } from 'node:fs/promises';
 import { decodeText } from '@holdfast/formats';
 import { HoldfastError, LIMITS } from '@holdfast/model';
 
-/** The name that standard input has in errors. */
+/** The name of standard input in error messages. */
 const STANDARD_INPUT = 'standard input';
 
 /**
- * The text of a file, or for `-` of standard input up to its end, in whatever encoding people save it.
+ * Reads a file, or standard input for `-`, and decodes it in the detected encoding.
  * @throws HoldfastError FILE_UNREADABLE, TEXT_ENCODING, CONFIG_TOO_LARGE
  */
 export async function readInput(file: string): Promise<string> {
@@ -17,7 +17,7 @@ export async function readInput(file: string): Promise<string> {
   return decodeText(bytes, file);
 }
 
-/** The text of a file that is there. @throws HoldfastError TEXT_ENCODING, and what the file system says */
+/** Reads and decodes an existing file. @throws HoldfastError TEXT_ENCODING, or a file system error */
 export function readTextFile(file: string): string {
   return decodeText(readFileSync(file), file);
 }
@@ -43,7 +43,7 @@ export async function readStandardInput(): Promise<Buffer> {
     for await (const chunk of process.stdin) {
       const bytes = Buffer.from(chunk as Buffer);
       size += bytes.length;
-      // Text of two bytes a character is still refused by its own limit.
+      // The limit is doubled to allow for UTF-16. The decoded text is checked against its own limit later.
       if (size > 2 * LIMITS.sourceTextBytes)
         throw new HoldfastError('CONFIG_TOO_LARGE', { size, limit: LIMITS.sourceTextBytes });
       chunks.push(bytes);

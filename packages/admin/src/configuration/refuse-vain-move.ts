@@ -5,17 +5,17 @@ import { previewChange } from './change-plan.ts';
 import { fetchConfiguration } from './edit-configuration.ts';
 import { primitivesIn } from './primitives-in.ts';
 
-/** Destination of a resource. */
+/** The destination of a resource move. */
 export interface Destination {
   readonly id: string;
-  /** Absent: away from `source`. */
+  /** The target node. If absent, any node other than `source`. */
   readonly node?: string;
   readonly source?: string;
 }
 
 /**
- * Refuses a move that would be waited for in vain, with what keeps the resource away. A cluster that cannot tell lets
- * it pass. @param place the edit that asks for the move @throws HoldfastError MOVE_REFUSED, or as the edit
+ * Rejects a move that could never complete, with the reason. Accepts it if no preview is available. @param place the
+ * edit that requests the move @throws HoldfastError MOVE_REFUSED, or an error of the edit
  */
 export async function refuseVainMove(
   client: ControlClient,

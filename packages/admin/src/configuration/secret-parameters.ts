@@ -9,8 +9,8 @@ import {
 } from '@holdfast/model';
 
 /**
- * The secrets of some configurations: the usual names, and what the agents in them say is `private`. Where no daemon can tell
- * what they say, the usual names.
+ * Returns a predicate for secret parameter names: the well-known names, plus those that the configured agents mark
+ * `private`. If the metadata is unavailable, only the well-known names match.
  */
 export async function secretParameters(
   client: ControlClient,

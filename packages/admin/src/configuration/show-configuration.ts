@@ -12,17 +12,17 @@ import {
 import { type Configuration, type Entity, entitiesOf, HIDDEN_VALUE } from '@holdfast/model';
 
 export interface ShowOptions {
-  /** Words that choose objects, as `selectObjects` of the model reads them; empty: all. */
+  /** Object selectors in the syntax of `selectObjects`. An empty list selects all objects. */
   readonly words: readonly string[];
   /** @default by-id */
   readonly sorted?: 'by-id' | 'by-kind';
-  /** Ids in the order in which they came, for `by-kind`. @default that of the configuration */
+  /** Object ids in order of creation, used for `by-kind`. @default the order of the configuration */
   readonly order?: readonly string[];
-  /** The configuration that the word `changed` compares with. @default the same */
+  /** The baseline for the `changed` selector. @default the configuration being shown */
   readonly before?: Configuration;
 }
 
-/** The configuration, or some objects of it, as statements. @throws HoldfastError NO_SUCH_OBJECT */
+/** Formats the configuration, or selected objects, as crmsh statements. @throws HoldfastError NO_SUCH_OBJECT */
 export function showConfiguration(
   configuration: Configuration,
   { words, sorted = 'by-id', before = configuration, order }: ShowOptions,
@@ -42,25 +42,25 @@ function selected(whole: Configuration, words: readonly string[], before: Config
   return selectObjects(new ConfigurationDraft(whole).objects(), words, { before: old });
 }
 
-/** `obscure:NAME` hides the values of a name, with `*` for any letters; the other words choose objects. */
+/** Separates `obscure:NAME` arguments, which mask values (`*` is a wildcard), from object selectors. */
 function takeHidden(words: readonly string[]): { hide: string[]; chosen: string[] } {
   const hide = words.flatMap((each) => /^obscure:(.+)$/.exec(each)?.[1] ?? []);
   return { hide, chosen: words.filter((each) => !each.startsWith('obscure:')) };
 }
 
-/** The ids of the objects some words select. @throws HoldfastError NO_SUCH_OBJECT */
+/** Returns the ids of the objects that match the selectors. @throws HoldfastError NO_SUCH_OBJECT */
 export function selectedIds(configuration: Configuration, words: readonly string[]): string[] {
   return selectObjects(new ConfigurationDraft(configuration).objects(), words).map((each) =>
     each.kind === 'node' ? each.node.name : (statementId(each) ?? ''),
   );
 }
 
-/** Schema of the CIB that is shown. */
+/** The schema version declared in CIB XML output. */
 export const SHOWN_SCHEMA = 'pacemaker-4.0';
 
 /**
- * The configuration as a CIB, or the objects that words choose, in what holds them.
- * @param before the configuration that the word `changed` compares with
+ * Formats the configuration as CIB XML. With selectors, includes only those objects and their containers.
+ * @param before the baseline for the `changed` selector
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export function showXml(
@@ -81,7 +81,7 @@ export function showXml(
 
 function selectedPart(whole: Configuration, words: readonly string[], before: Configuration): Configuration {
   const wanted = new Set(selected(whole, words, before).map(keyOf));
-  // In XML a member stands in what holds it.
+  // XML nests a group member or clone child in its parent, so the parent has to be included.
   const holdsWanted = (entity: Entity): boolean =>
     showObjects(configurationOf([entity])).some(({ statement }) => wanted.has(keyOf(statement)));
   return configurationOf(entitiesOf(whole).filter(holdsWanted));

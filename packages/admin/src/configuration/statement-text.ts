@@ -1,6 +1,6 @@
 /**
- * The words of a command line as the text of a statement. One word with blanks in it is taken as the text itself, so
- * that both `configure primitive web Dummy` and `configure "primitive web Dummy"` work.
+ * Joins command-line arguments into a crmsh statement. A single argument that contains whitespace is the statement
+ * itself, so both `configure primitive web Dummy` and `configure "primitive web Dummy"` work.
  */
 export function statementText(words: readonly string[]): string {
   const [only] = words;
@@ -8,7 +8,7 @@ export function statementText(words: readonly string[]): string {
   return words.map(asWord).join(' ');
 }
 
-/** Quotes what the shell has unquoted. */
+/** Restores the quotes that the shell removed from an argument. */
 function asWord(text: string): string {
   if (/^[^\s"'\\]+$/.test(text)) return text;
   const named = /^([^=\s"']+)=(.*)$/s.exec(text);

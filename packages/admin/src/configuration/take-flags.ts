@@ -1,4 +1,4 @@
-/** Flags that may stand before, in or behind a statement, and whether they take a value. */
+/** Flags that may appear anywhere in a statement's arguments, and whether each takes a value. */
 const KNOWN: ReadonlyMap<string, boolean> = new Map([
   ['--socket', true],
   ['--file', true],
@@ -11,7 +11,7 @@ const KNOWN: ReadonlyMap<string, boolean> = new Map([
   ['--help', false],
 ]);
 
-/** Separates the command's own flags from the words of a statement, which may also begin with a hyphen. */
+/** Separates the command's flags from the tokens of a statement, which may also start with a hyphen. */
 export function takeFlags(argv: readonly string[]): { flags: string[]; words: string[] } {
   const flags: string[] = [];
   const words: string[] = [];

@@ -10,7 +10,7 @@ export function isTransient(error: unknown): error is HoldfastError {
   return error instanceof HoldfastError && TRANSIENT.has(error.code);
 }
 
-/** Repeats a request after transient errors, until a time. @throws HoldfastError the last answer of the cluster */
+/** Retries a request after transient errors until a deadline. @throws HoldfastError the last error */
 export async function retryUntil<T>(endMs: number, request: () => Promise<T>): Promise<T> {
   for (;;)
     try {
@@ -21,13 +21,13 @@ export async function retryUntil<T>(endMs: number, request: () => Promise<T>): P
     }
 }
 
-/** The time by the leader's clock, which decides when a rule ends and may be wrong. Epoch milliseconds. */
+/** Returns the leader's clock time in epoch milliseconds. That clock expires rules, even if it is wrong. */
 export async function leaderNowMs(client: ControlClient): Promise<number> {
   const [{ leader }, { machines }] = await Promise.all([client.status(), client.machines([])]);
   return Date.now() + (machines.find(({ node }) => node === leader)?.clockAheadMs ?? 0);
 }
 
-/** A time as a rule takes it. */
+/** Formats a time for a rule's date expression. */
 export function ruleDate(epochMs: number): string {
   return new Date(epochMs).toISOString().replace(/\.\d+Z$/, 'Z');
 }

@@ -6,15 +6,15 @@ import { DatabaseState, readCluster } from './database-state.ts';
 import { type Placement, PlacementHold, type Remainder } from './placement-hold.ts';
 
 const POLL_MS = 300;
-/** A wait that goes on says what it waits for this often. Milliseconds. */
+/** Interval between progress messages during a long wait. Milliseconds. */
 const PROGRESS_MS = 15_000;
-/** A refusal comes only after this time: agents report every few seconds, so a reason may be out of date. */
+/** How long a failed precondition is rechecked. Agents report every few seconds, so it may be stale. */
 const REFUSAL_MS = 12_000;
-/** The longest that constraints outlive a command that was killed, not counting `MARGIN_MS`. Milliseconds. */
+/** How long constraints can outlive a killed command, not counting `MARGIN_MS`. Milliseconds. */
 const LONGEST_HOLD_MS = 300_000;
 const MARGIN_MS = 30_000;
 
-/** Returns what is still missing, in words; undefined when nothing is. */
+/** A condition on the database. Returns a description of the unmet part, or undefined if it holds. */
 export type Check = (state: DatabaseState) => string | undefined | Promise<string | undefined>;
 
 /** The database and the limits of a `db` command. */
@@ -23,19 +23,19 @@ export interface ProcedureOptions {
   readonly name: string;
   readonly id: string;
   readonly clone: string;
-  /** Longest wait for one step. */
+  /** Timeout of each step. */
   readonly waitMs: number;
   readonly say: (line: string) => void;
 }
 
-/** The means that the `db` commands share: preconditions, temporary constraints, and waits that can fail. */
+/** Shared logic of the `db` commands: preconditions, temporary constraints, and waits that can fail. */
 export class DatabaseProcedure {
   readonly client: ControlClient;
   readonly id: string;
   readonly clone: string;
   readonly hold: PlacementHold;
   readonly say: (line: string) => void;
-  /** Returns the constraints that must outlive the command if it ends during the current step. */
+  /** Returns the constraints that must outlive the command if it exits during the current step. */
   remainder: ((state: DatabaseState) => Remainder | undefined) | undefined;
   readonly #options: ProcedureOptions;
   readonly #cleanUps: (() => Promise<unknown>)[] = [];
@@ -65,9 +65,9 @@ export class DatabaseProcedure {
   }
 
   /**
-   * Waits until nothing is missing.
-   * @param step.failure why the step cannot succeed any more
-   * @param step.placement applied first; it stays until the next one, or until the hold is released
+   * Waits until the `missing` check passes.
+   * @param step.failure returns the reason if the step can no longer succeed
+   * @param step.placement applied first; it stays until the next placement, or until the constraints are released
    * @throws HoldfastError DATABASE_STEP_FAILED, TIMEOUT
    */
   async step(
@@ -90,14 +90,14 @@ export class DatabaseProcedure {
     return new HoldfastError('DATABASE_STEP_FAILED', { operation, id: this.id, problem });
   }
 
-  /** Registers something to undo however the command ends. */
+  /** Registers a cleanup callback that runs on success, failure and interruption. */
   atExit(cleanUp: () => Promise<unknown>): void {
     this.#cleanUps.push(cleanUp);
   }
 
-  /** Gives the database back to the cluster. */
+  /** Runs the cleanup callbacks and removes the temporary constraints, except those of `remainder`. */
   async close(): Promise<void> {
-    // A node that does not answer must not keep the constraints in place.
+    // An unresponsive node must not prevent the removal of the constraints.
     await Promise.allSettled(this.#cleanUps.map((cleanUp) => cleanUp()));
     const { remainder } = this;
     const state = remainder && (await this.#read().catch(() => undefined));

@@ -11,7 +11,7 @@ import { previewChange } from '../configuration/change-plan.ts';
 import { copiesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
 import { readDatabases, valueIn } from './read-databases.ts';
 
-/** A replica that is further behind would keep the database down for as long during a switchover. Milliseconds. */
+/** Maximum replica lag for a switchover, which keeps the database down until the replica has caught up. */
 const MOST_LAG_MS = 10_000;
 
 /** One replicated database at one moment, as its agents and the policy engine see it. */
@@ -31,19 +31,19 @@ export class DatabaseState {
     this.reports = view?.copies ?? [];
   }
 
-  /** The nodes that run an instance, by name. */
+  /** The names of the nodes that run an instance, sorted. */
   get nodes(): string[] {
     return nodesOf(this.status, this.id).sort();
   }
 
-  /** The node that takes writes, if the record, the agent and the cluster agree on it. */
+  /** The primary's node, if the replication record, the agent and the cluster status agree on it. */
   get primary(): string | undefined {
     const node = this.record?.primary;
     if (node === undefined || this.reportOf(node)?.role !== 'primary') return undefined;
     return this.#roleOn(node) === 'Promoted' ? node : undefined;
   }
 
-  /** The nodes other than the primary's that run an instance. */
+  /** The nodes that run an instance other than the primary. */
   get replicas(): string[] {
     return this.nodes.filter((node) => node !== this.record?.primary);
   }
@@ -52,7 +52,7 @@ export class DatabaseState {
     return this.reports.find((each) => each.node === node);
   }
 
-  /** The value of a transient attribute of a node. */
+  /** Returns the value of a transient node attribute. */
   attribute(node: string, name: string): string | undefined {
     return valueIn(
       this.information.status.nodes.find((each) => each.name === node)?.transientAttributes ?? [],
@@ -60,12 +60,12 @@ export class DatabaseState {
     );
   }
 
-  /** The promotion score that the agent gives a node; 0 if it gives none. */
+  /** Returns the promotion score that the agent has set for a node, or 0 if there is none. */
   promotionScore(node: string): number {
     return Number(this.attribute(node, `master-${this.id}`) ?? 0);
   }
 
-  /** Why no `db` command can act on the database; undefined if one can. */
+  /** The reason why no `db` command can act on the database; undefined if one can. */
   get obstacle(): string | undefined {
     const resources = reportsOf(this.status, this.id);
     if (resources.some(({ managed, maintenance }) => !managed || maintenance))
@@ -75,7 +75,7 @@ export class DatabaseState {
     return this.primary === undefined ? 'it has no primary' : undefined;
   }
 
-  /** Why a node does not have a sound replica that follows the primary closely; undefined if it has. */
+  /** Returns why a node has no healthy, caught-up replica of the primary, or undefined if it has one. */
   replicaProblem(node: string): string | undefined {
     const report = this.reportOf(node);
     if (!this.nodes.includes(node)) return `${this.id} does not run on ${node}`;
@@ -90,21 +90,21 @@ export class DatabaseState {
     return lagMs > MOST_LAG_MS ? `the replica on ${node} is ${Math.round(lagMs / 1000)} s behind` : undefined;
   }
 
-  /** True if commits wait for the replica on this node, or for no replica by configuration. */
+  /** Returns true if the replica on a node is synchronous, or if synchronous replication is off. */
   isCounted(node: string): boolean {
     const synchronous = resourceValues(this.information.configuration, 'params')(this.id, 'synchronous');
     const { count = 0, among = [] } = this.record?.acknowledgement ?? {};
     return synchronous === 'off' || (count > 0 && among.includes(node));
   }
 
-  /** The failed operations of the database on a node. */
+  /** Returns the failed operations of the database on a node. */
   failuresOn(node: string): FailureReport[] {
     return this.status.failures.filter(
       (each) => each.node === node && each.resource.replace(/:\d+$/, '') === this.id,
     );
   }
 
-  /** Why a node cannot run resources; undefined if it can. */
+  /** Returns why a node cannot run resources, or undefined if it can. */
   nodeProblem(node: string): string | undefined {
     const found = this.status.nodes.find(({ name }) => name === node);
     if (found?.state !== 'online') return `node ${node} is ${found?.state ?? 'not a member'}`;
@@ -131,7 +131,7 @@ export async function readCluster(
   client: ControlClient,
 ): Promise<{ readonly information: ClusterInformation; readonly status: StatusReport }> {
   const preview = await previewChange(client);
-  // The call itself throws what the cluster has answered.
+  // Repeat the request directly so that the cluster's own error is thrown.
   if (preview === undefined) await client.preview();
   const status = await client.status();
   if (preview === undefined || !status.quorate || isUnheard(status)) throw new HoldfastError('NO_LEADER', {});

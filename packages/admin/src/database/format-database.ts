@@ -11,7 +11,7 @@ import type { DatabaseView } from './read-databases.ts';
 
 const UNITS = ['KB', 'MB', 'GB', 'TB'] as const;
 
-/** A database as lines for people: its copies, which machines it can lose, and what its promotions have cost. */
+/** Formats a database's status: its instances, the nodes that are safe to lose, and data lost in promotions. */
 export function formatDatabase(database: DatabaseView, nowMs: number, paint: Paint): string[] {
   const { id, copies, record, replicaSet, unmonitored } = database;
   const rows = copies.map((copy) => rowOf(copy, nowMs));
@@ -53,7 +53,7 @@ function rowOf(copy: CopyReport, nowMs: number): string[] {
     role === 'building' && upstream ? `gets its data from ${upstream}` : '',
     sync === 'waits' ? 'synchronous' : '',
     copy.pendingRestart ? `restart pending (${copy.pendingRestart.join(', ')})` : '',
-    // The age of the report has a note of its own.
+    // The report is evaluated as of its own timestamp, because its age is shown separately.
     replicaProblem(copy, atMs) ?? '',
     isSilent(copy, nowMs) ? `said so ${formatAge(nowMs - atMs)} ago` : '',
   ];
@@ -79,7 +79,7 @@ function promotionText(
   return `${node} promoted ${formatAge(nowMs - atMs)} ago: ${cost}${keptIn === undefined ? '' : `, kept in ${keptIn}`}`;
 }
 
-/** An amount of data in its largest unit. */
+/** Formats an amount of data in the largest fitting unit. */
 function amountText(amount: bigint, unit: CopyReport['unit'] = 'bytes'): string {
   if (unit === 'transactions') return `${amount} transaction${amount === 1n ? '' : 's'}`;
   if (amount < 1000n) return `${amount} bytes`;

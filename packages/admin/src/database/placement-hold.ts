@@ -10,7 +10,7 @@ import { previewChange } from '../configuration/change-plan.ts';
 import { editConfiguration, fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { leaderNowMs, retryUntil, ruleDate } from '../configuration/timed-edit.ts';
 
-/** Where the instances of a database may be during one step of a command. */
+/** Restrictions on the placement of a database's instances during one step of a command. */
 export interface Placement {
   /** The only nodes that may run an instance. */
   readonly nodes?: readonly string[];
@@ -26,9 +26,9 @@ export interface Remainder {
   readonly lifetimeMs: number;
 }
 
-/** Outweighs every promotion score, and yields to mandatory constraints. */
+/** A score that outweighs every promotion score but yields to mandatory constraints. */
 const PREFERENCE = '500000';
-/** Time for which a change is repeated while the cluster has no leader. Milliseconds. */
+/** How long a change is retried while the cluster has no leader. Milliseconds. */
 const RETRY_MS = 30_000;
 
 /**
@@ -48,7 +48,7 @@ export class PlacementHold {
     this.#primitive = primitive;
   }
 
-  /** The time at which the constraints of another command expire; undefined if there are none that still apply. */
+  /** Returns when the constraints of another `db` command expire, or undefined if none are in effect. */
   async heldByOtherUntil({ constraints }: Configuration): Promise<string | undefined> {
     const ends = constraints
       .flatMap((each) => (each.kind === 'location' && this.#ids.includes(each.id) ? each.rules : []))
@@ -72,7 +72,7 @@ export class PlacementHold {
     if (!this.#isClosed) await this.#finish(undefined);
   }
 
-  /** Like `release`, and a step that is still running cannot change the constraints afterwards. */
+  /** Releases the constraints permanently, so that a step that is still running cannot set them again. */
   close(remainder?: Remainder): Promise<void> {
     this.#isClosed = true;
     return this.#finish(remainder);
@@ -92,7 +92,7 @@ export class PlacementHold {
     return ruleDate((await leaderNowMs(this.#client)) + lifetimeMs);
   }
 
-  /** The input of the policy engine under a placement, which is not applied. */
+  /** Returns the policy engine's input under a placement, without applying the placement. */
   async preview(placement: Placement): Promise<ClusterInformation | undefined> {
     const { configuration } = await fetchConfiguration(this.#client);
     const draft = new ConfigurationDraft(configuration);

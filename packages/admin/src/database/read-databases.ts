@@ -21,19 +21,19 @@ import { reportsOf } from '../status/resource-state.ts';
 export interface DatabaseView {
   readonly id: string;
   readonly copies: readonly CopyReport[];
-  /** Machines of which any one can be lost without an acknowledged commit. */
+  /** The nodes of which any one can fail without losing an acknowledged commit. */
   readonly safeToLose: readonly string[];
-  /** Absent for agents that keep none. */
+  /** Absent if the agent keeps no replication record. */
   readonly record?: ReplicationRecord;
-  /** Present while commits wait for more healthy replicas than there are, as with `synchronous=strict`. */
+  /** Present while commits block because too few replicas are healthy, as with `synchronous=strict`. */
   readonly blocked?: true;
   /** Present if the database elects its own primary. Such a database has no `record`. */
   readonly replicaSet?: ReplicaSetState;
-  /** The nodes on which it is in maintenance, so that their reports may be out of date. Absent if there are none. */
+  /** The nodes where the database is in maintenance, so that their reports may be stale. Absent if none. */
   readonly unmonitored?: readonly string[];
 }
 
-/** All replicated databases of a cluster of which an agent says something. */
+/** Returns all replicated databases for which an agent has published state. */
 export function readDatabases(information: ClusterInformation, nowMs: number): DatabaseView[] {
   const { configuration, status } = information;
   return configuration.resources.flatMap(primitivesOf).flatMap(({ id }) => {
@@ -58,7 +58,7 @@ export function readDatabases(information: ClusterInformation, nowMs: number): D
   });
 }
 
-/** Reads the parameters of a resource by their names. */
+/** Returns a function that looks up a resource's parameters by name. */
 export function parametersOf(
   { configuration }: ClusterInformation,
   id: string,
@@ -66,14 +66,14 @@ export function parametersOf(
   return (name) => resourceValues(configuration, 'params')(id, name);
 }
 
-/** True if a node is an online member of the cluster. */
+/** Returns true if a node is online. */
 export function isOnline({ status }: ClusterInformation, node: string): boolean {
   return status.nodes.some(({ name, crmd }) => name === node && crmd === 'online');
 }
 
 /**
- * Takes out of `safeToLose` the nodes whose loss the replicas would survive but the cluster would not: it would have no
- * quorum, or would promote no replica.
+ * Removes from `safeToLose` the nodes whose loss the replicas would survive but the cluster would not, because it would
+ * lose quorum or promote no replica.
  */
 export function withForecast(
   database: DatabaseView,
@@ -93,7 +93,7 @@ export function withForecast(
   return { ...database, safeToLose: database.safeToLose.filter(isSafe) };
 }
 
-/** Marks the instances that are in maintenance, and does not count on them in `safeToLose`. */
+/** Marks the instances that are in maintenance, and recomputes `safeToLose` without relying on them. */
 export function withMaintenance(database: DatabaseView, status: StatusReport, nowMs: number): DatabaseView {
   const { id, record, copies } = database;
   const isAll = reportsOf(status, id).some(({ maintenance }) => maintenance);
@@ -105,12 +105,12 @@ export function withMaintenance(database: DatabaseView, status: StatusReport, no
   return { ...database, unmonitored, safeToLose: safe.filter((node) => database.safeToLose.includes(node)) };
 }
 
-/** Value of a name in blocks that always apply. */
+/** Returns the value of an attribute from blocks that have no rules. */
 export function valueIn(blocks: readonly AttributeBlock[], name: string): string | undefined {
   return blocks.flatMap(({ pairs }) => pairs).find((pair) => pair.name === name)?.value;
 }
 
-/** The same for programs: amounts as numbers in texts, since they may exceed what JSON numbers hold. */
+/** Converts a database's status to JSON. Bigints become strings, as they may not fit in a JSON number. */
 export function databaseAsJson(database: DatabaseView): unknown {
   return JSON.parse(
     JSON.stringify(database, (_name, value) => (typeof value === 'bigint' ? String(value) : value)),
@@ -118,8 +118,8 @@ export function databaseAsJson(database: DatabaseView): unknown {
 }
 
 /**
- * A database that `ocf:heartbeat:pgsql` runs with `rep_mode`, as far as the attributes tell that it sets: roles,
- * positions, and which standby is synchronous. Undefined: it sets none for this resource.
+ * Derives the roles, positions and synchronous standby of an `ocf:heartbeat:pgsql` resource with `rep_mode` from the
+ * node attributes that the agent sets. Returns undefined if there are no such attributes.
  */
 function databaseOfPgsql(
   { configuration, status }: ClusterInformation,

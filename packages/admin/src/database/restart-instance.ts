@@ -15,7 +15,7 @@ export async function restartReplica(
   return awaitReplica(procedure, before, { operation, node });
 }
 
-/** Has the agent set the data of a replica aside and copy the primary's. Returns when the new replica follows. */
+/** Makes the agent set a replica's data aside and copy the primary's. Returns once the new replica follows. */
 export async function reinitReplica(
   procedure: DatabaseProcedure,
   before: DatabaseState,
@@ -80,7 +80,7 @@ export async function restartPrimary(
   });
 }
 
-/** A resource that ran before and does not now, such as the primary's virtual IP. */
+/** Reports a resource that was running before and is not now, such as the primary's virtual IP. */
 function stoppedSince(before: DatabaseState, { status }: DatabaseState): string | undefined {
   const ran = new Set(before.status.resources.filter(({ nodes }) => nodes.length > 0).map(({ id }) => id));
   const stopped = status.resources.find(
@@ -101,7 +101,7 @@ async function stopReplica(
   { operation, node }: ReplicaStep,
 ): Promise<DatabaseState> {
   return procedure.step(operation, {
-    // Listing the nodes that stay keeps the instance from starting on a spare node.
+    // Allowing only the remaining nodes prevents the instance from starting on a spare node.
     placement: { nodes: before.nodes.filter((each) => each !== node) },
     failure: (now) => primaryChanged(before, now),
     missing: (now) => stillRuns(now, node),
@@ -131,7 +131,7 @@ function awaitReplica(
     failure: (now) => primaryChanged(before, now) ?? now.failureSince(before, node),
     missing: (now) => {
       if (now.reportOf(node)?.atMs === staleMs) return `the replica on ${node} is not ready`;
-      // Until commits wait for it, it could not take over.
+      // A replica cannot take over until it is synchronous.
       const uncounted = now.isCounted(node)
         ? undefined
         : `commits do not wait for the replica on ${node} yet`;
@@ -144,7 +144,7 @@ function stillRuns(now: DatabaseState, node: string): string | undefined {
   return now.nodes.includes(node) ? `${now.id} still runs on ${node}` : undefined;
 }
 
-/** The replica that is down may be needed for a failover, so the command ends as soon as the primary is in doubt. */
+/** Reports a changed or failed primary. The command then aborts, as a failover may need the stopped replica. */
 function primaryChanged(before: DatabaseState, now: DatabaseState): string | undefined {
   if (now.record?.term !== before.record?.term) return `${now.record?.primary} was promoted meanwhile`;
   return now.failureSince(before, before.primary ?? '');

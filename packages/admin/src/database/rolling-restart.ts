@@ -12,7 +12,7 @@ export type RestartStep =
 /** Checks the preconditions and orders the restarts. @throws HoldfastError DATABASE_NOT_READY */
 export async function planRestart(procedure: DatabaseProcedure): Promise<RestartStep[]> {
   const first = await procedure.require(firstProblem);
-  // The operator may have edited the settings a moment ago.
+  // Wait for fresh reports, because the operator may have just edited the settings.
   const state = await procedure.step('reading the pending settings', {
     missing: (now) => {
       const stale = now.nodes.find((node) => now.reportOf(node)?.atMs === first.reportOf(node)?.atMs);
@@ -39,14 +39,14 @@ export async function planRestart(procedure: DatabaseProcedure): Promise<Restart
   return [...replicas, { kind: 'switchover', node, to: plan.to }, { kind: 'replica', node }];
 }
 
-/** A step in words. */
+/** Describes a restart step for the user. */
 export function describeStep(step: RestartStep): string {
   if (step.kind === 'switchover') return `switch over from ${step.node} to ${step.to}`;
   if (step.kind === 'replica') return `restart the replica on ${step.node}`;
   return `restart the primary on ${step.node} without a switchover (${step.reason})`;
 }
 
-/** Takes the steps, each only when every instance is sound. Returns the primary. */
+/** Runs the restart steps, waiting before each until every instance is healthy. Returns the primary's node. */
 export async function restartInTurn(
   procedure: DatabaseProcedure,
   steps: readonly RestartStep[],
@@ -67,7 +67,7 @@ export async function restartInTurn(
     if (step.kind === 'replica') await restartReplica(procedure, state, step.node);
     else if (step.kind === 'primary') await restartPrimary(procedure, state);
     else {
-      // A replica that has just restarted gets its promotion score a few monitors later.
+      // A replica that has just restarted gets its promotion score only after a few monitor intervals.
       const ready = await requireSwitchover(
         (missing) => procedure.step(operation, { missing }),
         procedure,

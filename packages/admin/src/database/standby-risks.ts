@@ -9,7 +9,7 @@ import {
 } from '@holdfast/model';
 import { isOnline, parametersOf, readDatabases } from './read-databases.ts';
 
-/** One sentence for each database that a change leaves without a replica that could take over (rule 23). */
+/** Returns a warning for each database that a change leaves without a promotable replica (rule 23). */
 export function standbyRisks(now: ClusterInformation, after: ClusterInformation, nowMs: number): string[] {
   const leaves = (node: string) => hosts(now, node) && !hosts(after, node);
   return readDatabases(now, nowMs).flatMap(({ id, record, copies, replicaSet }) => {
@@ -17,7 +17,7 @@ export function standbyRisks(now: ClusterInformation, after: ClusterInformation,
     if (!record || !copies.some(({ node }) => leaves(node))) return [];
     const staying = copies.filter(({ node }) => !leaves(node) && node !== record.primary);
     const primary = copies.filter(({ node }) => node === record.primary);
-    // The primary hands its last commits to the replicas that stay, so any one of those is enough.
+    // The primary sends its last commits to all remaining replicas, so any one of them is enough.
     const canTakeOver = ({ node }: { node: string }) => {
       const own = { ...record, acknowledgement: { count: 1, among: [node] } };
       const reports = [...primary, ...staying.filter((each) => each.node === node)];
@@ -33,7 +33,7 @@ export function standbyRisks(now: ClusterInformation, after: ClusterInformation,
   });
 }
 
-/** The warning for a database that elects its own primary. A node that is still stopping its member does not count. */
+/** Warns if a self-electing replica set would lose its majority. Members that are still stopping do not count. */
 function majorityRisk(
   id: string,
   copies: readonly CopyReport[],

@@ -2,7 +2,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import type { Check, DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 
-/** A switchover that the policy engine would carry out and keep. */
+/** A switchover that the policy engine would carry out and not reverse. */
 export interface Switchover {
   readonly from: string;
   readonly to: string;
@@ -52,7 +52,7 @@ export async function requireSwitchover(
   return { state, plan: plans[0]! };
 }
 
-/** Demotes the primary and promotes a replica. Returns when that will last and the dependents have followed. */
+/** Demotes the primary and promotes a replica. Returns once the result is stable and dependents have moved. */
 export async function switchOver(
   procedure: DatabaseProcedure,
   before: DatabaseState,
@@ -70,8 +70,8 @@ export async function switchOver(
   const pending = (action: string | undefined) => action && `the cluster has yet to ${action}`;
   procedure.say(`switching over from ${from} to ${to}`);
   const placement = { preferredPrimary: to };
-  // The old primary keeps the highest promotion score until its agent has seen the new one. If a timeout or an
-  // interrupt removed the preference before that, the cluster would switch back, which is a second outage.
+  // The old primary keeps the highest promotion score until its agent has seen the new primary. If a timeout or an
+  // interrupt removed the preference before that, the cluster would switch back, causing a second outage.
   procedure.remainder = (now) => {
     if (now.primary === from || failure(now) !== undefined) return undefined;
     procedure.say(`the switchover continues: ${to} stays preferred for ${SCORE_EXCHANGE_MS / 1000} s`);
@@ -133,7 +133,7 @@ async function predict(
   return { from, to, dependents: moved.map(([name]) => name) };
 }
 
-/** The state once the agents have noticed the switchover: each of two nodes has the promotion score of the other. */
+/** Swaps the promotion scores of two nodes, as their agents do after a switchover. */
 function withScoresSwapped(
   information: ClusterInformation,
   state: DatabaseState,

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { startOf } from './marked-processes.ts';
 
-/** One member of a development cluster on this machine. */
+/** One node of a development cluster on this host. */
 export interface DevMember {
   readonly name: string;
   /** `host:port` per link. */
@@ -15,41 +15,41 @@ export interface DevMember {
   readonly socket: string;
   readonly logFile: string;
   readonly pidFile: string;
-  /** Folder in which its agents keep their state. */
+  /** Directory in which the node's agents keep their state. */
   readonly agentsDirectory: string;
-  /** Says `off` while the machine is switched off; written by fence_dev. */
+  /** File that contains `off` while the node is powered off; written by fence_dev. */
   readonly powerFile: string;
-  /** Value of HOLDFAST_DEV_NODE of the daemon and of everything it starts. */
+  /** The value of HOLDFAST_DEV_NODE in the environment of the daemon and all its descendants. */
   readonly marker: string;
 }
 
-/** Facts that a second terminal has to know; kept in `DIR/cluster.json` while the cluster runs. */
+/** State that other processes need to find a running development cluster; stored in `DIR/cluster.json`. */
 export interface DevRecord {
   readonly supervisorPid: number;
-  /** Start of that process, since its number may be given out again. */
+  /** Start time of the supervisor process, used to detect PID reuse. */
   readonly supervisorStart?: string | undefined;
   readonly members: readonly DevMember[];
-  /** Process in whose namespaces the members' machines are; absent where members are daemons of this host. */
+  /** The process that owns the nodes' namespaces; absent if the nodes are plain daemons on this host. */
   readonly machinesPid?: number;
 }
 
-/** The same of daemons with loopback addresses. */
+/** The record of a development cluster whose daemons listen on loopback addresses. */
 export interface DevClusterRecord extends DevRecord {
   readonly clusterName: string;
   /** `host:port` of the example's endpoint. */
   readonly endpoint: string;
   /** `host:port` on which the example's service itself listens. */
   readonly service: string;
-  /** The example's shared data. */
+  /** Directory of the example's shared data. */
   readonly dataDirectory: string;
 }
 
-/** Folder below a working directory for a cluster of daemons, or of machines: one may be kept while the other runs. */
+/** Returns the directory of a development cluster. Each kind has its own, so both can keep their state. */
 export function devDirectory(workingDirectory: string, kind: 'dev' | 'machines'): string {
   return join(workingDirectory, '.holdfast', kind);
 }
 
-/** Directory of the development cluster that runs in a working directory, or would. */
+/** Returns the directory of the development cluster that runs in a working directory, or else the default. */
 export function defaultDevDirectory(workingDirectory: string): string {
   const daemons = devDirectory(workingDirectory, 'dev');
   const machines = devDirectory(workingDirectory, 'machines');
@@ -57,7 +57,7 @@ export function defaultDevDirectory(workingDirectory: string): string {
   return !runs(daemons) && runs(machines) ? machines : daemons;
 }
 
-/** @throws HoldfastError USAGE when a cluster runs there that another process has started */
+/** @throws HoldfastError USAGE if another process is already running a cluster in the directory */
 export function refuseSecondCluster(directory: string): void {
   if (!existsSync(join(directory, 'cluster.json'))) return;
   const record = readDevRecord(directory);
@@ -66,10 +66,10 @@ export function refuseSecondCluster(directory: string): void {
   throw new HoldfastError('USAGE', { problem });
 }
 
-/** Entries of a cluster's directory. */
+/** Matches the names that a development cluster creates in its directory. */
 const ENTRY = /^(n\d+|data|example|disks|switchboard\.sock|hello\.mjs|(cluster|kept)\.json(\.new)?)$/;
 
-/** Makes room for a new cluster. @throws HoldfastError USAGE when the directory has anything but a cluster of before */
+/** Deletes a previous cluster's directory. @throws HoldfastError USAGE if it contains any other files */
 export function clearDirectory(directory: string): void {
   let entries: string[] = [];
   try {
@@ -93,14 +93,14 @@ const SOCKET_PATH_LIMIT = 107;
 export interface DevLayoutOptions {
   readonly directory: string;
   readonly nodes: number;
-  /** Third octet of the members' loopback addresses, 127.0.N.x. */
+  /** Third octet of the nodes' loopback addresses, 127.0.N.x. */
   readonly subnet: number;
   readonly links?: number;
   /** First two octets of the addresses. @default 127.0 */
   readonly network?: string;
 }
 
-/** Names and paths of the members; touches nothing. */
+/** Computes the names, addresses and paths of the nodes without creating any files. */
 export function layOutMembers(options: DevLayoutOptions): DevMember[] {
   const id = createHash('sha256').update(options.directory).digest('hex').slice(0, 8);
   return Array.from({ length: options.nodes }, (_, index) => {
@@ -127,7 +127,7 @@ export function layOutMembers(options: DevLayoutOptions): DevMember[] {
   });
 }
 
-/** Writes a member's local configuration. */
+/** Writes a node's local configuration. */
 export function writeMemberConfiguration(
   member: DevMember,
   settings: Readonly<Record<string, unknown>>,
@@ -162,7 +162,7 @@ export function readDevRecord(directory: string): DevRecord {
   return JSON.parse(readFileSync(path, 'utf8')) as DevRecord;
 }
 
-/** True while the process runs that started the cluster. */
+/** Returns true if the process that started the cluster is still running. */
 export function isSupervised({ supervisorPid, supervisorStart }: DevRecord): boolean {
   const start = startOf(supervisorPid);
   return start !== undefined && (supervisorStart ?? start) === start;

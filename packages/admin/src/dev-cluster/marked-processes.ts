@@ -3,13 +3,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 /** A process started by, or as, a development daemon. */
 export interface MarkedProcess {
   readonly pid: number;
-  /** Its HOLDFAST_DEV_NODE. */
+  /** The value of HOLDFAST_DEV_NODE in the process's environment. */
   readonly marker: string;
-  /** Its OCF_RESOURCE_INSTANCE, when an agent started it. */
+  /** The value of OCF_RESOURCE_INSTANCE, if an agent started the process. */
   readonly resource: string | null;
 }
 
-/** Processes whose HOLDFAST_DEV_NODE is one of the markers, by the environment they were started with. */
+/** Lists the processes that were started with HOLDFAST_DEV_NODE set to one of the markers. */
 export function listMarkedProcesses(markers: readonly string[]): MarkedProcess[] {
   const found: MarkedProcess[] = [];
   for (const entry of readdirSync('/proc')) {
@@ -22,7 +22,7 @@ export function listMarkedProcesses(markers: readonly string[]): MarkedProcess[]
   return found;
 }
 
-/** Sends a signal; a process that has ended meanwhile is as good as signalled. Returns whether it was there. */
+/** Sends a signal to a process. Returns false instead of throwing if the process has already exited. */
 export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
   // A pid file that is still empty reads as 0, which would signal the caller's own process group.
   if (!(pid > 0)) return false;
@@ -34,12 +34,12 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
   }
 }
 
-/** Start of a process, in ticks since the boot of the machine; undefined when there is none of this number. */
+/** Returns the start time of a process in clock ticks since boot, or undefined if it does not exist. */
 export function startOf(pid: number): string | undefined {
   try {
     const fields = readFileSync(`/proc/${pid}/stat`, 'latin1');
     const [state = '', ...others] = fields.slice(fields.lastIndexOf(')') + 2).split(' ');
-    // One that has ended and waits for its parent to notice is no process any more.
+    // A zombie process counts as exited.
     return /[ZX]/.test(state) ? undefined : others[18];
   } catch {
     return undefined;

@@ -2,26 +2,26 @@ import { HoldfastError } from '@holdfast/model';
 import { type ExampleValue, type ExampleValues, NONE, neededValues } from './fill-example.ts';
 import type { Example, Placeholder } from './read-example.ts';
 
-/** Puts a question to a person. The answer to one about a secret is not shown while it is typed. */
+/** Prompts the user for a value. The input is not echoed if it is a secret. */
 export type Ask = (question: string, isSecret?: boolean) => Promise<string>;
 
 export interface CollectOptions {
   readonly machines: readonly string[];
-  /** Values that were given, as text; those of several machines are separated by commas or blanks. */
+  /** Values supplied in advance. Per-node values are separated by commas or whitespace. */
   readonly given: ReadonlyMap<string, string>;
-  /** Absent: nobody is there, and everything that is missing is an error. */
+  /** The prompt function. If absent, a missing value without a default is an error. */
   readonly ask?: Ask | undefined;
   readonly tell: (line: string) => void;
 }
 
 const NOTHING = 'none';
 
-/** A name of a machine as members have it. */
+/** Matches a valid node name. */
 const MACHINE = /^[A-Za-z0-9][\w.-]*$/;
 
 /**
- * Names of machines out of a text in which they are separated by commas or blanks.
- * @throws HoldfastError USAGE if the example is for another number of them, or one is no name or there twice
+ * Parses a list of node names separated by commas or whitespace.
+ * @throws HoldfastError USAGE if a name is invalid or repeated, or the example needs a different number of nodes
  */
 export function readMachines(example: Example, text: string): string[] {
   const names = listOf(text);
@@ -34,20 +34,20 @@ export function readMachines(example: Example, text: string): string[] {
   return names;
 }
 
-/** True if an example is for this number of machines. */
+/** Returns true if an example supports the given number of nodes. */
 export function isForSoMany({ machines: { least, most } }: Example, count: number): boolean {
   return count >= least && count <= most;
 }
 
-/** `2 machines`, `3 to 5 machines` */
+/** Formats an example's supported node count, such as `2 machines` or `3 to 5 machines`. */
 export function machinesText({ machines: { least, most } }: Pick<Example, 'machines'>): string {
   if (most === Number.POSITIVE_INFINITY) return `${least} or more machines`;
   return `${least === most ? least : `${least} to ${most}`} machines`;
 }
 
 /**
- * All values that an example needs for some machines: those that were given, defaults where nobody can be asked, and
- * answers. @throws HoldfastError USAGE with all that is missing or does not fit
+ * Collects all values that an example needs. A value that was not supplied is prompted for or, without a prompt, takes
+ * its default. @throws HoldfastError USAGE listing every missing or invalid value
  */
 export async function collectValues(example: Example, options: CollectOptions): Promise<ExampleValues> {
   const { machines, given, ask } = options;
@@ -57,11 +57,11 @@ export async function collectValues(example: Example, options: CollectOptions): 
   const values = new Map<string, ExampleValue>();
   const problems = misfits(example, options);
   const claims = new Claims();
-  // Nobody answers questions first to hear of it.
+  // Report invalid values before the user spends time on the prompts.
   if (problems.length > 0 && ask) refuse(problems.join('; '));
   for (const placeholder of example.placeholders) {
     const { name, default: usual } = placeholder;
-    // Something that there is not needs no password.
+    // Skip values that are no longer needed, such as the password of a device that was set to `none`.
     if (!neededValues(example, machines, values).includes(placeholder)) continue;
     const text = given.get(name) ?? (ask ? undefined : usual);
     if (text !== undefined) {
@@ -80,7 +80,7 @@ export async function collectValues(example: Example, options: CollectOptions): 
   return values;
 }
 
-/** Complaints about values that were given. */
+/** Returns an error message for each supplied value that is invalid. */
 function misfits({ placeholders }: Example, { machines, given }: CollectOptions): string[] {
   return placeholders.flatMap((placeholder) => {
     const text = given.get(placeholder.name);
@@ -89,11 +89,11 @@ function misfits({ placeholders }: Example, { machines, given }: CollectOptions)
   });
 }
 
-/** Values of which no two are the same, each with what it is for. */
+/** Tracks the values that must be unique, and the placeholder that uses each. */
 class Claims {
   readonly #holders = new Map<string, string>();
 
-  /** Returns what has the value already; undefined when it is free, and taken now. */
+  /** Reserves a value. Returns the label of its existing user, or undefined if the value was free. */
   claim({ kind }: Placeholder, value: string | symbol, label: string): string | undefined {
     if (!kind.isDistinct || typeof value === 'symbol') return undefined;
     const key = value.toLowerCase().replace(/\.service$/, '');
@@ -138,7 +138,7 @@ async function askFor(
   return found;
 }
 
-/** Undefined when the text does not fit. */
+/** Parses the value of a placeholder. Returns undefined if it is invalid. */
 function readValue(
   { kind, isEach, isOptional }: Placeholder,
   text: string,
@@ -146,7 +146,7 @@ function readValue(
 ): ExampleValue | undefined {
   if (isOptional && text === NOTHING) return NONE;
   const parts = isEach ? listOf(text) : [text];
-  // A line break would end the statement.
+  // Control characters are rejected because a line break would terminate the statement.
   const fits = parts.every((each) => each !== '' && !/\p{Cc}/u.test(each) && kind.fits(each));
   if (!fits || (isEach && parts.length !== machines)) return undefined;
   return isEach ? parts : text;

@@ -3,18 +3,18 @@ import { PassThrough, type Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { HoldfastError } from '@holdfast/model';
 
-/** A terminal, or what stands for one. */
+/** A terminal's input stream, or a substitute for it. */
 type Keys = Readable & { setRawMode?(isRaw: boolean): unknown };
 
 /**
- * Questions to the person at a terminal, on the output that is not the result. Lines that were pasted together answer
- * one question after the other, and are shown, or not, as that question wants it.
+ * Prompts the user at a terminal, on standard error by default. Lines that are pasted together answer consecutive
+ * prompts, and each is echoed only if its prompt is not for a secret.
  */
 export class Dialogue {
   readonly #input: Keys;
   readonly #output: Writable;
   readonly #decoder = new StringDecoder('utf8');
-  /** Keys for the question that is open. */
+  /** Input for the current prompt. */
   readonly #keys = new PassThrough();
   readonly #lines: Interface;
   readonly #answers: AsyncIterator<string>;
@@ -31,7 +31,7 @@ export class Dialogue {
         done();
       },
     });
-    // Without history nobody finds a password by the arrow keys.
+    // History is disabled so that a password cannot be recalled with the arrow keys.
     this.#lines = createInterface({ input: this.#keys, output: shown, terminal: true, historySize: 0 });
     this.#answers = this.#lines[Symbol.asyncIterator]();
     input.setRawMode?.(true);
@@ -39,7 +39,7 @@ export class Dialogue {
     input.on('end', this.#end);
   }
 
-  /** @throws HoldfastError USAGE when the person ends it with Ctrl-C or Ctrl-D */
+  /** Prompts for one line. @throws HoldfastError USAGE if the user cancels with Ctrl-C or Ctrl-D */
   readonly ask = async (question: string, isSecret = false): Promise<string> => {
     this.#lines.setPrompt(question);
     this.#lines.prompt();
@@ -48,7 +48,7 @@ export class Dialogue {
     this.#pass();
     const { done, value } = await this.#answers.next();
     this.#isSilent = false;
-    // The end of the line was not shown, or there was none.
+    // No newline was echoed, because the input was hidden or cancelled.
     if (isSecret || done) this.#output.write('\n');
     if (done) throw new HoldfastError('USAGE', { problem: 'the question was not answered' });
     return value;
@@ -69,7 +69,7 @@ export class Dialogue {
 
   readonly #end = (): void => this.#lines.close();
 
-  /** Passes on what belongs to the open question: up to the end of the line. */
+  /** Forwards buffered input to the current prompt, up to the end of the line. */
   #pass(): void {
     if (!this.#isOpen || this.#typed === '') return;
     const [line] = /^[^\r\n]*(?:\r\n|\r|\n)/.exec(this.#typed) ?? [];

@@ -5,10 +5,10 @@ import { HoldfastError } from '@holdfast/model';
 import { type Example, readExample } from './read-example.ts';
 
 const FILE = 'cluster.crm';
-/** The one that `npm start` boots and fills in, for daemons on this machine. */
+/** The example that `npm start` fills in and runs with daemons on this host. */
 const FOR_DEVELOPMENT = 'first-cluster';
 
-/** Names of the examples that come with this installation. @throws HoldfastError FILE_UNREADABLE */
+/** Returns the names of the bundled examples. @throws HoldfastError FILE_UNREADABLE */
 export function exampleNames(): string[] {
   const folder = examplesFolder();
   return readdirSync(folder)
@@ -16,14 +16,14 @@ export function exampleNames(): string[] {
     .sort();
 }
 
-/** An example by its name. @throws HoldfastError USAGE when there is none, FILE_UNREADABLE */
+/** Loads an example by name. @throws HoldfastError USAGE if it does not exist, FILE_UNREADABLE */
 export function loadExample(name: string): Example {
   const names = exampleNames();
   if (!names.includes(name)) refuseUnknown(name, names);
   return readExample(name, readFileSync(join(examplesFolder(), name, FILE), 'utf8'));
 }
 
-/** Folder of an example by its name, also of the first cluster. @throws HoldfastError USAGE when there is none */
+/** Returns the directory of an example, including `first-cluster`. @throws HoldfastError USAGE if unknown */
 export function exampleFolder(name: string): string {
   const names = [FOR_DEVELOPMENT, ...exampleNames()];
   if (!names.includes(name)) refuseUnknown(name, names);
@@ -34,7 +34,7 @@ function refuseUnknown(name: string, names: readonly string[]): never {
   throw new HoldfastError('USAGE', { problem: `there is no example "${name}" (${names.join(', ')})` });
 }
 
-/** It lies in the same place in every installation, seen from this file upwards. */
+/** Finds the `examples` directory by searching upwards from this file, which works in every installation. */
 function examplesFolder(): string {
   for (let folder = dirname(fileURLToPath(import.meta.url)); ; folder = dirname(folder)) {
     const examples = join(folder, 'examples');

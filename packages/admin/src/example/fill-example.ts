@@ -1,21 +1,21 @@
 import { assignment } from '@holdfast/formats';
 import type { Example, Placeholder } from './read-example.ts';
 
-/** A value for all machines, or one for each; `none` for what there need not be. */
+/** One value for all nodes, one value per node, or `NONE` for an omitted optional value. */
 export type ExampleValue = string | readonly string[] | typeof NONE;
 /** The values for the placeholders of an example, by name. */
 export type ExampleValues = ReadonlyMap<string, ExampleValue>;
 
-/** There is no such thing. */
+/** Marks an optional value that the user omitted. */
 export const NONE = Symbol('none');
 
-/** A statement with its continued lines. */
+/** Matches a statement, including its continuation lines. */
 const STATEMENT = /^(?:.*\\\n)*.*$/gm;
-/** A word, in which quotes may hold blanks. */
+/** Matches a token, which may contain quoted whitespace. */
 const WORD = /(?:"[^"]*"|[^\s"\\])+/g;
 const PLACEHOLDER = /\{(\w+)\}/g;
 
-/** Placeholders that the example needs a value for, in the order of its table, given the values that are known. */
+/** Returns the placeholders that the example needs, in declaration order, given the values known so far. */
 export function neededValues(
   example: Example,
   machines: readonly string[],
@@ -31,9 +31,9 @@ export function neededValues(
 }
 
 /**
- * The configuration for one's own machines. A statement with `{machine}` is written for each of them. One that names a
- * machine that there is not (`{machine4}` of three), or a thing that there need not be, is left out; a paragraph
- * without statements that are left is, too. @param values all that `neededValues` names
+ * Renders an example for the given nodes. A statement with `{machine}` is repeated for each node. A statement is
+ * dropped if it names a node that does not exist (`{machine4}` with three nodes) or an omitted value, and so is a
+ * paragraph with no statements left. @param values a value for each of `neededValues`
  */
 export function fillExample(example: Example, machines: readonly string[], values: ExampleValues): string {
   const paragraphs = example.paragraphs.flatMap((paragraph) => {
@@ -65,7 +65,7 @@ function namesIn(statement: string): string[] {
   return [...statement.matchAll(PLACEHOLDER)].map(([, name = '']) => name);
 }
 
-/** `machine3` is the third one. */
+/** Returns the one-based node number in a placeholder such as `machine3`. */
 function machineNumber(name: string): number | undefined {
   const [, digits] = /^machine(\d+)$/.exec(name) ?? [];
   return digits === undefined ? undefined : Number(digits);
@@ -77,7 +77,7 @@ function isWanted(statement: string, machines: readonly string[], values: Exampl
   );
 }
 
-/** Values are written so that they are read as they are, whatever characters they have. */
+/** Substitutes the placeholders in a statement, quoting values so that special characters are preserved. */
 function fillStatement(statement: string, find: (name: string) => string | undefined): string {
   return statement.replace(WORD, (word) => {
     if (!word.includes('{')) return word;

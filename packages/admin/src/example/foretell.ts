@@ -2,23 +2,23 @@ import { type ClusterInformation, type Configuration, type Primitive, primitives
 import { type Activity, type InjectedEvents, injectEvents, settle } from '@holdfast/simulate';
 import { FIRST_DEFAULTS } from '../configuration/first-defaults.ts';
 
-/** Where everything is after an event. */
+/** The forecast resource placement after an event. */
 export interface Foretold {
-  /** `all there`, `n1 lost` */
+  /** Label of the event, such as `all there` or `n1 lost`. */
   readonly event: string;
-  /** Services on each machine, in the order of the configuration; undefined where the machine is away. */
+  /** The services on each node, in configuration order; undefined for a node that is offline. */
   readonly places: ReadonlyMap<string, readonly string[] | undefined>;
 }
 
-/** Events of one's own after which the places are wanted, too. Each begins with all machines there. */
+/** Additional events to simulate, by label. Each is applied to the cluster with all nodes online. */
 export type ImaginedEvents = Readonly<Record<string, InjectedEvents>>;
 
-/** Any time does: the same configuration is to give the same places. */
+/** An arbitrary fixed time, so that a configuration always yields the same placement. */
 const NOW = 1_800_000_000;
 
 /**
- * Tells what runs where in a new cluster: with all machines, after the loss of each of them, once it is proven off, and
- * when the first one is back. Of a replicated service all copies are taken to have the same data.
+ * Forecasts the placement in a new cluster: with all nodes online, after each node is lost and fenced, and after the
+ * first node returns. All replicas of a service are assumed to have the same data.
  */
 export function foretell(
   configuration: Configuration,
@@ -38,7 +38,7 @@ export function foretell(
   return found;
 }
 
-/** The same as a table of a line for each event. */
+/** Formats a placement forecast as a table with one row per event. */
 export function foretoldLines(foretold: readonly Foretold[]): string[] {
   const machines = [...new Set(foretold.flatMap(({ places }) => [...places.keys()]))];
   const rows = foretold.map(({ event, places }) => [
@@ -58,7 +58,7 @@ export function foretoldLines(foretold: readonly Foretold[]): string[] {
   );
 }
 
-/** True if the configuration itself can switch machines off. */
+/** Returns true if the configuration contains a fence device. */
 export function hasFencing({ resources }: Configuration): boolean {
   return resources.flatMap(primitivesOf).some(isFenceDevice);
 }
@@ -67,9 +67,9 @@ function isFenceDevice(each: Primitive): boolean {
   return each.class === 'stonith';
 }
 
-/** A cluster that was just made of some machines, and runs everything. */
+/** Returns the simulated state of a new cluster once all its resources have started. */
 export function newCluster(configuration: Configuration, machines: readonly string[]): ClusterInformation {
-  // Somebody says then that a lost machine is off.
+  // Without a fence device, assume that the operator confirms that a lost node is off.
   const unfenced = { id: 'imagined-options', name: 'fencing-enabled', value: 'false' };
   const information: ClusterInformation = {
     header: { 'have-quorum': '1', 'execution-date': String(NOW) },
@@ -85,10 +85,10 @@ export function newCluster(configuration: Configuration, machines: readonly stri
   return after(information, { nodesUp: machines });
 }
 
-/** The cluster after events, when it has nothing left to do. */
+/** Applies events and simulates transitions until the cluster is idle. */
 function after(now: ClusterInformation, events: InjectedEvents): ClusterInformation {
   const started = settle(injectEvents(now, events, NOW).information, NOW);
-  // Agents say which copy may be promoted once it runs.
+  // Agents set promotion scores only after their instances start, so a second round is needed.
   return settle(withPromotionScores(started.information, started.active), NOW).information;
 }
 
@@ -100,7 +100,7 @@ function withPromotionScores(
     const copies = [...active].filter(([, each]) => each.promotable && each.nodes.includes(node.name));
     const names = copies.map(([name]) => `master-${name}`);
     const scores = names.map((name) => ({ id: `${node.name}-${name}`, name, value: '10' }));
-    // Fail counts are there, too.
+    // Other transient attributes, such as fail counts, must be preserved.
     const others = node.transientAttributes.flatMap(({ pairs }) =>
       pairs.filter(({ name }) => name?.startsWith('master-') !== true),
     );

@@ -1,16 +1,16 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, findSharedAddresses, HoldfastError } from '@holdfast/model';
 
-/** @throws HoldfastError USAGE when a design is for a machine that is no member of the cluster */
+/** @throws HoldfastError USAGE if one of an example's nodes is not a member of the cluster */
 export function demandMembers(machines: readonly string[], members: readonly string[]): void {
   const stranger = machines.find((each) => !members.includes(each));
   if (stranger !== undefined) refuse(`${stranger} is no member of this cluster (${members.join(', ')})`);
 }
 
 /**
- * Statement that keeps a design on its machines; nothing when all members are. The others may lack what it needs, or
- * have the same service for another purpose, so that nobody looks for it there.
- * @param members of the cluster, if it is known
+ * Returns a location constraint that confines an example to its nodes, or '' if it uses all nodes. Probes are disabled
+ * elsewhere, as other nodes may lack the software or run the same service for another purpose.
+ * @param members the cluster's nodes, if known
  */
 export function ownMachinesOnly(
   name: string,
@@ -27,7 +27,7 @@ export function ownMachinesOnly(
   return `\n# It is for ${machines.join(', ')} alone.\nlocation ${name}-machines ${place}\n`;
 }
 
-/** Makes a change that is refused if it gives away an address that another resource has. @throws HoldfastError USAGE */
+/** Applies an edit. @throws HoldfastError USAGE if the edit reuses the IP address of another resource */
 export function withoutTakenAddress(draft: ConfigurationDraft, edit: () => void): void {
   const problems = (): string[] => findSharedAddresses(draft.configuration()).map(({ problem }) => problem);
   const before = problems();

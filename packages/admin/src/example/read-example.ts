@@ -1,42 +1,42 @@
 import { HoldfastError } from '@holdfast/model';
 import { type ValueKind, valueKind } from './value-kind.ts';
 
-/** A word in braces that is replaced by a value of one's own machines. */
+/** A name in braces in an example, to be replaced by a value from the user. */
 export interface Placeholder {
   readonly name: string;
   readonly kind: ValueKind;
-  /** Each machine has its own value. */
+  /** Whether each node has its own value. */
   readonly isEach: boolean;
-  /** There need be none: then the statements that name it are left out. */
+  /** Whether the value may be omitted, which drops the statements that use it. */
   readonly isOptional: boolean;
   readonly default?: string;
-  /** Its meaning, for people. */
+  /** Description shown to the user. */
   readonly text: string;
 }
 
-/** An example as its file says it. */
+/** A parsed example file. */
 export interface Example {
   readonly name: string;
   /** The first line of the file. */
   readonly title: string;
-  /** How many machines it is for. */
+  /** The minimum and maximum number of nodes. */
   readonly machines: { readonly least: number; readonly most: number };
   readonly placeholders: readonly Placeholder[];
-  /** Everything after the comment with the placeholders: paragraphs of comments and statements. */
+  /** The paragraphs of comments and statements that follow the header comment. */
   readonly paragraphs: readonly string[];
 }
 
-/** `# {name}   kind   text` */
+/** Matches a row of the placeholder table: `# {name}   kind   text`. */
 const ROW = /^#\s+\{(\w+)\}\s+(\S.*?)\s{2,}(\S.*)$/;
-/** `address`, `address each`, `address each or none`, `path = /srv` */
+/** Matches a value kind, such as `address`, `address each`, `address each or none` or `path = /srv`. */
 const KIND = /^(\w+)( each)?( or none)?(?: = (.+))?$/;
-/** `2`, `3 to 5`, `2 or more` */
+/** Matches a node count, such as `2`, `3 to 5` or `2 or more`. */
 const COUNT = /^(\d+)(?: to (\d+)| (or more))?$/;
 
 /**
- * Reads an example. Its first paragraph is a comment: the title, and a table of the words in braces, that of `{machine}`
- * with the number of machines.
- * @throws HoldfastError CONFIG_SYNTAX when the table cannot be read
+ * Parses an example. Its first paragraph is a comment with the title and a table of placeholders, in which the row for
+ * `{machine}` gives the number of nodes.
+ * @throws HoldfastError CONFIG_SYNTAX if the table is malformed
  */
 export function readExample(name: string, text: string): Example {
   const [head = '', ...paragraphs] = text.trim().split(/\n{2,}/);

@@ -1,12 +1,12 @@
 import { isIP } from 'node:net';
 
-/** A kind of value that a configuration needs from its user. */
+/** The type of a value that the user supplies for an example. */
 export interface ValueKind {
-  /** True: it is not shown while it is typed, nor later. */
+  /** Whether the value is hidden during input and in output. */
   readonly isSecret: boolean;
-  /** True: no two of them are the same. Two machines would have one address, or be switched off for each other. */
+  /** Whether values must be unique. Otherwise two nodes could share an address, or the wrong one be fenced. */
   readonly isDistinct: boolean;
-  /** The condition for a value, for people: `an IPv4 or IPv6 address`. */
+  /** Description of a valid value, such as `an IPv4 or IPv6 address`. */
   readonly text: string;
   readonly fits: (value: string) => boolean;
 }
@@ -35,7 +35,7 @@ const KINDS: Readonly<Record<string, Omit<ValueKind, 'isSecret' | 'isDistinct'>>
   password: { text: 'a password', fits: () => true },
 };
 
-/** The kind with a name; undefined when there is none. */
+/** Looks up a value kind by name. Returns undefined if there is none. */
 export function valueKind(name: string): ValueKind | undefined {
   const kind = Object.hasOwn(KINDS, name) ? KINDS[name] : undefined;
   return (

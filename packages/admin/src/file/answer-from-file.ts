@@ -11,7 +11,7 @@ import {
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import { CibFile } from './cib-file.ts';
 
-/** Requests that only a running cluster can answer, in words. */
+/** Descriptions, for error messages, of requests that need a running cluster. */
 const NEEDS: Readonly<Record<string, string>> = {
   watch: 'watching',
   cleanup: 'a cleanup',
@@ -20,8 +20,8 @@ const NEEDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Answers the requests of commands from a file, so that they read and change it as they would a cluster. Nothing runs
- * there: what would be done to running things is refused with NEEDS_CLUSTER.
+ * Serves a control request from a CIB file, so that commands can read and change the file like a cluster. Requests that
+ * act on running resources fail with NEEDS_CLUSTER.
  */
 export async function answerFromFile(path: string, route: string, body: unknown): Promise<unknown> {
   const file = new CibFile(path);
@@ -48,7 +48,7 @@ export async function answerFromFile(path: string, route: string, body: unknown)
     case 'POST confirm-fenced':
       return forgetNode(file, (body as { readonly node: string }).node);
     case 'POST agents':
-      // As a daemon does that is too old to be asked: nobody is there who has agents.
+      // A file has no agents. Respond like an older daemon that does not support the request.
       throw new HoldfastError('REQUEST_INVALID', { problem: 'a file has no agents' });
     default:
       throw new HoldfastError('NEEDS_CLUSTER', { problem: NEEDS[name] ?? `"${name}"`, path });
@@ -63,7 +63,7 @@ function change(file: CibFile, body: { readonly change: unknown; readonly dryRun
   return { revision: next.counter };
 }
 
-/** Nothing ran there, and nothing is known of it: cleanly off. */
+/** Deletes a node's status entry, so that the node counts as cleanly offline. */
 function forgetNode(file: CibFile, node: string): null {
   const { information } = file.read();
   const { status } = information;
@@ -96,7 +96,7 @@ interface AttributeBody {
   readonly lifetime: 'forever' | 'reboot';
 }
 
-/** An attribute that lasts until the next start of the node is part of its state. */
+/** Sets a node attribute. An attribute with lifetime `reboot` is stored in the status section. */
 function setAttribute(file: CibFile, { node, name, value, lifetime }: AttributeBody): null {
   const { information } = file.read();
   if (lifetime === 'forever') {
@@ -124,7 +124,7 @@ function setAttribute(file: CibFile, { node, name, value, lifetime }: AttributeB
   return null;
 }
 
-/** In XML each part has an id. */
+/** Adds the ids that CIB XML requires on every block and pair. */
 function withIds(blocks: readonly AttributeBlock[], node: string): AttributeBlock[] {
   return blocks.map((block) => {
     const id = block.id ?? `status-${node}`;

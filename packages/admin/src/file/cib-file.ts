@@ -15,23 +15,23 @@ import {
   revisionedConfiguration,
 } from '@holdfast/model';
 
-/** Schemas that can say all that ours says, in the words of the present; older ones lack the names of roles. */
+/** Matches the schemas that can express everything Holdfast writes. Older ones lack the current role names. */
 const ABLE_SCHEMA = /^(pacemaker-(3\.([7-9]|1\d)|[4-9]\.\d+)|none)$/;
-/** Every Pacemaker that knows these names has this one. */
+/** The oldest supported schema. Every Pacemaker that knows the current role names has it. */
 const OLDEST_ABLE = 'pacemaker-3.7';
 
-/** Content of pipes by their paths, since it can be read once: `CIB_file=<(cibadmin -Q) crm_mon`. */
+/** Cached content of pipes, by path. A pipe can be read only once: `CIB_file=<(cibadmin -Q) crm_mon`. */
 const PIPED = new Map<string, string>();
 
-/** Content of a file, with a number that is another one when the file has changed. */
+/** The parsed content of a CIB file, with a revision that changes whenever the file does. */
 export interface CibFileContent {
   readonly information: ClusterInformation;
   readonly state: RevisionedConfiguration;
 }
 
 /**
- * A CIB as XML, or a text of statements, that commands work on in place of a cluster. It is read for every question, so
- * that others may write it meanwhile.
+ * A file of CIB XML or crmsh statements that commands use in place of a cluster. It is read again for every request, so
+ * other processes may change it in between.
  */
 export class CibFile {
   readonly path: string;
@@ -40,21 +40,21 @@ export class CibFile {
     this.path = path;
   }
 
-  /** A CIB has the state of the cluster, too; statements only what is configured. */
+  /** Whether the file can store cluster status. CIB XML can; statements hold only the configuration. */
   get holdsState(): boolean {
     return isXml(this.#text());
   }
 
-  /** @throws HoldfastError FILE_UNREADABLE, TEXT_ENCODING, or what is wrong with the text */
+  /** @throws HoldfastError FILE_UNREADABLE, TEXT_ENCODING, or a parse error */
   read(): CibFileContent {
     const text = this.#text();
     const information = isXml(text) ? this.#document(text) : this.#statements(text);
-    // 0 stands for an object that is not there.
+    // Revision 0 is reserved for objects that do not exist.
     const version = Math.max(1, crc32(text));
     return { information, state: revisionedConfiguration(information.configuration, version) };
   }
 
-  /** Writes it in the form it has, whole or not at all. @throws HoldfastError FILE_UNWRITABLE */
+  /** Replaces the file atomically, keeping its format. @throws HoldfastError FILE_UNWRITABLE */
   write(information: ClusterInformation): void {
     const text = this.#text();
     const { header } = information;
@@ -68,7 +68,7 @@ export class CibFile {
       const beside = `${path}.${process.pid}.new`;
       try {
         writeFileSync(beside, next, { mode: mode & 0o777, flush: true });
-        // Only root may give a file away, and only root may have to.
+        // Keep the original owner. Only root can change the owner of a file, and only root needs to.
         if (process.geteuid?.() === 0) chownSync(beside, uid, gid);
         renameSync(beside, path);
       } finally {
@@ -94,7 +94,7 @@ export class CibFile {
     return text;
   }
 
-  /** The schema stays the one that the file names where it can, so that the programs that read it go on reading it. */
+  /** Parses CIB XML. Keeps the declared schema where possible, so that other programs can still read the file. */
   #document(text: string): ClusterInformation {
     const information = parseCib(text, { source: this.path, keepsRules: true });
     const named = /<cib\b[^>]*?\svalidate-with\s*=\s*["']([^"']*)["']/.exec(text)?.[1] ?? '';

@@ -15,7 +15,7 @@ import {
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import type { CibFile } from './cib-file.ts';
 
-/** The state that a file holds, as a cluster tells its own. */
+/** Builds a status report from a CIB file, in the format that a running cluster returns. */
 export function reportFile(file: CibFile): StatusReport {
   const { configuration, header } = file.read().information;
   const result = compute(file);
@@ -43,7 +43,7 @@ export function reportFile(file: CibFile): StatusReport {
   };
 }
 
-/** The policy engine's explanation of one resource of a file, or of all. */
+/** Returns the policy engine's explanation for one resource in a CIB file, or for all. */
 export function explainFile(file: CibFile, resource: string | undefined): unknown {
   const { explanation } = compute(file);
   const wanted = explanation.filter(
@@ -118,7 +118,7 @@ function whyStopped(
   return { reason, reasonParts: { byNode: reasonsByNode(nodes) } };
 }
 
-/** Each primitive inside with the containers it is in, from the outermost inward. */
+/** Maps each primitive in a resource to its ancestors, outermost first. */
 function withParents(resource: Resource): Map<string, string[]> {
   const inner = resource.kind === 'clone' && resource.child.kind === 'group' ? [resource.child.id] : [];
   return new Map(

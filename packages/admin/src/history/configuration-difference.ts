@@ -2,8 +2,8 @@ import { printObject, showObjects } from '@holdfast/formats';
 import { type Configuration, type SecretTest, withoutRecords, withoutSecrets } from '@holdfast/model';
 
 /**
- * Differences between two configurations, object by object, as statements: `-` as it was, `+` as it is then. Values of
- * secrets are not told, only that one is another. Runtime records are left out.
+ * Returns a diff of two configurations as statements, object by object, with `-` for old and `+` for new. A changed
+ * secret is flagged without its value. Runtime records are omitted.
  */
 export function configurationDifference(
   before: Configuration,

@@ -9,7 +9,7 @@ import {
 import { HoldfastError } from '@holdfast/model';
 import { dayBefore, readTime } from './read-time.ts';
 
-/** Flags that choose a part of the history. */
+/** Flags that filter the history. */
 export interface HistoryFlags {
   readonly since?: string | undefined;
   readonly until?: string | undefined;
@@ -17,17 +17,17 @@ export interface HistoryFlags {
   readonly node?: readonly string[] | undefined;
 }
 
-/** Stories of a time, and how complete they are. */
+/** The incidents in a time range, and how complete the history is. */
 export interface FetchedHistory extends Omit<HistoryReport, 'events'> {
   readonly sinceMs: number;
   readonly untilMs: number;
   readonly stories: readonly Story[];
 }
 
-/** Around something that is looked for, so that its story is whole. Milliseconds. */
+/** How much history is fetched on each side of an event, so that its incident is complete. Milliseconds. */
 const AROUND_MS = 30 * 60_000;
 
-/** Asks the cluster for what happened. Without a time: the last 24 hours. @throws HoldfastError */
+/** Fetches the cluster's history, by default for the last 24 hours. @throws HoldfastError */
 export async function fetchHistory(client: ControlClient, flags: HistoryFlags): Promise<FetchedHistory> {
   const nowMs = Date.now();
   const sinceMs = flags.since === undefined ? dayBefore(nowMs) : readTime(flags.since, nowMs);
@@ -39,7 +39,7 @@ export async function fetchHistory(client: ControlClient, flags: HistoryFlags): 
   return { ...rest, sinceMs, untilMs, stories };
 }
 
-/** Finds the story that a transition, a version (`v17`) or any event belongs to. @throws HoldfastError NOT_KEPT */
+/** Finds the incident that contains a transition, a version (`v17`) or an event. @throws HoldfastError NOT_KEPT */
 export async function findStory(client: ControlClient, id: string): Promise<Story> {
   const untilMs = Date.now();
   const { events } = await client.history({ sinceMs: 0, untilMs, words: [JSON.stringify(id)] });

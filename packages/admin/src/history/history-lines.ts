@@ -1,10 +1,10 @@
 import { eventText, type HistoryEvent, type Story } from '@holdfast/client';
 import type { FetchedHistory } from './fetch-history.ts';
 
-/** Width of the column of times. */
+/** Width of the timestamp column. */
 const TIME_WIDTH = 16;
 
-/** `12-22 22:14:03`, local time. */
+/** Formats a timestamp in local time, such as `12-22 22:14:03`. */
 export function timeText(atMs: number): string {
   const date = new Date(atMs);
   const two = (value: number) => String(value).padStart(2, '0');
@@ -12,14 +12,14 @@ export function timeText(atMs: number): string {
   return `${day} ${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;
 }
 
-/** The same that happened again and again, as its last time. */
+/** A run of identical incidents, represented by the latest one. */
 interface Repeated {
   readonly story: Story;
   readonly times: number;
   readonly sinceMs: number;
 }
 
-/** Puts stories that follow each other and say the same, but for how long it took, into one. */
+/** Collapses consecutive incidents that differ only in their durations. */
 function repeated(stories: readonly Story[]): Repeated[] {
   const all: Repeated[] = [];
   const sameness = ({ causes }: Story) => causes.join('\n').replace(/ after [\d.]+ (ms|s|min)/g, '');
@@ -33,8 +33,8 @@ function repeated(stories: readonly Story[]): Repeated[] {
 }
 
 /**
- * A story in a few lines: when, what began it, what the cluster did, and by which name more is told. @param whole also
- * more than two further causes
+ * Summarizes an incident: its time, causes, the cluster's actions, and the id for `history show`. @param whole whether
+ * to list every cause even if there are more than three
  */
 export function storyLines({ id, atMs, causes, effects, level }: Story, whole = false): string[] {
   const mark = level === 'fault' ? '!' : ' ';
@@ -49,8 +49,8 @@ export function storyLines({ id, atMs, causes, effects, level }: Story, whole = 
 }
 
 /**
- * The stories that fit on a screen, newest last. What is only a note goes first, then the oldest; that something was
- * left out is told. @param rows undefined: no limit @param whole with each cause
+ * Formats as many incidents as fit on the screen, newest last. Drops notes first, then the oldest incidents, and prints
+ * how many were dropped. @param rows undefined for no limit @param whole whether to list every cause
  */
 export function historyLines(history: FetchedHistory, rows: number | undefined, whole = false): string[] {
   const { stories, heard, unheard, copied = [], isCut, sinceMs } = history;
@@ -79,7 +79,7 @@ export function historyLines(history: FetchedHistory, rows: number | undefined, 
   ];
 }
 
-/** Everything that is known of a story, event by event, with what agents said. */
+/** Formats every event of an incident in full, including agent output. */
 export function storyDetails({ events }: Story): string[] {
   return events.flatMap((event) => [
     `${timeText(event.atMs)}.${String(event.atMs % 1000).padStart(3, '0')}  ${eventText(event)}  [${event.id}]`,

@@ -3,14 +3,16 @@ import type { ClusterInformation, Configuration } from '@holdfast/model';
 import { readSimulationInput } from '../simulation/read-input.ts';
 import { fetchVersion } from './versions.ts';
 
-/** The cluster as it was at some time. */
+/** The cluster's configuration and state at a point in its history. */
 export interface Moment {
   readonly configuration: Configuration;
-  /** Absent for a version, which has no state. */
+  /** Absent for a configuration version, which has no cluster state. */
   readonly information?: ClusterInformation;
 }
 
-/** `3.12`, `v17`, or `now`, which crmsh calls `live`. @throws HoldfastError USAGE, NOT_KEPT */
+/**
+ * Fetches the state at transition `3.12`, version `v17`, or `now` (alias `live`). @throws HoldfastError USAGE, NOT_KEPT
+ */
 export async function fetchMoment(client: ControlClient, name: string): Promise<Moment> {
   if (/^v\d+$/.test(name)) return { configuration: await fetchVersion(client, name) };
   const { information } = await readSimulationInput(

@@ -3,8 +3,8 @@ import { HoldfastError, parseDurationMs } from '@holdfast/model';
 const DAY_MS = 86_400_000;
 
 /**
- * A time as people give it, in epoch milliseconds: `2h` (ago), `now`, `22:30` (the last time it was that late), `today`,
- * `yesterday`, `yesterday 22:30`, `2026-03-01`, `2026-03-01 22:30`; local time unless it names a zone.
+ * Parses a time into epoch milliseconds: `2h` (ago), `now`, `22:30` (its most recent occurrence), `today`, `yesterday`,
+ * `yesterday 22:30`, `2026-03-01`, `2026-03-01 22:30`. Uses local time unless a zone is given.
  * @throws HoldfastError USAGE
  */
 export function readTime(text: string, nowMs: number): number {
@@ -21,7 +21,7 @@ export function readTime(text: string, nowMs: number): number {
     if (isBefore) date.setDate(date.getDate() - 1);
     if (Number(hours) < 24 && Number(minutes) < 60) return date.getTime();
   }
-  // A date alone would be midnight in London.
+  // `Date.parse` would interpret a date without a time as midnight UTC instead of local midnight.
   const written = word.replaceAll('/', '-').replace(/^(\d{4}-\d{2}-\d{2})$/, '$1 00:00');
   const atMs = /^\d{4}-\d{1,2}-\d{1,2}/.test(written) ? Date.parse(written) : Number.NaN;
   if (Number.isFinite(atMs)) return atMs;
@@ -29,7 +29,7 @@ export function readTime(text: string, nowMs: number): number {
   throw new HoldfastError('USAGE', { problem });
 }
 
-/** From when on the history is shown when nobody says: since this time yesterday. */
+/** Returns the time 24 hours earlier, which is the default start of the history. */
 export function dayBefore(nowMs: number): number {
   return nowMs - DAY_MS;
 }

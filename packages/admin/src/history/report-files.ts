@@ -7,10 +7,10 @@ import { formatStatus } from '../status/format-status.ts';
 import { paint } from '../status/paint.ts';
 import { storyLines, timeText } from './history-lines.ts';
 
-/** Longest wait for the logs of all members. */
+/** Timeout for collecting the logs of all nodes. */
 const LOGS_TIMEOUT_MS = 60_000;
 
-/** The files of a report for a supporter by their names: what could not be had is told in the first of them. */
+/** Collects the files of a support bundle, by name. Its `README.txt` lists anything that was unavailable. */
 export async function reportFiles(
   client: ControlClient,
   window: { readonly sinceMs: number; readonly untilMs: number },
@@ -73,7 +73,7 @@ export async function reportFiles(
   return files;
 }
 
-/** An alert whose recipients nobody else can write to: the address of a webhook is all that it takes. */
+/** Masks the recipient addresses of an alert, because a webhook URL alone is enough to post to it. */
 function withoutAddresses(element: RawElement): RawElement {
   const { attributes, children } = element;
   const { value } = attributes;

@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { readCluster } from '@holdfast/policy-engine';
 
-/** Differences between two states of a cluster: nodes that came or went, and where resources were. */
+/** Lists the differences in node state and resource placement between two cluster states. */
 export function statusDifference(before: ClusterInformation, after: ClusterInformation): string[] {
   const [old, next] = [factsOf(before), factsOf(after)];
   return [...new Set([...old.keys(), ...next.keys()])]
@@ -10,7 +10,7 @@ export function statusDifference(before: ClusterInformation, after: ClusterInfor
     .map((name) => `${name}: ${old.get(name) ?? 'not there'} -> ${next.get(name) ?? 'not there'}`);
 }
 
-/** Each node and resource with its state in words. */
+/** Maps each node and resource to a description of its state. */
 function factsOf(information: ClusterInformation): ReadonlyMap<string, string> {
   const facts = new Map<string, string>();
   const { instances, nodes } = readCluster(information);

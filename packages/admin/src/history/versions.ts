@@ -8,18 +8,18 @@ import {
 } from '@holdfast/model';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 
-/** A committed configuration. */
+/** A committed version of the configuration. */
 export interface Version {
   readonly version: number;
   readonly atMs: number;
   readonly who: string;
-  /** Command, as its client named it. */
+  /** The command that made the change, as reported by the client. */
   readonly reason: string;
   /** One line for each value that was changed. */
   readonly difference: readonly string[];
 }
 
-/** The versions that are kept, oldest first. @throws HoldfastError */
+/** Fetches the retained configuration versions, oldest first. @throws HoldfastError */
 export async function fetchVersions(client: ControlClient, sinceMs: number): Promise<Version[]> {
   const untilMs = Date.now();
   const { events } = await client.history({ sinceMs, untilMs, words: ['"version":'] });
@@ -33,14 +33,14 @@ function versionOf({ event, atMs, fields }: HistoryEvent): Version[] {
 }
 
 /**
- * Returns true if a node was already a member when a version was committed. If the history no longer reaches back to
- * that version, only the nodes whose join it still records count as later ones. @throws HoldfastError
+ * Returns a predicate for whether a node was already a member when a version was committed. If the history no longer
+ * reaches back that far, only nodes whose join it still records count as newer. @throws HoldfastError
  */
 export async function fetchMembership(
   client: ControlClient,
   name: string,
 ): Promise<(node: string) => boolean> {
-  // A version that changed only runtime records is not listed, so the newest listed one before it stands in.
+  // A version that changed only runtime records is not listed, so use the newest listed version before it.
   const earlier = (await fetchVersions(client, 0)).filter((each) => each.version <= versionNumber(name));
   const atMs = earlier.reduce((newest, each) => Math.max(newest, each.atMs), 0);
   const { events } = await client.history({ sinceMs: atMs, untilMs: Date.now(), words: [' joined'] });
@@ -52,7 +52,7 @@ function versionNumber(name: string): number {
   return Number(/^v?(\d+)$/.exec(name)?.[1] ?? Number.NaN);
 }
 
-/** `17`, `v17`, or `now`. @throws HoldfastError USAGE, NOT_KEPT */
+/** Fetches a configuration version by name: `17`, `v17` or `now`. @throws HoldfastError USAGE, NOT_KEPT */
 export async function fetchVersion(client: ControlClient, name: string): Promise<Configuration> {
   const state = await fetchConfiguration(client);
   if (name === 'now') return state.configuration;

@@ -7,16 +7,16 @@ import { readInput } from '../configuration/read-input.ts';
 import type { SimulationRequest } from './simulation-request.ts';
 import { withLocalTime } from './with-local-time.ts';
 
-/** State that is to be simulated. */
+/** The cluster state to simulate. */
 export interface SimulationInput {
   readonly information: ClusterInformation;
-  /** The running cluster without the statements that were put into it; absent where none were. */
+  /** The live cluster state before statements were merged into it; absent if none were merged. */
   readonly now?: ClusterInformation;
 }
 
 /**
- * Reads a CIB, statements (then no node is known to be up until it is injected), statements put into the running
- * cluster, or the cluster as it is now. @throws HoldfastError
+ * Reads the input of a simulation: a CIB, crmsh statements alone (no node is online until injected), statements merged
+ * into the live cluster, or the live cluster itself. @throws HoldfastError
  */
 export async function readSimulationInput(
   input: SimulationRequest['input'],
@@ -49,23 +49,23 @@ async function read(
 
 const UNREACHABLE: ReadonlySet<string> = new Set(['NOT_CONNECTED', 'NOT_A_MEMBER', 'NO_LEADER', 'TIMEOUT']);
 
-/** As it is now: only of what was recorded earlier people are told when that was. */
+/** Reads the live state. Drops `execution-date`, which is shown to the user only for recorded inputs. */
 async function readLive(client: ControlClient): Promise<ClusterInformation> {
   const information = (await previewChange(client))?.now ?? (await readLastTransition(client));
   const { 'execution-date': _, ...header } = information.header;
   return { ...information, header };
 }
 
-/** A leader of an earlier version tells only what it planned from last. */
+/** Reads the input of the last transition, which is all that an older leader provides. */
 async function readLastTransition(client: ControlClient): Promise<ClusterInformation> {
   const answer = (await client.transition()) as { readonly input?: ClusterInformation } | null;
   if (!answer?.input) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'transition', id: 'yet' });
   const { configuration } = await fetchConfiguration(client);
-  // The cluster adds to the configured nodes what it knows of its members.
+  // Keep the node list of the transition, because the leader adds its members to the configured nodes.
   return { ...answer.input, configuration: { ...configuration, nodes: answer.input.configuration.nodes } };
 }
 
-/** The cluster as it would be after `configure load update` of the text. */
+/** Returns the cluster state as it would be after `configure load update` of the text. */
 async function readMerged(client: ControlClient, text: string, source: string): Promise<SimulationInput> {
   const { configuration } = await fetchConfiguration(client);
   const draft = new ConfigurationDraft(configuration);

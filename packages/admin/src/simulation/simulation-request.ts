@@ -1,26 +1,26 @@
 import type { SimulationQuestion } from '@holdfast/simulate';
 
-/** Everything one call of the simulator is asked for. */
+/** The parameters of one simulator run. */
 export interface SimulationRequest extends SimulationQuestion {
   readonly input:
     | {
         readonly kind: 'file';
         readonly path: string;
-        /** Put its statements into the running cluster: in any case, or if a daemon answers. @default no */
+        /** Whether to merge the file into the live cluster: always, or if a daemon responds. @default never */
         readonly merge?: 'always' | 'if-possible';
       }
     | { readonly kind: 'live' }
-    /** As a transition met it. */
+    /** The recorded input of a past transition. */
     | { readonly kind: 'kept'; readonly transition: string };
-  /** Draw what is not part of the graph too. @default false */
+  /** Whether to also draw actions that are not part of the transition graph. @default false */
   readonly allActions?: boolean;
   readonly save: {
     readonly dot?: string | undefined;
     readonly svg?: string | undefined;
     readonly graph?: string | undefined;
-    /** The CIB after the injected events. */
+    /** Path for the CIB after the events are injected. */
     readonly input?: string | undefined;
-    /** The CIB after playback. */
+    /** Path for the CIB after the transition is simulated. */
     readonly output?: string | undefined;
   };
 }

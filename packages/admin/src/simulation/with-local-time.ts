@@ -1,6 +1,6 @@
 import type { ClusterInformation } from '@holdfast/model';
 
-/** Dates in rules without a zone are those of this machine, unless the input says otherwise. */
+/** Makes rule dates without a zone use this host's UTC offset, unless the input specifies its own. */
 export function withLocalTime(information: ClusterInformation): ClusterInformation {
   return { utcOffsetSeconds: -new Date().getTimezoneOffset() * 60, ...information };
 }

@@ -2,13 +2,13 @@ import type { NodeReport } from '@holdfast/client';
 import { assignment } from '@holdfast/formats';
 import type { ConfiguredNode } from '@holdfast/model';
 
-/** All nodes, with the kind and the attributes that are configured, as `crm node show` prints them for scripts. */
+/** Formats all nodes with their configured type and attributes, in the format of `crm node show`. */
 export function formatConfiguredNodes(
   configured: readonly ConfiguredNode[],
   reports: readonly NodeReport[],
   wanted?: string,
 ): string[] {
-  // A configuration without a status does not say that its machines are away.
+  // A configuration without a status section does not imply that its nodes are offline.
   const isStateKnown = reports.some(({ state }) => state === 'online');
   const names = new Set([...configured, ...reports].map(({ name }) => name));
   return [...names].flatMap((name) => {

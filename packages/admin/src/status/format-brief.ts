@@ -13,16 +13,16 @@ import { wrapText } from './wrap-text.ts';
 
 export interface BriefFormat {
   readonly paint: Paint;
-  /** Epoch milliseconds; ages are counted from it. */
+  /** The current time in epoch milliseconds, used to compute ages. */
   readonly nowMs: number;
-  /** Longest line, in characters. */
+  /** Maximum line length in characters. */
   readonly width: number;
 }
 
-/** More problems are counted only: nobody reads them in three seconds. */
+/** Further problems are only counted, so that the status can be read at a glance. */
 const MOST_PROBLEMS = 8;
 
-/** A status that is read in three seconds: how it stands, what is wrong, what helps. What is well is only counted. */
+/** Formats the brief status: overall health, problems and suggested fixes. Healthy resources are only counted. */
 export function formatBrief(status: StatusReport, format: BriefFormat): string[] {
   const problems = problemsOf(status);
   const shown = problems.slice(0, MOST_PROBLEMS);
@@ -37,7 +37,7 @@ export function formatBrief(status: StatusReport, format: BriefFormat): string[]
   ];
 }
 
-/** The sentence that stands above everything. */
+/** Formats the summary sentence at the top of the status. */
 export function formatHeadline(
   status: StatusReport,
   problems: readonly Problem[],
@@ -91,7 +91,7 @@ function formatRest(status: StatusReport, { paint, width }: BriefFormat): string
   ];
 }
 
-/** Instants in the sentences of members, as the other times here are told. */
+/** Replaces the ISO timestamps in a daemon's message with local times and ages. */
 function withClockTimes(text: string, nowMs: number): string {
   return text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (instant) => {
     const atMs = Date.parse(instant);
@@ -101,7 +101,7 @@ function withClockTimes(text: string, nowMs: number): string {
   });
 }
 
-/** The time of day as a clock on the wall shows it; with the date when it is not of the last 20 hours. */
+/** Formats a local time of day, with the date if it is 20 hours or more from now. */
 function clockTime(atMs: number, nowMs: number): string {
   const at = new Date(atMs);
   const two = (number: number): string => String(number).padStart(2, '0');

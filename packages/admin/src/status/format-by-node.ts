@@ -4,7 +4,7 @@ import type { Paint } from './paint.ts';
 import { copiesOf, knowsItselfAlone } from './resource-state.ts';
 import { wrapText } from './wrap-text.ts';
 
-/** Every member with what runs on it, and at the end what runs nowhere. */
+/** Lists each node with its running resources, followed by the resources that run nowhere. */
 export function formatByNode(status: StatusReport, paint: Paint, width: number): string[] {
   const places = new Map<string, string[]>(status.nodes.map(({ name }) => [name, []]));
   const nowhere: string[] = [];

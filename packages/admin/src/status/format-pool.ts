@@ -8,17 +8,17 @@ import {
 import { formatAge } from './format-status.ts';
 import type { Paint } from './paint.ts';
 
-/** A pool of servers as the balancer on one machine tells it. */
+/** A server pool as reported by the load balancer on one node. */
 export interface PoolView extends PoolState {
   /** Name of the resource. */
   readonly id: string;
-  /** Machine of the balancer. */
+  /** The node that runs the load balancer. */
   readonly node: string;
 }
 
 const TOO_FEW = 'healthy servers have less than minimum_weight';
 
-/** All pools of which a balancer says something. */
+/** Returns all pools for which a load balancer has published state. */
 export function readPools({ status }: ClusterInformation): PoolView[] {
   const prefix = privateAttribute(poolStateName(''));
   return status.nodes.flatMap(({ name: node, transientAttributes }) =>
@@ -31,7 +31,7 @@ export function readPools({ status }: ClusterInformation): PoolView[] {
   );
 }
 
-/** A pool as lines for people: one for each server, with its state, since when it is so, and why. */
+/** Formats a pool with one line per server: its state, the time in that state, and the reason. */
 export function formatPool(pool: PoolView, nowMs: number, paint: Paint): string[] {
   const { id, node, service, backend, servers } = pool;
   const isSorry = servers.some(({ state }) => state === 'sorry');

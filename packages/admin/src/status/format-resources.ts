@@ -2,13 +2,13 @@ import type { CopyReport, ResourceReport } from '@holdfast/client';
 import type { Paint } from './paint.ts';
 import { copiesOf } from './resource-state.ts';
 
-/** A container with what is in it, in the order of the report. */
+/** A group, clone or bundle with its children, in report order. */
 interface Branch {
   readonly id: string;
   readonly children: (Branch | ResourceReport)[];
 }
 
-/** The resources as an indented tree: containers with their members, and why what does not run does not. */
+/** Formats the resources as an indented tree, with the reason for each one that is not running. */
 export function formatResources(resources: readonly ResourceReport[], paint: Paint): string[] {
   if (resources.length === 0) return ['  * No resources'];
   const root: Branch = { id: '', children: [] };
@@ -49,7 +49,7 @@ function formatResource(resource: ResourceReport, indent: string, paint: Paint):
   return reason === null ? [line] : [line, `${indent}    ${paint.dim('because')} ${reason}`];
 }
 
-/** States of its copies with their nodes: `Promoted n1, Unpromoted n2 n3`. */
+/** Formats the roles of a resource's instances with their nodes: `Promoted n1, Unpromoted n2 n3`. */
 function statesOf(resource: ResourceReport, paint: Paint): string {
   const places = new Map<string, string[]>();
   for (const { node, ...copy } of copiesOf(resource)) {

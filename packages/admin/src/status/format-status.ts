@@ -4,16 +4,16 @@ import { formatResources } from './format-resources.ts';
 import type { Paint } from './paint.ts';
 import { knowsItselfAlone } from './resource-state.ts';
 
-/** Settings for showing a status. */
+/** Options for formatting a status report. */
 export interface StatusFormat {
   readonly paint: Paint;
-  /** Epoch milliseconds; ages are counted from it. */
+  /** The current time in epoch milliseconds, used to compute ages. */
   readonly nowMs: number;
 }
 
-/** A status as lines for people, in the sections operators know from `crm_mon`. */
+/** Formats a status report in the sections that `crm_mon` uses. */
 export function formatStatus(report: StatusReport, format: StatusFormat): string[] {
-  // Words of agents and people must not reach a terminal as it is; the colours between are ours.
+  // Escape control characters in text from agents and users before adding colour codes.
   const status = visibleData(report);
   const isAlone = knowsItselfAlone(status);
   const known = status.resources.filter(({ nodes }) => !isAlone || nodes.includes(status.answeredBy));
@@ -85,7 +85,7 @@ function formatSummary(status: StatusReport, { paint }: StatusFormat): string[] 
   ];
 }
 
-/** Rule 10 stays in sight: who decided it, and that something may be missing since. */
+/** Formats the notice of a forced recovery (rule 10): who ordered it, and that changes may have been lost. */
 function formatRecovery({ cluster }: StatusReport, paint: Paint): string[] {
   if (!cluster.recovery) return [];
   const { epoch, survivor, operator, reason, atMs } = cluster.recovery;
@@ -101,7 +101,7 @@ function freshness({ ageMs }: StatusReport, paint: Paint): string {
   return ageMs < 5000 ? 'current' : paint.warn(`as of ${formatAge(ageMs)} ago`);
 }
 
-/** Nodes as lines, with what is special about them. */
+/** Formats one line per node with its state, flags and failed links. */
 export function formatNodes(nodes: readonly NodeReport[], leader: string | null, paint: Paint): string[] {
   if (nodes.length === 0) return ['  * No nodes'];
   return nodes.map((node) => {
@@ -180,7 +180,7 @@ function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-/** A time span in its largest unit. */
+/** Formats a duration in the largest fitting unit. */
 export function formatAge(spanMs: number): string {
   const seconds = Math.max(0, Math.round(spanMs / 1000));
   if (seconds < 120) return `${seconds} s`;

@@ -1,7 +1,7 @@
 import type { ControlClient } from '@holdfast/client';
 import { previewChange } from '../configuration/change-plan.ts';
 
-/** The scores by which the cluster would place and promote its resources now, a line each. @throws HoldfastError */
+/** Formats the cluster's current placement and promotion scores, one per line. @throws HoldfastError */
 export async function liveScores(client: ControlClient): Promise<string> {
   const preview = await previewChange(client);
   if (!preview) return 'the cluster does not tell its scores';

@@ -1,7 +1,7 @@
 import { describeFailed, type FailureReport, type StatusReport } from '@holdfast/client';
 import { copiesOf, reportsOf } from './resource-state.ts';
 
-/** Follows the status during a move, and notices a live migration that ends in a stop and a cold start. */
+/** Watches the status during a move and detects a live migration that falls back to a stop and start. */
 export class MigrationWatch {
   /** Why the live migration failed; undefined while it has not. */
   problem: string | undefined;
@@ -10,7 +10,7 @@ export class MigrationWatch {
   /** Nodes that were seen to take part in the migration. */
   readonly #nodes = new Set<string>();
 
-  /** @param before the status from before the move */
+  /** @param before the status before the move */
   constructor(id: string, before: StatusReport) {
     this.#id = id;
     this.#earlier = new Set(before.failures.map(keyOf));

@@ -1,4 +1,4 @@
-/** Colours a text; a function of the same kind leaves it as it is where colours are off. */
+/** Functions that colour a string, or return it unchanged if colour is disabled. */
 export interface Paint {
   good(text: string): string;
   warn(text: string): string;
@@ -13,13 +13,13 @@ const wrap =
     `\u001b[${code}m${text}\u001b[0m`;
 const same = (text: string): string => text;
 
-/** Colours for a terminal, or none. */
+/** Returns ANSI colour functions, or identity functions if `enabled` is false. */
 export function paint(enabled: boolean): Paint {
   if (!enabled) return { good: same, warn: same, bad: same, dim: same, bold: same };
   return { good: wrap(32), warn: wrap(33), bad: wrap(31), dim: wrap(2), bold: wrap(1) };
 }
 
-/** Colours are used on a terminal only, and not where NO_COLOR says otherwise (no-color.org). */
+/** Returns true if the stream is a colour terminal and NO_COLOR is not set (no-color.org). */
 export function wantsColour(
   stream: { readonly isTTY?: boolean },
   environment: Readonly<Record<string, string | undefined>>,

@@ -3,42 +3,44 @@ import { HoldfastError } from '@holdfast/model';
 
 const IN_TRANSIT: readonly CopyReport['role'][] = ['Starting', 'Stopping', 'Migrating'];
 
-/** The reports of a resource: itself, its instances, or everything in it. */
+/** Returns the reports of a resource, its clone instances and its descendants. */
 export function reportsOf(status: StatusReport, id: string): ResourceReport[] {
   return status.resources.filter(
     (each) => each.id === id || each.id.startsWith(`${id}:`) || each.parents.includes(id),
   );
 }
 
-/** The copies of a resource. Members of before tell one role for all of them. */
+/** Returns the instances of a resource. Older daemons report a single role for all instances. */
 export function copiesOf({ copies, id, nodes, role, failed }: ResourceReport): readonly CopyReport[] {
   return copies ?? nodes.map((node) => ({ id, node, role, failed }));
 }
 
-/** The nodes a resource runs on, each once. */
+/** Returns the distinct nodes on which a resource runs. */
 export function nodesOf(status: StatusReport, id: string): string[] {
   return [...new Set(reportsOf(status, id).flatMap((each) => each.nodes))];
 }
 
-/** True when everything of the resource runs. */
+/** Returns true if every part of the resource is running. */
 export function isRunning(status: StatusReport, id: string): boolean {
   const reports = reportsOf(status, id);
   return reports.length > 0 && reports.every((each) => isUp(each));
 }
 
-/** True when nothing of the resource runs or is about to. */
+/** Returns true if no part of the resource is running, starting, or possibly still active. */
 export function isStopped(status: StatusReport, id: string): boolean {
   return reportsOf(status, id).every(
     (each) => each.role === 'Stopped' && each.nodes.length === 0 && !isUnproven(each),
   );
 }
 
-/** True if the resource is reported nowhere, but may still run on a node that is lost or has left in maintenance. */
+/**
+ * Returns true if the resource is reported nowhere but may still run on a node that was lost or left in maintenance.
+ */
 export function isUnproven({ nodes, blocked, failed }: ResourceReport): boolean {
   return nodes.length === 0 && blocked && !failed;
 }
 
-/** True if an instance of the resource is promoted. */
+/** Returns true if an instance of the resource is promoted. */
 export function isPromoted(status: StatusReport, id: string): boolean {
   return reportsOf(status, id).some((each) => copiesOf(each).some(({ role }) => role === 'Promoted'));
 }
@@ -49,7 +51,7 @@ function isUp(report: ResourceReport): boolean {
   return nodes.length > 0 && ['Started', 'Promoted', 'Unpromoted'].includes(role);
 }
 
-/** Why a resource is not where it should be, in words. */
+/** Describes a resource's state and, if it is not running properly, the reason. */
 export function explainState(status: StatusReport | undefined, id: string): string {
   const report =
     status && reportsOf(status, id).find((each) => each.reason !== null || !isUp(each) || each.lacksPromoted);
@@ -60,7 +62,7 @@ export function explainState(status: StatusReport | undefined, id: string): stri
 }
 
 /**
- * Nothing would ever move to a node that is not there. A file may name none at all.
+ * Rejects a node name that is not in the cluster. Accepts any name if a CIB file lists no nodes.
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export function refuseStranger(status: StatusReport, node: string): void {
@@ -68,7 +70,7 @@ export function refuseStranger(status: StatusReport, node: string): void {
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: node });
 }
 
-/** True if the member that answers has no quorum and does not hear others: elsewhere all that it misses may run. */
+/** Returns true if the responding node has no quorum and cannot reach some nodes, which may run resources. */
 export function knowsItselfAlone({ quorate, nodes }: StatusReport): boolean {
   return !quorate && nodes.some(({ state }) => state === 'unknown');
 }

@@ -6,24 +6,24 @@ import { formatStatus } from './format-status.ts';
 import { paint, wantsColour } from './paint.ts';
 import { simpleLine } from './simple-line.ts';
 
-/** Amount and order in which a status is shown. */
+/** The level of detail and the grouping of the status output. */
 export interface StatusView {
-  /** Everything, not only what is not as it should be. @default false */
+  /** Whether to show everything instead of only the problems. @default false */
   readonly all?: boolean;
-  /** Everything in this order. */
+  /** Shows everything, grouped by node or by resource. */
   readonly by?: 'node' | 'resource' | undefined;
-  /** One line. @default false */
+  /** Whether to print a single line. @default false */
   readonly simple?: boolean;
 }
 
-/** Width where the output is no terminal: it fits everywhere. */
+/** Line width when the output is not a terminal; narrow enough to fit anywhere. */
 const PLAIN_WIDTH = 60;
-/** Longer lines are hard to read. */
+/** Upper limit on the line width, because longer lines are hard to read. */
 const MOST_WIDTH = 100;
 
-/** A status as lines for standard output. */
+/** Formats a status report for standard output. */
 export function showStatus(report: StatusReport, { all, by, simple }: StatusView): string[] {
-  // Words of agents and people must not reach a terminal as they are; the colours between are ours.
+  // Escape control characters in text from agents and users before adding colour codes.
   const status = visibleData(report);
   if (simple) return [simpleLine(status)];
   const width = Math.max(40, Math.min(process.stdout.columns ?? PLAIN_WIDTH, MOST_WIDTH));

@@ -1,16 +1,16 @@
 import { headlineOf, isUnheard, levelOf, listed, problemsOf, type StatusReport } from '@holdfast/client';
 
-/** Exit codes as monitoring systems take them from their plugins. */
+/** The exit codes of a Nagios-style monitoring plugin. */
 export const CHECK_EXIT = { well: 0, warning: 1, critical: 2, unknown: 3 } as const;
 
-/** The exit code for how a cluster stands. */
+/** Returns the monitoring plugin exit code for the cluster's health. */
 export function checkExit(status: StatusReport): number {
   if (isUnheard(status)) return CHECK_EXIT.unknown;
   const level = levelOf(problemsOf(status));
   return level === 'note' ? CHECK_EXIT.well : CHECK_EXIT[level];
 }
 
-/** The cluster in one line: `OK`, `WARNING` or `CRITICAL`, and what there is to say. */
+/** Formats the status as one line: `OK`, `WARNING` or `CRITICAL`, followed by a summary. */
 export function simpleLine(status: StatusReport): string {
   if (isUnheard(status)) return `UNKNOWN: ${headlineOf(status)}`;
   const problems = problemsOf(status).filter(({ level }) => level !== 'note');
@@ -25,7 +25,7 @@ export function simpleLine(status: StatusReport): string {
   return `${level === 'well' ? 'OK' : level.toUpperCase()}: ${what}`;
 }
 
-/** A sentence without its end. Before a command that is "To end that:" or the like. */
+/** Strips a message's final punctuation, and any lead-in to a suggested command, such as "To end that:". */
 export function withoutEnd(text: string): string {
   return text.replace(/(?:\.|\. [^.]*:|:)$/, '');
 }

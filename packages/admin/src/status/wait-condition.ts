@@ -4,11 +4,11 @@ import { HoldfastError } from '@holdfast/model';
 import { explainState, isPromoted, isRunning, isStopped, reportsOf } from './resource-state.ts';
 import { withoutEnd } from './simple-line.ts';
 
-/** Something a script waits for. */
+/** A condition on the cluster status that a script can wait for. */
 export interface WaitCondition {
-  /** @throws HoldfastError NO_SUCH_OBJECT for what would never come */
+  /** @throws HoldfastError NO_SUCH_OBJECT if the condition names an unknown resource */
   readonly isMet: (status: StatusReport) => boolean;
-  /** Says what is still missing. */
+  /** Describes why the condition is not met yet. */
   readonly problem: (status: StatusReport | undefined) => string;
 }
 
@@ -27,7 +27,7 @@ const WHOLE: Readonly<Record<string, WaitCondition>> = {
   well: {
     isMet: (status) => {
       if (!status.quorate || isUnheard(status) || levelOf(problemsOf(status)) === 'critical') return false;
-      // A start that only waits for its turn is no critical problem, and serves nobody yet.
+      // A queued start is not a critical problem, but the service is not available yet.
       const { wanted, well } = countServices(status);
       return well === wanted;
     },
@@ -40,7 +40,7 @@ const WHOLE: Readonly<Record<string, WaitCondition>> = {
   },
 };
 
-/** Other words people use for the same. */
+/** Accepted synonyms for condition names. */
 const WORDS: Readonly<Record<string, string>> = {
   healthy: 'well',
   ok: 'well',
@@ -58,7 +58,7 @@ const RESOURCE_STATES: Readonly<Record<string, (status: StatusReport, id: string
 };
 
 /**
- * Reads a condition: `quorum`, `idle` or `well`; `RESOURCE=running`, `stopped` or `promoted`; `RESOURCE@NODE`;
+ * Parses a condition: `quorum`, `idle` or `well`; `RESOURCE=running`, `stopped` or `promoted`; `RESOURCE@NODE`;
  * `NODE=online` or `offline`. @throws HoldfastError USAGE
  */
 export function readCondition(text: string): WaitCondition {
@@ -76,7 +76,7 @@ export function readCondition(text: string): WaitCondition {
   throw new HoldfastError('USAGE', { problem });
 }
 
-/** A resource that is deleted meanwhile has stopped once nothing of it is left. One that there never was is refused. */
+/** A resource deleted during the wait counts as stopped once it leaves the status. An unknown one is an error. */
 function stopped(id: string): WaitCondition {
   const known = new Set<string>();
   return {
@@ -84,7 +84,7 @@ function stopped(id: string): WaitCondition {
       const reports = reportsOf(status, id);
       for (const each of reports) known.add(each.id);
       if (reports.length > 0) return isStopped(status, id);
-      // A status from before the last change may lack what that has brought.
+      // A status from before the last change may not list a newly added resource.
       const isOld = status.transition?.state === 'computing';
       if (!status.quorate || isUnheard(status) || isOld) return false;
       if (known.size > 0) return !status.resources.some((each) => known.has(each.id));

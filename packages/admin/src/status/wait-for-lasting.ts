@@ -14,13 +14,13 @@ export interface LastingWait {
   readonly condition: (status: StatusReport) => boolean;
 }
 
-/** Pause before the policy engine is asked again. Milliseconds. */
+/** Interval between checks for pending actions. Milliseconds. */
 const POLL_MS = 250;
 
 /**
  * Waits until a leader reports a state that satisfies the condition, and the policy engine has no further action for
  * the resource. For a user who may not see transitions, the condition alone decides.
- * @throws HoldfastError TIMEOUT with what is missing
+ * @throws HoldfastError TIMEOUT with the unmet condition
  */
 export async function waitForLasting(client: ControlClient, wait: LastingWait): Promise<StatusReport> {
   const { resource, operation, timeoutMs, condition } = wait;

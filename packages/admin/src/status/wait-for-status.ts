@@ -4,11 +4,11 @@ import { HoldfastError } from '@holdfast/model';
 
 export interface WaitOptions {
   readonly timeoutMs: number;
-  /** Name of what is waited for, for the error. */
+  /** Name of the awaited operation, for the timeout error. */
   readonly operation: string;
-  /** Says what is missing, from the last status seen. */
+  /** Describes the unmet condition, given the last status received. */
   readonly problem: (status: StatusReport | undefined) => string;
-  /** Called once when the daemon cannot be reached, which is then asked again. @default that is the answer */
+  /** Called once per outage of the daemon, after which the connection is retried. @default the error is thrown */
   readonly onAway?: (error: HoldfastError) => void;
 }
 

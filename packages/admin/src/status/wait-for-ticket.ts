@@ -2,7 +2,7 @@ import { type ControlClient, isUnheard, listed, type StatusReport } from '@holdf
 import { explainState, reportsOf } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
 
-/** The primitives that use the ticket according to this status. */
+/** Returns the primitives that use the ticket according to the status. */
 export function ticketUsers({ tickets = [] }: StatusReport, ticket: string): readonly string[] {
   return tickets.find(({ id }) => id === ticket)?.usedBy ?? [];
 }

@@ -8,17 +8,17 @@ import {
 } from '@holdfast/policy-engine';
 import { explainState, isRunning, nodesOf, reportsOf } from './resource-state.ts';
 
-/** Facts that the explanation of a resource rests on. */
+/** The input for explaining a resource's placement. */
 export interface WhyQuestion {
   readonly id: string;
   readonly status: StatusReport;
-  /** The policy engine's input of this moment. */
+  /** The policy engine's current input. */
   readonly now: ClusterInformation;
 }
 
 /**
- * Why a resource is where it is, why it is not elsewhere, and what has to happen for it to start: as the policy engine
- * sees the cluster now, each reason once.
+ * Explains why a resource runs where it does, why it does not run elsewhere, and what would let it start. Uses the
+ * current cluster state and lists each reason once.
  */
 export function whyNow({ id, status, now }: WhyQuestion): string[] {
   const { explanation } = computeTransition(now, { explain: true, scores: false });
@@ -37,7 +37,7 @@ export function whyNow({ id, status, now }: WhyQuestion): string[] {
   ];
 }
 
-/** State of the resource; a reason that only repeats those of the nodes is left to them. */
+/** Describes the resource's state. Omits a reason that the per-node lines would repeat. */
 function stateLines(status: StatusReport, id: string): string[] {
   const here = nodesOf(status, id);
   if (isRunning(status, id)) return [`${id} runs on ${listed(here, 12)}`];
@@ -48,14 +48,14 @@ function stateLines(status: StatusReport, id: string): string[] {
   return [here.length > 0 ? `${id} runs on ${listed(here, 12)} only in part` : `${id} does not run`];
 }
 
-/** The leader's note on the next automatic retry, which is part of its reason. */
+/** Extracts the note about the next automatic retry from the reason that the leader reports. */
 function retries(status: StatusReport, id: string): string[] {
   return reportsOf(status, id).flatMap(({ id: resource, reasonParts }) =>
     reasonParts?.retry === undefined ? [] : [`  ${resource} is ${reasonParts.retry}`],
   );
 }
 
-/** Reasons that speak for the places it has. */
+/** Lists the sources of positive scores on the nodes where the resource runs. */
 function reasonsFor(parts: readonly ResourceExplanation[], here: readonly string[]): string[] {
   const found = new Set<string>();
   for (const { nodes } of parts) {
@@ -69,7 +69,7 @@ function reasonsFor(parts: readonly ResourceExplanation[], here: readonly string
   ];
 }
 
-/** Nodes with the same reasons are named together. */
+/** Lists why the resource does not run on the other nodes, grouping nodes with identical reasons. */
 function reasonsAgainst(
   parts: readonly ResourceExplanation[],
   here: readonly string[],
@@ -93,7 +93,7 @@ function reasonsAgainst(
 
 const WITH_GROUP = describeSource('#group-members');
 
-/** Constraints of a group count for its first member, with which the others stay. */
+/** Returns the reason that keeps a group's first member off a node, since group constraints apply to it. */
 function firstOfGroup(
   parts: readonly ResourceExplanation[],
   node: string,
@@ -107,14 +107,14 @@ function firstOfGroup(
   return '';
 }
 
-/** Instances of a globally-unique clone that do not run, though it does. */
+/** Lists the stopped instances of a globally unique clone that is otherwise running. */
 function missingInstances(status: StatusReport, id: string): string[] {
   return reportsOf(status, id)
     .flatMap(({ missing = [] }) => missing)
     .map(({ resource, reason }) => `  ${resource} does not run${reason === undefined ? '' : `: ${reason}`}`);
 }
 
-/** Warns that "runs" is what was seen last. */
+/** Warns that a resource in maintenance is not monitored, so its state may be stale. */
 function unwatched(status: StatusReport, id: string): string[] {
   if (!reportsOf(status, id).some(({ maintenance }) => maintenance)) return [];
   return [
@@ -122,7 +122,7 @@ function unwatched(status: StatusReport, id: string): string[] {
   ];
 }
 
-/** Command that ends the maintenance which a resource is in: of the cluster, of its node, or its own. */
+/** Returns the command that takes the cluster, the node or the resource out of maintenance, as applicable. */
 function endOfMaintenance(status: StatusReport, id: string): string {
   if (warningsOf(status).some(({ code }) => code === 'CLUSTER_MAINTENANCE'))
     return 'holdfast maintenance off';
@@ -131,7 +131,7 @@ function endOfMaintenance(status: StatusReport, id: string): string {
   return node ? `holdfast node ready ${node.name}` : `holdfast resource maintenance ${id} off`;
 }
 
-/** Commands of which each takes away something that keeps it from running. */
+/** Suggests a command for each obstacle that keeps the resource from running. */
 function remedies(status: StatusReport, id: string, parts: readonly ResourceExplanation[]): string[] {
   const reports = reportsOf(status, id);
   const bans = new Set(

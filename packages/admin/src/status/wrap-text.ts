@@ -1,7 +1,7 @@
-/** Not between a number and its unit: `(71 s)`. */
+/** Matches whitespace where a line may break, which excludes the space before a unit, as in `(71 s)`. */
 const GAP = /\s+(?!(?:s|min|h|days)\))/;
 
-/** Lines of at most `width` characters, those after the first indented further. A word that is longer stands alone. */
+/** Wraps text at `width` characters and indents continuation lines. A longer word gets its own line. */
 export function wrapText(text: string, width: number, indent = ''): string[] {
   const lines: string[] = [];
   let line = '';

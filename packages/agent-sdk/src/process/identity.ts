@@ -6,11 +6,11 @@ import { ArgumentError } from '../exit-code.ts';
 export interface Identity {
   readonly uid?: number;
   readonly gid?: number;
-  /** All groups. Absent: `gid` alone. */
+  /** Supplementary groups. If absent, the only group is `gid`. */
   readonly groups?: readonly number[];
 }
 
-/** A program and its arguments, and what is left for `spawn` to set. */
+/** A command line, with the uid and gid that `spawn` still has to set. */
 export interface IdentifiedCommand {
   readonly command: string;
   readonly args: readonly string[];
@@ -22,16 +22,15 @@ export interface IdentifiedCommand {
 const SETPRIV = '/usr/bin/setpriv';
 const ID_TIMEOUT_MS = 10_000;
 
-/** A user of this host by name or number, with all groups it is in. @throws ArgumentError when there is none */
+/** Looks up a local user by name or uid, with all its groups. @throws ArgumentError if it does not exist */
 export async function identityOfUser(user: string): Promise<Required<Identity>> {
   const [uid, gid, groups] = await Promise.all(['-u', '-g', '-G'].map((flag) => askId(flag, user)));
   return { uid: uid?.[0] ?? 0, gid: gid?.[0] ?? 0, groups: groups ?? [] };
 }
 
 /**
- * Command line that runs a command as somebody else. Node's `spawn` takes every group but one away, so that for
- * instance a server could not read its key any more that belongs to the group `ssl-cert`; where there are more,
- * `setpriv` sets them.
+ * Builds a command line that runs as another user. Node's `spawn` drops supplementary groups, so a server could not
+ * read a key owned by the group `ssl-cert`, for example. If the user has such groups, `setpriv` is used instead.
  */
 export function asIdentity(command: string, args: readonly string[], identity: Identity): IdentifiedCommand {
   const { uid, gid, groups = [] } = identity;

@@ -1,31 +1,31 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
-/** A living process of this host. Zombies are left out: they run no code. */
+/** A live process on this host. Zombies are excluded because they run no code. */
 export interface HostProcess {
   readonly pid: number;
   readonly parentPid: number;
   readonly groupId: number;
   readonly sessionId: number;
-  /** Differs between two processes that had the same pid one after the other. */
+  /** Start time, which distinguishes processes that reuse the same pid. */
   readonly startedAt: string;
 }
 
 const PS_TIMEOUT_MS = 5000;
 
-/** All processes of this host, by /proc where there is one, else by ps. */
+/** Lists all processes on this host, using /proc if available and `ps` otherwise. */
 export function listProcesses(): HostProcess[] {
   return hasProc() ? listByProc() : listByPs();
 }
 
-/** One process, if it lives. */
+/** Returns the process with this pid, if it is alive. */
 export function findProcess(pid: number): HostProcess | undefined {
   return hasProc() ? readProc(pid) : listByPs(pid)[0];
 }
 
 /**
- * Pids of the processes that were started with this variable of this value in their environment, directly or by a
- * parent. A program can wipe its environment, so other traces should be followed as well.
+ * Returns the pids of processes whose initial environment has this variable and value, whether set directly or
+ * inherited. A program can clear its environment, so callers should not rely on this alone.
  */
 export function findByEnvironment(name: string, value: string): number[] {
   const wanted = `${name}=${value}`;
@@ -58,7 +58,7 @@ function listByProc(): HostProcess[] {
 function readProc(pid: number): HostProcess | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The name in parentheses may hold anything, so the fields are counted after its end.
+    // The command name in parentheses can contain any character, so count fields from the last `)`.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
     return {
@@ -75,7 +75,7 @@ function readProc(pid: number): HostProcess | undefined {
 
 let knownBootId: string | undefined;
 
-/** The kernel counts start times from its boot, so they only differ together with the boot. */
+/** Returns the boot id. Process start times are relative to boot, so they are unique only with it. */
 function bootId(): string {
   if (knownBootId === undefined) {
     try {
@@ -100,13 +100,13 @@ function ps(args: readonly string[]): string[] {
   }
 }
 
-/** As listProcesses(), for systems without /proc. */
+/** Lists processes with `ps`, for systems without /proc. */
 export function listByPs(pid?: number): HostProcess[] {
   const which = pid === undefined ? ['-ax'] : ['-p', String(pid)];
   return ps([...which, '-o', 'pid=,ppid=,pgid=,stat=,lstart=']).flatMap((line) => {
     const [own, parent, group, state = '', ...started] = line.trim().split(/\s+/);
     if (state.startsWith('Z')) return [];
-    // ps of macOS cannot print session ids; the group is the nearest thing.
+    // On macOS `ps` cannot print session ids; the process group is the closest substitute.
     const ids = {
       pid: Number(own),
       parentPid: Number(parent),

@@ -11,11 +11,11 @@ export interface BackgroundCommand {
   readonly args: readonly string[];
   readonly cwd?: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Gets both outputs, appended. */
+  /** File to which stdout and stderr are appended. */
   readonly logFile: string;
   readonly uid?: number;
   readonly gid?: number;
-  /** All groups of that user. @default `gid` alone */
+  /** Supplementary groups of the process. @default `gid` alone */
   readonly groups?: readonly number[];
 }
 
@@ -25,9 +25,9 @@ const KILL_WAIT_MS = 5000;
 const SPAWN_WAIT_MS = 2000;
 
 /**
- * A program that goes on when the agent has ended, in a session of its own. It is found again by its pid file, which
- * holds the start time too so that a reused pid is not mistaken for it, and by a mark in its environment, so that
- * neither a lost pid file nor a child in another process group is overlooked.
+ * A program that runs in its own session and outlives the agent. It is tracked by a pid file, which includes the start
+ * time to detect pid reuse, and by a marker environment variable, which covers a lost pid file and children in other
+ * process groups.
  */
 export class SupervisedProcess {
   readonly #pidFile: string;
@@ -36,20 +36,20 @@ export class SupervisedProcess {
     this.#pidFile = options.pidFile;
   }
 
-  /** The main process, if it lives. */
+  /** Returns the main process, if it is alive. */
   find(): HostProcess | undefined {
     const recorded = this.#recorded();
     if (recorded !== undefined) {
       const found = findProcess(recorded.pid);
       return found?.startedAt === recorded.startedAt ? found : undefined;
     }
-    // Started, but the agent was killed before it wrote the file: the leader of its session is the main process.
+    // The agent may have been killed before writing the pid file. The session leader is the main process.
     const leader = this.#marked().find((each) => each.pid === each.groupId);
     if (leader !== undefined) this.#record(leader);
     return leader;
   }
 
-  /** Starts the program; it must not run already. Does not wait until it serves. @throws AgentError */
+  /** Starts the program, which must not be running. Does not wait until it is ready. @throws AgentError */
   async start(command: BackgroundCommand): Promise<void> {
     mkdirSync(dirname(this.#pidFile), { recursive: true });
     mkdirSync(dirname(command.logFile), { recursive: true });
@@ -83,12 +83,12 @@ export class SupervisedProcess {
     if (started !== undefined) this.#record(started);
   }
 
-  /** Pids of what the program started and left behind; only of interest when the main process is gone. */
+  /** Returns the pids of the program's leftover processes. Useful once the main process has exited. */
   strays(): number[] {
     return this.#members();
   }
 
-  /** Ends the program and everything it started. @throws AgentError when something of it survives KILL */
+  /** Stops the program and all its descendants. @throws AgentError if a process survives SIGKILL */
   async stop(options: { signal?: NodeJS.Signals; graceMs: number }): Promise<void> {
     const endMs = performance.now() + options.graceMs;
     signalAll(this.#members(), options.signal ?? 'SIGTERM');
@@ -102,7 +102,7 @@ export class SupervisedProcess {
     rmSync(this.#pidFile, { force: true });
   }
 
-  /** Pids of the main process, its session, its descendants and all that carry the mark. */
+  /** Returns the pids of the main process, its session, its descendants and all marked processes. */
   #members(): number[] {
     const recorded = this.#recorded();
     const members = new Set(findByEnvironment(MARK, this.#pidFile));
@@ -110,7 +110,7 @@ export class SupervisedProcess {
     const all = listProcesses();
     const holder = all.find((each) => each.pid === recorded?.pid);
     if (holder !== undefined && holder.startedAt === recorded?.startedAt) members.add(holder.pid);
-    // The kernel reuses no pid that still names a session, so if nobody else has it, the session is ours.
+    // The kernel never reuses the id of a live session, so it is ours unless another process has that pid.
     const ours = holder === undefined || members.has(holder.pid);
     for (const each of all) if (ours && each.sessionId === recorded?.pid) members.add(each.pid);
     for (let before = -1; before !== members.size; ) {
@@ -149,7 +149,7 @@ function pause(): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, POLL_MS));
 }
 
-/** Nothing of an earlier boot lives, and its process and session ids may be others' by now. */
+/** Checks that a start time is from this boot. Pids and session ids of earlier boots may have been reused. */
 function isOfThisBoot(startedAt: string): boolean {
   const bootOf = (text: string | undefined) => /^\d+ (\S+)$/.exec(text ?? '')?.[1];
   const recorded = bootOf(startedAt);
@@ -161,7 +161,7 @@ function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
     try {
       process.kill(pid, signal);
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
   }
 }

@@ -16,25 +16,25 @@ import { AgentError } from '../exit-code.ts';
 const { notFound: NOT_FOUND, exists: EXISTS, noSuchAttribute: NO_SUCH_ATTRIBUTE } = CLUSTER_EXIT;
 
 /**
- * Reports of the copies of a replicated database to each other, and the record that their cluster holds for certain.
- * Both go through the commands that Pacemaker has as well, so that an agent works the same there.
+ * Shared state of a replicated database: each replica's status report and the cluster's authoritative replication
+ * record. Both use Pacemaker's command-line tools, so the agent works the same under Pacemaker.
  *
- * A report is an attribute of its machine until the next boot, which no rule sees and which costs no plan. The record
- * is an option of the cluster: in the replicated log, and written only in the place of the one that was read.
+ * A report is a private transient node attribute: rules cannot see it and it triggers no transition. The record is a
+ * cluster property, stored in the replicated log and updated by compare-and-swap.
  */
 export class ReplicationBoard {
   readonly #context: AgentContext;
   readonly #resource: string;
   readonly #name: string;
 
-  /** For the resource whose action runs, without the number of its instance. */
+  /** Uses the name of the action's resource, without the clone instance number. */
   constructor(context: AgentContext) {
     this.#context = context;
     this.#resource = context.instance.replace(/:\d+$/, '');
     this.#name = replicationRecordName(this.#resource);
   }
 
-  /** The record; undefined where nothing was ever promoted. @throws AgentError when the cluster cannot be asked */
+  /** Reads the record; undefined before the first promotion. @throws AgentError if the query fails */
   async readRecord(): Promise<ReplicationRecord | undefined> {
     const place = ['--type', 'crm_config', '--set-name', this.#name, '--name', this.#name];
     const { code, stdout } = await askCluster(
@@ -49,8 +49,8 @@ export class ReplicationBoard {
   }
 
   /**
-   * Writes a record in the place of `before`. False: the cluster has another one by now, so that everything that was
-   * concluded from `before` is void. @throws AgentError when the cluster cannot be asked, or has no majority
+   * Replaces `before` with `record` by compare-and-swap. Returns false if the record has changed, which invalidates
+   * every decision based on `before`. @throws AgentError if the cluster is unreachable or has no quorum
    */
   async writeRecord(before: ReplicationRecord | undefined, record: ReplicationRecord): Promise<boolean> {
     const text = replicationRecordToText(record);
@@ -64,19 +64,19 @@ export class ReplicationBoard {
     const place = `//nvpair[@id="${this.#name}-value"][@value="${present}"]`;
     const written = await this.#context.run('cibadmin', ['--modify', '--xpath', place, '--xml-text', pair]);
     if (written.code === 0) return true;
-    // Either somebody was faster, or it was not written for another reason: the record tells.
+    // Read the record again to distinguish a concurrent update from any other failure.
     const known = await this.readRecord();
     if (written.code === NOT_FOUND || (known && replicationRecordToText(known) !== present)) return false;
     throw notAsked('cibadmin', written);
   }
 
-  /** Tells the other copies how this one is. */
+  /** Publishes this replica's status to the other replicas. */
   async report(report: Omit<CopyReport, 'node'>): Promise<void> {
     const text = copyReportToText({ ...report, node: '' });
     await askCluster(this.#context, ['attrd_updater', '--name', this.#name, '--update', text, '--private']);
   }
 
-  /** Takes back what this copy has told: it ends. */
+  /** Deletes this replica's report when the replica stops. */
   async withdraw(): Promise<void> {
     await askCluster(
       this.#context,
@@ -86,8 +86,9 @@ export class ReplicationBoard {
   }
 
   /**
-   * Answers this node's request from `holdfast db reinit`, and returns true if its data are to be set aside now. That
-   * requires that the primary for which the request was made still runs on another node: it has every commit.
+   * Accepts or declines a `holdfast db reinit` request for this node. Returns true if the local data is to be moved
+   * aside. That is safe only while the primary named by the request, which has every commit, still runs on another
+   * node.
    */
   async takeReinitRequest(): Promise<boolean> {
     const name = reinitRequestName(this.#resource);
@@ -103,13 +104,13 @@ export class ReplicationBoard {
     return isAccepted;
   }
 
-  /** Members that are there, as the one sees them that is asked. */
+  /** Returns the nodes in the local node's partition. */
   async members(): Promise<string[]> {
     const { stdout } = await askCluster(this.#context, ['crm_node', '--partition']);
     return stdout.trim().split(/\s+/);
   }
 
-  /** The last report of each copy whose machine is a member. */
+  /** Returns the latest report of each replica whose node is in this partition. */
   async reports(): Promise<CopyReport[]> {
     const [attributes, members] = await Promise.all([this.#attributes(this.#name), this.members()]);
     return attributes.flatMap(
@@ -117,9 +118,9 @@ export class ReplicationBoard {
     );
   }
 
-  /** The values of a transient attribute on all nodes. */
+  /** Returns the values of a transient attribute on all nodes. */
   async #attributes(name: string): Promise<{ node: string; value: string }[]> {
-    // Pacemaker tells an agent that has this variable of its own machine only, whatever it asks for.
+    // If this variable is set, Pacemaker returns only the local node's value, even with `--all`.
     const env = { OCF_RESKEY_CRM_meta_on_node: undefined };
     const { stdout } = await askCluster(
       this.#context,
@@ -134,12 +135,12 @@ export class ReplicationBoard {
   }
 
   /**
-   * Lets this copy be promoted, before those with a lower score; undefined: it may not be. `delayMs`: time after which the
-   * cluster plans for it, so that it goes on with what is under way.
+   * Sets this replica's promotion score; undefined forbids promotion. `delayMs` dampens the update so that it does not
+   * abort the transition in progress.
    */
   async setPromotionScore(score: number | undefined, delayMs = 0): Promise<void> {
     const change = score === undefined ? ['--delete'] : ['--update', String(score)];
-    // Said each time, since a delay stays with an attribute.
+    // Always pass the delay, because an attribute keeps the last delay that was set.
     const delay = ['--delay', `${Math.ceil(delayMs / 1000)}s`];
     await askCluster(
       this.#context,

@@ -1,4 +1,4 @@
-/** Rules by which the copies of any replicated database are compared, chosen and protected. */
+/** Database-independent rules for comparing replicas, choosing a primary and synchronous replication. */
 export {
   type Acknowledgement,
   type AcknowledgementStep,

@@ -1,7 +1,7 @@
 import { seconds } from '@holdfast/admin';
 import type { AgentAction, AgentMetadata } from '@holdfast/formats';
 
-/** A page in Markdown about an agent, from its metadata: parameters, times, and an example to paste. */
+/** Renders an agent's metadata as Markdown: its parameters, recommended timeouts and an example statement. */
 export function agentPage(
   agent: string,
   { shortText, longText, parameters, actions }: AgentMetadata,
@@ -36,7 +36,7 @@ function isPromotable(actions: readonly AgentAction[]): boolean {
   return actions.some(({ name }) => name === 'promote');
 }
 
-/** A monitor as advised; of an agent that can be promoted one for each role, whose intervals have to differ. */
+/** Returns the recommended monitor operations. A promotable agent needs one per role, with distinct intervals. */
 function monitorsOf(actions: readonly AgentAction[]): string[] {
   const advised = actions.filter(({ name }) => name === 'monitor');
   const text = ({ timeoutMs = 20_000 }: Partial<AgentAction>, intervalMs: number, role = '') =>

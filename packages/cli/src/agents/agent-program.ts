@@ -15,9 +15,9 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { baseEnvironment, ocfEnvironment } from '@holdfast/formats';
 
-/** Ending of one call of an agent. */
+/** The result of one invocation of an agent. */
 export interface AgentCall {
-  /** Undefined: it did not end in time, or a signal ended it. */
+  /** The exit code; undefined if the agent timed out or was killed by a signal. */
   readonly code: number | undefined;
   readonly timedOut: boolean;
   readonly output: string;
@@ -26,13 +26,13 @@ export interface AgentCall {
 }
 
 export interface AgentProgramOptions {
-  /** Its executable file. */
+  /** Path of the agent's executable. */
   readonly file: string;
-  /** Values of its parameters, as a configuration would give them. */
+  /** The resource parameters to pass to the agent. */
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Commands by which agents speak with their cluster. */
+/** The Pacemaker commands that agents call to talk to the cluster. */
 const CLUSTER_COMMANDS = [
   'attrd_updater',
   'cibadmin',
@@ -46,12 +46,12 @@ const CLUSTER_COMMANDS = [
   'crmadmin',
   'stonith_admin',
 ];
-/** Stands for them: what is only tried here is nothing that a cluster of this machine should hear of. */
+/** Stub script for the cluster commands, so that a test cannot affect a real cluster on this host. */
 const NO_CLUSTER = '#!/bin/sh\ncase "${0##*/} $*" in "crm_node -n"*) uname -n ;; esac\n';
 
 const REASON = /^ocf-exit-reason:(.*)$/gm;
 
-/** An agent that is called as a cluster calls it, with no cluster around. */
+/** Runs an agent in the environment that a cluster would provide, but without a cluster. */
 export class AgentProgram {
   readonly file: string;
   readonly parameters: Readonly<Record<string, string>>;
@@ -65,7 +65,7 @@ export class AgentProgram {
       writeFileSync(join(this.#folder, 'commands', name), NO_CLUSTER, { mode: 0o755 });
   }
 
-  /** Reason why the file cannot be run at all. */
+  /** Returns why the file cannot be executed, or undefined if it can. */
   fileProblem(): string | undefined {
     try {
       accessSync(this.file, constants.X_OK);
@@ -75,18 +75,18 @@ export class AgentProgram {
     }
   }
 
-  /** Its description of itself, with the folder for state as the variable that it is to other callers. */
+  /** Returns the agent's metadata, with the temporary state directory replaced by `$HA_RSCTMP`. */
   async metadata(): Promise<string> {
     return (await this.call('meta-data')).output.replaceAll(this.#folder, '$HA_RSCTMP');
   }
 
-  /** @throws Error when the file cannot be run at all */
+  /** @throws Error if the file cannot be executed */
   async call(
     action: string,
     { timeoutMs = 20_000, intervalMs = 0, parameters = this.parameters } = {},
   ): Promise<AgentCall> {
     const outputs = ['out', 'err'].map((name) => join(this.#folder, name));
-    // Files, since a service that the agent starts may keep its outputs for ever.
+    // Output goes to files because a service started by the agent could keep pipes open indefinitely.
     const descriptors = outputs.map((path) => openSync(path, 'w'));
     const beganMs = performance.now();
     try {
@@ -136,7 +136,7 @@ export class AgentProgram {
   }
 }
 
-/** Why it ended so, in the agent's words, as an operator would be told. */
+/** Returns the agent's exit reason, or else the last line of its standard error. */
 export function reasonOf({ errorOutput }: AgentCall): string | undefined {
   const reason = [...errorOutput.matchAll(REASON)].at(-1)?.[1] ?? errorOutput.trim().split('\n').at(-1);
   return reason?.trim() || undefined;

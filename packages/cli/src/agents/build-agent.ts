@@ -10,14 +10,14 @@ interface Bundler {
 }
 
 const METADATA_TIMEOUT_MS = 20_000;
-/** Dependencies written as CommonJS call require() of Node's own modules. */
+/** Defines `require` and related globals, which bundled CommonJS dependencies need to load Node's modules. */
 const BANNER =
   "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" +
   ' const __dirname = import.meta.dirname; const __filename = import.meta.filename;';
 
 /**
- * Makes one executable file of an agent written with the SDK, for any manager that runs OCF agents on a machine with
- * Node. Returns its path. @throws HoldfastError USAGE with what is wrong
+ * Bundles an agent written with the SDK into one executable, which runs under any OCF resource manager on a host with
+ * Node. Returns its path. @throws HoldfastError USAGE if the agent cannot be built
  */
 export function buildAgent(entry: string, out: string | undefined): string {
   const source = resolve(entry);
@@ -53,7 +53,7 @@ export function buildAgent(entry: string, out: string | undefined): string {
   }
 }
 
-/** That of the project, since it is a program for one kind of machine. */
+/** Loads esbuild from the agent's project, because esbuild is a platform-specific binary. */
 function bundlerOf(source: string): Bundler {
   try {
     return createRequire(source)('esbuild') as Bundler;
@@ -81,8 +81,8 @@ function metadataOf(bundle: string): string {
 }
 
 /**
- * A file that is a program for the shell and for Node at once: to the one its first lines are a call of nothing, to the
- * other a comment. Meta-data is printed without a start of Node, since managers ask for it often.
+ * Builds a polyglot script: Node treats the shell preamble as a comment. The preamble prints the metadata without
+ * starting Node, because resource managers request it often.
  */
 function programText(metadata: string, code: string): string {
   return `#!/bin/sh

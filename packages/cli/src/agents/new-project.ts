@@ -3,24 +3,24 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 
-/** Versions that a new project begins with; `npm update` is the author's. */
+/** Initial tool versions of a new project. Updating them is up to the agent's author. */
 const TOOLS = { '@types/node': '^24.0.0', esbuild: '^0.28.2', typescript: '^7.0.2' };
 
 /** A project for one agent. */
 export interface NewProject {
-  /** Folder to make; an empty one may be there. */
+  /** The directory to create. It may already exist if it is empty. */
   readonly folder: string;
   /** Name of the agent. */
   readonly name: string;
   readonly promotable: boolean;
-  /** Folder of the SDK's package in this installation. */
+  /** Directory of the SDK package in this installation. */
   readonly sdk: string;
 }
 
 /**
- * Makes a project that needs nothing but npm: the SDK comes along as an archive, so that it is that of this Holdfast,
- * also where no registry has it.
- * @throws HoldfastError USAGE when there is something in the folder, or this installation has no SDK
+ * Creates an agent project that needs only npm. The SDK is included as a tarball, so that it matches this Holdfast
+ * version and need not be in a registry.
+ * @throws HoldfastError USAGE if the directory is not empty, or this installation has no SDK
  */
 export function makeProject({ folder, name, promotable, sdk }: NewProject): void {
   if (existsSync(folder) && readdirSync(folder).length > 0)
@@ -57,11 +57,11 @@ function json(value: unknown): string {
   return `${JSON.stringify(value, null, 2)}\n`;
 }
 
-/** Name of the archive, which lies in the project then. */
+/** Packs the SDK into the project directory and returns the name of the tarball. */
 function packSdk(sdk: string, folder: string): string {
   if (!existsSync(join(sdk, 'package.json')))
     throw new HoldfastError('USAGE', { problem: `this installation of Holdfast has no SDK in ${sdk}` });
-  // A checkout builds it first; elsewhere it is built, and there is nothing to build it with.
+  // A source checkout builds the SDK while packing. An installation has it prebuilt and lacks build tools.
   const isBuilt = !existsSync(join(sdk, 'src'));
   const flags = ['--pack-destination', folder, '--loglevel=error', ...(isBuilt ? ['--ignore-scripts'] : [])];
   try {

@@ -2,22 +2,22 @@ import { type AgentMetadata, parseAgentMetadata } from '@holdfast/formats';
 import { HoldfastError, OCF, ocfCodeText } from '@holdfast/model';
 import { type AgentCall, type AgentProgram, reasonOf } from './agent-program.ts';
 
-/** One rule that an agent was held against. */
+/** The result of checking an agent against one OCF rule. */
 export interface RuleResult {
   readonly rule: string;
-  /** Undefined where it keeps the rule. */
+  /** The violation; undefined if the agent passed. */
   readonly problem?: string;
 }
 
-/** Actions that every resource agent has. */
+/** The actions that every resource agent must implement. */
 const REQUIRED_ACTIONS = ['start', 'stop', 'monitor', 'meta-data'];
 const DEFAULT_TIMEOUT_MS = 20_000;
-/** Of a monitor that is repeated: agents may do more in a first one. */
+/** Interval passed to a recurring monitor, to distinguish it from a probe, in which agents may do more. */
 const INTERVAL_MS = 10_000;
 
 /**
- * Takes an agent through a life of its resource on this machine, by the rules of the OCF resource agent API that
- * managers rely on, in the order of ocf-tester. Leaves the resource stopped.
+ * Tests an agent against the OCF resource agent API by taking its resource through a full lifecycle on this host, in
+ * the same order as ocf-tester. Leaves the resource stopped.
  */
 export class OcfRules {
   readonly #agent: AgentProgram;
@@ -30,14 +30,14 @@ export class OcfRules {
     this.#tell = tell;
   }
 
-  /** Ends the test after the present call, and stops what it has started. */
+  /** Aborts the test after the current action. The resource is still stopped afterwards. */
   interrupt(): void {
     this.#interrupted = true;
   }
 
   /**
-   * @throws HoldfastError AGENT_RUNS when the resource runs here before the test, USAGE for parameters that the agent
-   * does not have, or when it was interrupted
+   * @throws HoldfastError AGENT_RUNS if the resource is already running here; USAGE for unknown parameters, or if the
+   * test was interrupted
    */
   async check(): Promise<void> {
     if (!this.#checkFile() || !(await this.#checkMetadata())) return;
@@ -65,7 +65,7 @@ export class OcfRules {
   }
 
   async #checkMetadata(): Promise<boolean> {
-    // Asked where nothing is installed or configured yet.
+    // Resource managers request metadata before anything is configured, so no parameters are passed.
     const call = await this.#agent.call('meta-data', { parameters: {} });
     const read = parseAgentMetadata(call.output);
     const problem = call.code === OCF.ok ? (read.ok ? undefined : read.problem) : endingOf(call, [OCF.ok]);
@@ -92,7 +92,7 @@ export class OcfRules {
     return true;
   }
 
-  /** A mistyped parameter would only show as one that is missing. */
+  /** Rejects unknown parameter names, because a typo would otherwise look like a missing parameter. */
   #checkNames(): void {
     const known = this.#metadata?.parameters.map(({ name }) => name) ?? [];
     const unknown = Object.keys(this.#agent.parameters).filter((name) => !known.includes(name));
@@ -103,7 +103,7 @@ export class OcfRules {
     });
   }
 
-  /** A start without what it needs must not do anything. */
+  /** Checks that the agent refuses to start without its required parameters. */
   async #checkRequired(): Promise<void> {
     if (!this.#metadata?.parameters.some(({ required }) => required)) return;
     const allowed = [OCF.notConfigured, OCF.invalidParameter];
@@ -162,7 +162,7 @@ export class OcfRules {
   }
 }
 
-/** Problem with an ending; undefined for one of the allowed. */
+/** Describes an unexpected result of an action. Returns undefined if the exit code is allowed. */
 function endingOf(call: AgentCall, allowed: readonly number[]): string | undefined {
   const { code, timedOut, tookMs } = call;
   if (code !== undefined && allowed.includes(code)) return undefined;

@@ -1,26 +1,26 @@
 import type { MachineReport, MachinesReport, NodeReport, StatusReport } from '@holdfast/client';
 
-/** One thing that was looked at. */
+/** The result of one check. */
 export interface Finding {
-  /** `advice`: it works, and would be safer otherwise. */
+  /** The severity. `advice` means that the cluster works but could be safer. */
   readonly level: 'good' | 'advice' | 'problem';
   readonly subject: string;
   readonly text: string;
-  /** The way out of it. */
+  /** The suggested fix. */
   readonly action?: string;
 }
 
 export interface CheckInput {
   readonly status: StatusReport;
   readonly machines: MachinesReport;
-  /** Number of alerts in the configuration. Absent: it is not known. */
+  /** Number of alerts in the configuration; absent if unknown. */
   readonly alerts?: number;
 }
 
-/** Above this, times in logs of several machines cannot be compared, and rules by the clock begin at other times. */
+/** Maximum clock skew. Above it, logs cannot be correlated and time-based rules apply at different times. */
 const CLOCK_MS = 1000;
 
-/** Looks at what a cluster needs beside its resources; pure. */
+/** Checks the cluster's infrastructure, as opposed to its resources. Has no side effects. */
 export function checkCluster(input: CheckInput): Finding[] {
   return [
     checkMembers,
@@ -48,7 +48,7 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
         action: `look at it: systemctl status holdfastd; start it: systemctl start holdfastd`,
       }),
     );
-  // Where nothing comes from on any link the links are what to look at.
+  // A node whose links are all down is reported by the link check instead.
   const isLinked = ({ links }: NodeReport): boolean => links.length === 0 || links.some(({ up }) => up);
   const unheard = machines.unheard
     .filter((name) => nodes.some((node) => node.name === name && node.state === 'online' && isLinked(node)))
@@ -72,13 +72,13 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
 function checkLinks({ status, machines }: CheckInput): Finding[] {
   const subject = 'links';
   const others = status.nodes.filter(({ state, links }) => state === 'online' && links.length > 0);
-  // The member whose ears these are, mostly the leader, wherever the question was put.
+  // Link states are from the viewpoint of one node, usually the leader, whichever node served the request.
   const listener = status.nodes.find(({ state, links }) => state === 'online' && links.length === 0)?.name;
   const silent = new Map<number, string[]>();
   for (const { name, links } of others)
     for (const { link, up } of links) if (!up) silent.set(link, [...(silent.get(link) ?? []), name]);
   const deaf = [...silent].flatMap(([link, names]): Finding[] => {
-    // All of them at once: it is its own cable.
+    // If this link is down to every peer, the fault is in the observing node's own connection.
     const isOwn = listener !== undefined && names.length > 1 && names.length === others.length;
     const texts = isOwn
       ? [`${listener} hears nobody on link ${link}`]
@@ -109,7 +109,7 @@ function firewallAdvice(machines: readonly MachineReport[]): string {
   return found.length === 0 ? '' : ` (${found.join('; ')})`;
 }
 
-/** Something that is well on every machine that has answered; of the others nobody knows. */
+/** Returns a passing finding, noting the nodes that did not respond. */
 function good(subject: string, text: string, unheard: readonly string[]): Finding {
   const rest = unheard.length === 0 ? '' : ` (not known of ${listOf(unheard)})`;
   return { level: 'good', subject, text: `${text}${rest}` };
@@ -148,7 +148,7 @@ function checkClocks({ machines: { machines, unheard } }: CheckInput): Finding[]
   }));
 }
 
-/** A member that waits for longer than the others believes that it may act while they take it for lost. */
+/** Reports differing timing settings. A node with a longer timeout may act after the others consider it lost. */
 function checkTiming({ machines: { machines } }: CheckInput): Finding[] {
   return (['detectionTimeoutMs', 'heartbeatIntervalMs'] as const).flatMap((name): Finding[] => {
     const told = machines.flatMap(({ node, timing }) => (timing ? [{ node, ms: timing[name] }] : []));
@@ -166,7 +166,7 @@ function secondsOf(ms: number): string {
 
 function checkAgents({ status, machines: { machines, unheard } }: CheckInput): Finding[] {
   const subject = 'agents';
-  // Nobody was asked for any: the configuration is a leader's to tell.
+  // Without a leader the configuration is unavailable, so no agents were queried.
   if (!status.quorate) return [];
   const missing = new Map<string, string[]>();
   for (const { node, missing: agents } of machines)
@@ -217,26 +217,26 @@ function checkFencing({ status }: CheckInput): Finding[] {
       action: `check the way from there to the device, or keep it off ${member} by a location constraint`,
     }),
   );
-  // A witness runs nothing that anybody would have to take over.
+  // A witness runs no resources, so it never needs to be fenced.
   const hosts = status.nodes.filter(({ witness }) => !witness);
   return [...broken, ...unreached, ...hosts.map((node) => fencingOf(node, status, broken.length > 0))];
 }
 
-/** Nothing else proves the end of a machine where there is no fencing. */
+/** Returns true if the forecast can confirm the loss of every node. Without fencing, that requires watchdogs. */
 function isEndedByWatchdogs({ forecast = [], nodes }: StatusReport): boolean {
   const hosts = new Set(nodes.filter(({ witness }) => !witness).map(({ name }) => name));
   const ends = forecast.filter(({ member }) => hosts.has(member));
   return ends.length > 1 && ends.every(({ proof }) => proof);
 }
 
-/** By the last time that it was fenced: nothing else proves that it can be. That it cannot be is known before. */
+/** Assesses a node by its last fencing, since only that shows that fencing works, or by a lack of devices. */
 function fencingOf(
   { name }: NodeReport,
   { fencing, forecast = [] }: StatusReport,
   isBroken: boolean,
 ): Finding {
   const subject = 'fencing';
-  // Of a machine that is alone there is nobody who could.
+  // In a single-node cluster there is no other node to do the fencing.
   if (forecast.length > 1 && forecast.some(({ member, proof }) => member === name && !proof)) {
     const text = `of ${name}: no device that the others reach can reset it, so what it runs would stay away`;
     const device = `a device with ${name} in its pcmk_host_list`;
@@ -275,7 +275,7 @@ function checkWatchdogs({ status, machines: { machines, unheard } }: CheckInput)
     }));
   const without = machines.filter(({ watchdog }) => !watchdog).map(({ node }) => node);
   if (without.length === 0) return [good(subject, 'every machine has its device', unheard)];
-  // A fence device does the same for the others; a watchdog only helps where that cannot be reached.
+  // Fence devices make watchdogs optional. A watchdog helps only when the device is unreachable.
   if (status.fencing.configured && without.length === machines.length) return [];
   const text = `none on ${listOf(without)}`;
   const action =

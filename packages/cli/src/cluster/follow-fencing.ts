@@ -2,19 +2,19 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
-/** Longer than a daemon keeps anybody waiting; after that the status tells how it went. */
+/** Timeout of the fencing request, longer than the daemon's own. After it, the status gives the outcome. */
 const ANSWER_MS = 150_000;
 const STATUS_MS = 2_000;
 const LOOK_MS = 500;
-/** Time until the first word that it goes on, and between two of them. */
+/** Delay before the first progress message, and the interval between later ones. */
 const TELL_MS = { first: 3_000, next: 10_000 } as const;
-/** So long nobody may lead before it is given up to learn the end. */
+/** How long the cluster may be without a leader before the wait for the outcome is abandoned. */
 const LEADERLESS_MS = 120_000;
-/** Within this time a leader that was just elected has heard of agents that are at work. */
+/** Time that a newly elected leader needs to learn about fence agents that are still running. */
 const NEW_LEADER_MS = 10_000;
-/** Time in which the member that was asked hears which device it was. */
+/** How long to wait for the queried node to learn which device did the fencing. */
 const TOLD_MS = 2_000;
-/** Errors after which the machine may be fenced, and may not. */
+/** Error codes after which it is unknown whether the node was fenced. */
 const UNCERTAIN: ReadonlySet<string> = new Set(['TIMEOUT', 'NOT_CONNECTED']);
 
 export interface FencingRequest {
@@ -23,23 +23,23 @@ export interface FencingRequest {
 }
 
 export interface FollowOptions {
-  /** Told from time to time how far it is. */
+  /** Receives periodic progress messages. */
   readonly say: (line: string) => void;
-  /** @default as long as somebody is at work on it */
+  /** @default no limit while the fencing is in progress */
   readonly timeoutMs?: number;
 }
 
-/** A fencing that was proven. */
+/** A confirmed fencing. */
 export interface ProvenFencing {
-  /** Null: not known. */
+  /** The fence device that was used; null if unknown. */
   readonly device: string | null;
   readonly tookMs: number;
 }
 
 /**
- * Has a machine fenced, and waits until that is proven, however slow its device is. When the leader is lost meanwhile,
- * be it that very machine, the status of the next one tells what became of it.
- * @throws HoldfastError FENCING_FAILED with the device's words, TIMEOUT when nobody can tell, or why it is refused
+ * Fences a node and waits for the confirmation, however slow the device is. If the leader is lost meanwhile, even by
+ * being the target, the outcome is taken from the next leader's status.
+ * @throws HoldfastError FENCING_FAILED with the device's error, TIMEOUT if the outcome is unknown, or a refusal
  */
 export async function followFencing(
   client: ControlClient,
@@ -64,7 +64,7 @@ export async function followFencing(
       story.see(await client.status({ timeoutMs: STATUS_MS }).catch(() => undefined));
       const { device, tookMs } = story;
       if (answer === 'proven') provenMs ??= tookMs;
-      // Members hear of it a moment after the log has it.
+      // The status names the device shortly after the confirmation is committed to the log.
       if (provenMs !== undefined && (device !== null || tookMs > provenMs + TOLD_MS))
         return { device, tookMs: provenMs };
       if (provenMs === undefined && story.end(isLost) === 'proven') return { device, tookMs };
@@ -83,14 +83,14 @@ export async function followFencing(
   }
 }
 
-/** The fencing of a machine, as one status after the other tells it. */
+/** Tracks the fencing of a node through successive status reports. */
 class FencingStory {
   readonly #node: string;
   readonly #before: StatusReport;
   readonly #known: ReadonlySet<string>;
   readonly #beganMs = performance.now();
   #last: StatusReport | undefined;
-  /** Time at which somebody was at work on it last, or nobody could tell. */
+  /** The last time at which the fencing was pending or its state was unknown. */
   #busyMs = this.#beganMs;
   #ledMs = this.#beganMs;
 
@@ -127,8 +127,8 @@ class FencingStory {
   }
 
   /**
-   * Tells the end where the answer is lost: with the leader that was asked, or because it took too long. Undefined: not
-   * yet. @throws HoldfastError FENCING_FAILED, TIMEOUT
+   * Derives the outcome from the status if the response was lost to a leader change or a timeout. Returns undefined
+   * while the outcome is open. @throws HoldfastError FENCING_FAILED, TIMEOUT
    */
   end(isLost: boolean): 'proven' | undefined {
     const node = this.#node;
@@ -142,7 +142,7 @@ class FencingStory {
     if (!quorate || (!isLost && leader === this.#before.leader)) return undefined;
     const result = this.#result;
     if (result?.state === 'done') return 'proven';
-    // A machine that is lost is tried again, and again.
+    // The cluster keeps retrying the fencing of an unclean node, so one failure is not final.
     const isRetried = nodes.some(({ name, state }) => name === node && state === 'unclean');
     const isOver = nowMs - this.#busyMs >= NEW_LEADER_MS;
     if (result?.state === 'failed' && (isOver || !isRetried))

@@ -1,9 +1,9 @@
 import { connect } from 'node:net';
 
-/** Across a slow line, and more than a machine that is awake needs. Milliseconds. */
+/** Connection timeout, long enough for a running host behind a slow link. Milliseconds. */
 const ANSWER_MS = 3_000;
 
-/** True if somebody takes connections at `HOST:PORT`, where an IPv6 host is in brackets. */
+/** Returns true if `HOST:PORT` accepts TCP connections. An IPv6 host is written in brackets. */
 export function listensAt(address: string): Promise<boolean> {
   const at = address.lastIndexOf(':');
   const host = address.slice(0, at).replace(/^\[|\]$/g, '');

@@ -5,27 +5,27 @@ import { dirname } from 'node:path';
 import type { MemberTiming } from '@holdfast/client';
 import { HoldfastError, isMemberName } from '@holdfast/model';
 
-/** Where the installed daemon looks for what is local to its machine. */
+/** Path of the installed daemon's node-local configuration. */
 export const LOCAL_CONFIGURATION = '/etc/holdfast/holdfast.json';
 
-/** Settings that tell a machine about itself; without one of them, the file's own word stays. */
+/** Node-local settings. A setting that is omitted keeps its value from the file. */
 export interface LocalFacts {
-  /** Name of this member. */
+  /** Name of this node. */
   readonly name?: string | undefined;
-  /** Own address for each link, in their order: `IP` or `IP:PORT`. */
+  /** This node's address on each link, in link order: `IP` or `IP:PORT`. */
   readonly addresses?: readonly string[] | undefined;
-  /** That of the members it joins. */
+  /** The timing settings of the cluster that this node joins. */
   readonly timing?: MemberTiming | undefined;
 }
 
-/** True when somebody has written it. */
+/** Returns true if the local configuration file exists. */
 export function isConfigured(): boolean {
   return existsSync(LOCAL_CONFIGURATION);
 }
 
 /**
- * Writes these facts into the local configuration; every other setting stays as it is.
- * @throws HoldfastError USAGE for what the daemon would refuse, FILE_UNREADABLE, FILE_UNWRITABLE
+ * Merges the given settings into the local configuration file.
+ * @throws HoldfastError USAGE for values that the daemon would reject, FILE_UNREADABLE, FILE_UNWRITABLE
  */
 export function writeLocalConfiguration({ name, addresses, timing }: LocalFacts): void {
   if (name !== undefined && !isMemberName(name))
@@ -48,7 +48,7 @@ export function writeLocalConfiguration({ name, addresses, timing }: LocalFacts)
   }
 }
 
-/** The host's name without its domain. @throws HoldfastError USAGE when it is that of every machine */
+/** Returns the host name without its domain. @throws HoldfastError USAGE if it is empty or `localhost` */
 export function ownName(): string {
   const [name = ''] = hostname().split('.');
   if (name !== '' && name !== 'localhost') return name;
@@ -67,14 +67,14 @@ function readSettings(): object {
   }
 }
 
-/** The daemon listens there, and could not on an address of another machine. @throws HoldfastError USAGE */
+/** Checks that an address belongs to this host, so that the daemon can bind to it. @throws HoldfastError USAGE */
 export function demandOwn(text: string): void {
   const host = isIP(text) ? text : text.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
   if (!isIP(host)) refuse(`"${text}" is no IP address`);
   const own = Object.values(networkInterfaces()).flatMap((addresses = []) =>
     addresses.map(({ address }) => address),
   );
-  // As the system spells it: fd00:0::1 is fd00::1.
+  // Normalize the address before comparing: fd00:0::1 is fd00::1.
   const { address } = new SocketAddress({ address: host, family: isIP(host) === 6 ? 'ipv6' : 'ipv4' });
   if (!own.includes(address)) refuse(`${host} is not an address of this machine; it has ${own.join(', ')}`);
 }

@@ -3,16 +3,16 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
-/** Interfaces of containers and virtual machines on this host: no other machine is behind them. */
+/** Matches the interfaces of local containers and virtual machines, which lead to no other host. */
 const INSIDE = /^(docker|br-|virbr|veth|cni|flannel|podman|lxc|lxd)/;
 
-/** An address of this machine that others may reach it at. */
+/** An address at which other hosts may be able to reach this host. */
 export interface OwnAddress {
   readonly address: string;
   readonly interface: string;
 }
 
-/** Addresses of this machine, that of the default route first, IPv4 before IPv6. */
+/** Returns this host's addresses: those on the default route's interface first, and IPv4 before IPv6. */
 export function ownAddresses(): OwnAddress[] {
   const route = interfaceOfDefaultRoute();
   const found = Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
@@ -25,7 +25,7 @@ export function ownAddresses(): OwnAddress[] {
   return found.sort((a, b) => rank(a) - rank(b));
 }
 
-/** The interface with the default route of the least metric, by the kernel's table for IPv4. */
+/** Returns the interface of the IPv4 default route with the lowest metric. */
 function interfaceOfDefaultRoute(): string | undefined {
   let table: string;
   try {
@@ -44,7 +44,7 @@ function interfaceOfDefaultRoute(): string | undefined {
 }
 
 /**
- * The address this machine would speak from to another one, by the kernel's routes; nothing is sent.
+ * Returns the source address that the kernel would use to reach a target. Sends no packets.
  * @param target `HOST:PORT`
  */
 export async function addressTowards(target: string): Promise<string | undefined> {

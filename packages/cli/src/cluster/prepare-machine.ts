@@ -12,33 +12,33 @@ import {
 } from './local-configuration.ts';
 
 const UNIT = 'holdfastd.service';
-/** A start reads its store first; on a slow disk that takes seconds. */
+/** Timeout for the daemon to start. It reads its store first, which takes seconds on a slow disk. */
 const START_MS = 30_000;
 const LOOK_AGAIN_MS = 200;
-/** Port of an address that names none. */
+/** The default port of a cluster link. */
 export const LINK_PORT = 7420;
 
 export interface PrepareOptions {
   readonly client: ControlClient;
-  /** Settings of this machine that a person gave. */
+  /** The node settings that the user specified. */
   readonly given: LocalFacts;
-  /** Own addresses where nobody said any, and none are configured. */
+  /** Detects this node's addresses if none are specified or configured. */
   readonly findAddresses: () => Promise<readonly string[]>;
-  /** Timing of the cluster that it is to join, for a machine that has no configuration. */
+  /** The timing settings of the cluster to join. Used only if the node has no configuration yet. */
   readonly timing?: LocalFacts['timing'];
   readonly say: (...lines: string[]) => void;
 }
 
 /**
- * Makes the daemon of this machine answer: writes the local configuration if there is none, or if it is to be another
- * one and the machine belongs to no cluster yet, and starts the daemon where systemd runs.
- * @throws HoldfastError NOT_CONNECTED when it does not start, or where nothing here could start it
+ * Ensures that the local daemon is running. Writes the local configuration if there is none, or if other settings are
+ * given and the node is in no cluster yet, and starts the daemon through systemd.
+ * @throws HoldfastError NOT_CONNECTED if the daemon fails to start or cannot be started from here
  */
 export async function prepareMachine(options: PrepareOptions): Promise<void> {
   const { client, given, findAddresses, timing, say } = options;
   const found = await askDaemon(client);
   if ('state' in found && isSettled(found, given)) return;
-  // A daemon behind another socket was started by hand, with a configuration elsewhere.
+  // A daemon on a non-default socket was started manually and has its configuration elsewhere.
   if (client.socketPath !== DEFAULT_SOCKET) {
     if (found instanceof HoldfastError) throw found;
     throw new HoldfastError('USAGE', { problem: '--node and --address are for the installed daemon' });
@@ -48,7 +48,7 @@ export async function prepareMachine(options: PrepareOptions): Promise<void> {
   const isNew = !isConfigured();
   const isGiven = given.name !== undefined || given.addresses !== undefined;
   if (found instanceof HoldfastError && !isNew) {
-    // A member that was stopped keeps its name and addresses, and only its daemon can tell that it is one.
+    // A cluster member must keep its name and addresses, and only its daemon knows whether it is one.
     const report = await startDaemon(client);
     if (report && isSettled(report, given)) return say(STARTED);
     if (!isGiven) throw silent();
@@ -66,7 +66,7 @@ export async function prepareMachine(options: PrepareOptions): Promise<void> {
 
 const STARTED = 'its daemon runs, now and whenever the machine boots';
 
-/** True when nothing is left to configure: it is a member, or waits under the name and addresses that were given. */
+/** Returns true if the node is already a member, or is waiting to join with the given name and addresses. */
 export function isSettled({ state, ...report }: DaemonReport, { name, addresses }: LocalFacts): boolean {
   if (state !== 'waiting') return true;
   const isSame = (address: string, at: number): boolean =>
@@ -86,7 +86,7 @@ async function askDaemon(client: ControlClient): Promise<DaemonReport | Holdfast
   }
 }
 
-/** Starts the daemon anew, and waits for its first answer; undefined when none comes. */
+/** Restarts the daemon and waits for its first response. Returns undefined if there is none. */
 async function startDaemon(client: ControlClient): Promise<DaemonReport | undefined> {
   if (!existsSync('/run/systemd/system')) {
     throw unstarted(
@@ -109,13 +109,13 @@ async function startDaemon(client: ControlClient): Promise<DaemonReport | undefi
   return undefined;
 }
 
-/** A daemon that refuses its configuration is not tried again; a person need not wait for it. */
+/** Returns true if the unit has failed. systemd does not restart a daemon that rejects its configuration. */
 function hasFailed(): boolean {
   const { stdout } = spawnSync('systemctl', ['is-active', UNIT], { encoding: 'utf8' });
   return stdout.trim() === 'failed';
 }
 
-/** A daemon that ends says what, why and what to do. With `-u` the last lines would be those of systemd about it. */
+/** Returns the daemon's last journal lines, which explain its exit. `-u` would return systemd's own lines. */
 function lastWords(): string {
   const its = ['_SYSTEMD_UNIT=holdfastd.service', '-n', '3', '-o', 'cat'];
   const { stdout } = spawnSync('journalctl', its, { encoding: 'utf8' });

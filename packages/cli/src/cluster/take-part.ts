@@ -2,13 +2,13 @@ import { readCondition, waitForStatus } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
-/** The log of a large cluster is read first, and a few elections may come between. Milliseconds. */
+/** Default timeout. It allows for replicating a large log and for a few elections. Milliseconds. */
 const LONGEST_MS = 30_000;
 
 /**
- * Waits until a machine that has just joined takes part in its cluster: before that it is a name on a list, and its
- * daemon may yet end. @returns what keeps it from that for longer; undefined when it takes part
- * @throws HoldfastError NOT_CONNECTED when its daemon has ended
+ * Waits until a node that has just joined is online. Until then it is only on the member list, and its daemon may still
+ * exit. @returns the reason if the node is not online in time; otherwise undefined
+ * @throws HoldfastError NOT_CONNECTED if the daemon has exited
  */
 export async function untilItTakesPart(
   client: ControlClient,

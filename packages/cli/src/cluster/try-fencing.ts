@@ -2,22 +2,22 @@ import { waitForStatus } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { followFencing } from './follow-fencing.ts';
 
-/** A machine boots for minutes. */
+/** Timeout for a fenced node to rejoin. Booting can take minutes. */
 const BACK_MS = 900_000;
 
-/** How the fencing of a node went. */
+/** The result of a fencing test. */
 export interface FencingTrial {
   readonly node: string;
   readonly device: string | null;
-  /** Until the device had proven that the machine was off or reset. */
+  /** Time until the device confirmed that the node was off or reset. */
   readonly fencedAfterMs: number;
-  /** Until it was a member again. */
+  /** Time until the node was online again. */
   readonly backAfterMs: number;
 }
 
 /**
- * Has a node reset, and waits until that is proven and the machine is back.
- * @throws HoldfastError FENCING_FAILED with the device's words; TIMEOUT when the machine does not come back
+ * Reboots a node through fencing, and waits until the fencing is confirmed and the node has rejoined.
+ * @throws HoldfastError FENCING_FAILED with the device's error; TIMEOUT if the node does not rejoin
  */
 export async function tryFencing(
   client: ControlClient,
@@ -33,7 +33,7 @@ export async function tryFencing(
   say(`${node} was reset after ${(fencedAfterMs / 1000).toFixed(1)} s; waiting until it is back`);
   await waitForStatus(
     client,
-    // Until the log has the proof, the life that was ended is online still.
+    // The fenced incarnation still appears online until the confirmation is committed.
     ({ nodes }) =>
       nodes.some((each) => each.name === node && each.state === 'online' && each.incarnation > life),
     {

@@ -3,23 +3,23 @@ import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
 const LOOK_AGAIN_MS = 300;
-/** A daemon that exits after this long without a leader has given up; it was not released. Milliseconds. */
+/** A daemon that exits after this long without a leader gave up instead of being released. Milliseconds. */
 const CUT_OFF_MS = 10_000;
 
-/** End of the whole cluster, as far as this machine's daemon could tell until it ended itself. */
+/** The outcome of a cluster shutdown, as far as the local daemon could observe it before exiting. */
 export interface ClusterEnd {
-  /** This machine's daemon has ended. */
+  /** Whether the local daemon has exited. */
   readonly ended: boolean;
-  /** Present if it exited while out of contact with the cluster, so that the other nodes may still run services. */
+  /** Present if the daemon exited while cut off from the cluster, so other nodes may still run services. */
   readonly cutOff?: true;
-  /** Resources that were still active, and members that were still there, when it was asked last. */
+  /** The resources that were active, and the nodes that were online, at the last poll. */
   readonly active: readonly string[];
   readonly members: readonly string[];
 }
 
 /**
- * Waits until the daemon of this machine has ended, which it does together with the others, and tells what is still
- * active whenever that changes.
+ * Waits until the local daemon exits, which it does together with the other nodes. Logs the list of active resources
+ * whenever it changes.
  */
 export async function waitForEnd(
   client: Pick<ControlClient, 'status'>,

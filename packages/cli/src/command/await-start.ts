@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { DEFAULT_SOCKET } from '@holdfast/client';
 
 interface AwaitStartOptions {
-  /** The folder of the socket is there for as long as the daemon is to run. @default for the socket of the unit */
+  /** Whether the socket's directory exists only while the daemon should run. @default true for the default socket */
   readonly isInstalled?: boolean;
   /** @default 5000 */
   readonly longestMs?: number;
@@ -12,8 +12,8 @@ interface AwaitStartOptions {
 const LOOK_AGAIN_MS = 50;
 
 /**
- * Waits for the socket of an installed daemon that was started a moment ago: `systemctl restart` returns before it is
- * there.
+ * Waits for the socket of an installed daemon that has just been started. `systemctl restart` returns before the socket
+ * exists.
  */
 export function awaitStart(
   socketPath: string,

@@ -1,20 +1,20 @@
 import { shadowFile } from '@holdfast/crmsh-pcs';
 import { readLeadingOptions } from '@holdfast/pacemaker-tools';
 
-/** Environment variable that names a file to work on in place of a cluster, as for Pacemaker's commands. */
+/** Environment variable that selects a CIB file instead of the cluster, as it does for Pacemaker's tools. */
 const FILE_VARIABLE = 'CIB_file';
-/** The same for a copy of the configuration, by its name; it goes before a file. */
+/** Environment variable that selects a shadow CIB by name. It takes precedence over `CIB_file`. */
 const COPY_VARIABLE = 'CIB_shadow';
 
-/** The cluster or file that a command was told to work on. */
+/** The daemon socket or CIB file that a command operates on. */
 export interface Destination {
   readonly socket?: string | undefined;
   readonly file?: string | undefined;
 }
 
 /**
- * The file that a command works on; undefined when it is a cluster. A named daemon goes before the environment.
- * @throws HoldfastError USAGE for a copy that can have no such name
+ * Returns the CIB file that a command operates on, or undefined for a cluster. Flags override the environment.
+ * @throws HoldfastError USAGE for an invalid shadow CIB name
  */
 export function cibFileOf({ socket, file }: Destination): string | undefined {
   if (file !== undefined || socket !== undefined) return file;
@@ -22,19 +22,19 @@ export function cibFileOf({ socket, file }: Destination): string | undefined {
   return copy ? shadowFile(copy) : process.env[FILE_VARIABLE] || undefined;
 }
 
-/** Has all commands of this process work on a file, whatever the environment chooses. */
+/** Makes all commands in this process operate on a CIB file, overriding the environment. */
 function chooseFile(file: string): void {
   process.env[FILE_VARIABLE] = file;
   delete process.env[COPY_VARIABLE];
 }
 
-/** Has all commands of this process work on a copy of the configuration. @throws HoldfastError USAGE for an odd name */
+/** Makes all commands in this process operate on a shadow CIB. @throws HoldfastError USAGE for an invalid name */
 export function chooseCopy(name: string): void {
   shadowFile(name);
   process.env[COPY_VARIABLE] = name;
 }
 
-/** The copy that the environment chooses, for who goes over to it and back: the environment has none afterwards. */
+/** Removes the shadow CIB name from the environment and returns it, for a session that switches CIBs itself. */
 export function takeCopy({ socket, file }: Destination): string | undefined {
   if (file !== undefined || socket !== undefined) return undefined;
   const copy = process.env[COPY_VARIABLE];
@@ -42,7 +42,7 @@ export function takeCopy({ socket, file }: Destination): string | undefined {
   return copy || undefined;
 }
 
-/** `--file FILE` before the command is for whatever command follows. Returns the other words. */
+/** Applies a `--file FILE` that precedes the command name, and returns the remaining arguments. */
 export function takeLeadingFile(argv: readonly string[]): readonly string[] {
   const { given, rest } = readLeadingOptions(argv, [{ names: ['file'], value: 'text' }]);
   const file = given.get('file');
@@ -51,7 +51,7 @@ export function takeLeadingFile(argv: readonly string[]): readonly string[] {
   return rest;
 }
 
-/** `--file FILE` and `--socket PATH` before the name of a program, whose arguments may have the same names. */
+/** Extracts `--file FILE` and `--socket PATH` before a program name only, as the program may have such flags. */
 export function takeDestination(argv: readonly string[]): {
   readonly to: Destination;
   readonly words: readonly string[];

@@ -1,6 +1,6 @@
 import { editDistance } from '@holdfast/model';
 
-/** The known word with the fewest changed letters, if they are at most a third of it, or two. */
+/** Returns the known word with the smallest edit distance, if that is at most two or a third of its length. */
 export function closest(typed: string, known: readonly string[]): string | undefined {
   let best: { readonly word: string; readonly distance: number } | undefined;
   for (const word of known) {

@@ -1,20 +1,20 @@
 import { isSecretName, shellWord } from '@holdfast/model';
 
 const HIDDEN = '(hidden)';
-/** A join token is one long word. */
+/** Longer arguments are masked because they may be join tokens. */
 const LONG_WORD_CHARS = 80;
 
 /**
- * The command as the audit record tells it: without values of secret parameters, and without tokens. Words with blanks
- * are quoted, so that the line can be typed again.
+ * Formats a command line for the audit log, masking secret parameters and tokens. Arguments that contain whitespace are
+ * quoted, so that the line can be run again.
  */
 export function commandLine(words: readonly string[]): string {
   const told = words.map((word, at) => {
-    // `passwd=...`, `--set=passwd=...`
+    // Mask assignments such as `passwd=...` and `--set=passwd=...`.
     const names = word.split('=').slice(0, -1);
     const secret = names.findIndex((name) => !/\s/.test(name) && isSecretName(name.replace(/^-+/, '')));
     if (secret >= 0) return `${names.slice(0, secret + 1).join('=')}=${HIDDEN}`;
-    // `dashboard token create`: the name of a command is followed by no secret.
+    // In `dashboard token create`, `token` is a command name, so the next argument is not a secret.
     const before = at === 2 && words[1] === 'token' ? '' : (words[at - 1] ?? '');
     if (!before.includes('=') && isSecretName(before.replace(/^-+/, ''))) return HIDDEN;
     if (/\s/.test(word)) return shellWord(withoutValues(word));
@@ -23,7 +23,7 @@ export function commandLine(words: readonly string[]): string {
   return ['holdfast', ...told].join(' ');
 }
 
-/** One word may hold a whole statement, or XML. */
+/** Masks the secret values inside one argument, which may contain a whole statement or XML. */
 function withoutValues(text: string): string {
   return text
     .replace(/([\w.-]+)=("[^"]*"|'[^']*'|[^\s"'<>]+)/g, (whole, name: string) =>

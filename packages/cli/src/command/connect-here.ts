@@ -3,7 +3,7 @@ import { awaitStart } from './await-start.ts';
 import { cibFileOf, type Destination } from './chosen-file.ts';
 import { resolveSocket } from './socket-path.ts';
 
-/** A client of the daemon, or of the file, that is named or that this process would ask by default. */
+/** Creates a client for the given daemon or CIB file, or for this process's default. */
 export function connectHere(
   to: Destination = {},
   options: Pick<ControlClientOptions, 'timeoutMs' | 'origin'> = {},
@@ -18,14 +18,14 @@ export function connectDaemon(
   socket: string | undefined,
   options: Pick<ControlClientOptions, 'timeoutMs' | 'origin'>,
 ): ControlClient {
-  // The page acts for whom it was opened by.
+  // The dashboard passes a token so that commands run with the dashboard user's permissions.
   const token = process.env.HOLDFAST_TOKEN;
   const socketPath = resolveSocket(socket, process.env, process.cwd());
   awaitStart(socketPath);
   return new ControlClient({ ...options, socketPath, token });
 }
 
-/** Answers from a file. The code that reads files is loaded only where one is read. */
+/** Returns a request handler backed by a CIB file. The code that parses files is loaded on demand. */
 function answerOf(file: string): NonNullable<ControlClientOptions['answer']> {
   return async (route, body) => {
     const { answerFromFile } = await import('@holdfast/admin/answer-from-file');

@@ -3,21 +3,21 @@ import { HoldfastError } from '@holdfast/model';
 import type { Plan, PlanStep } from '@holdfast/simulate';
 
 export interface ConsentOptions {
-  /** A script asked for the check. */
+  /** Whether `--ask` was given, which enables the check even without a terminal. */
   readonly ask: boolean;
   readonly yes: boolean;
-  /** True for steps that the command is there to take: a terminal is not asked about them. @default no step */
+  /** Returns true for steps that are the command's purpose and need no interactive confirmation. @default none */
   readonly isIntended?: (step: PlanStep) => boolean;
-  /** Puts the question. @default `confirm` */
+  /** Prompts the user. @default `confirm` */
   readonly confirm?: (question: string) => Promise<boolean>;
 }
 
-/** True when a person is there who can be asked. */
+/** Returns true if standard input and output are both terminals, so that the user can be prompted. */
 export function isTerminal(): boolean {
   return process.stdin.isTTY === true && process.stdout.isTTY === true;
 }
 
-/** Puts a question to the person at the terminal; only `y` and `yes` agree. */
+/** Prompts for confirmation at the terminal. Only `y` and `yes` confirm. */
 export async function confirm(question: string): Promise<boolean> {
   const lines = createInterface({ input: process.stdin, output: process.stdout });
   try {
@@ -28,9 +28,9 @@ export async function confirm(question: string): Promise<boolean> {
 }
 
 /**
- * The question before a change that stops something that runs, or fences: put to the person at a terminal, and to
- * scripts that want it, which answer with `--yes`. Undefined where nothing is to be asked, so that nothing has to be
- * planned.
+ * Returns a callback that requires confirmation before a change stops a resource or fences a node. It prompts at a
+ * terminal; scripts opt in with `--ask` and confirm with `--yes`. Returns undefined if no confirmation is needed, so
+ * that no preview has to be computed.
  */
 export function consentFor({
   ask,
@@ -44,7 +44,7 @@ export function consentFor({
     const hurts = plan?.steps.filter((step) => step.hurts && (ask || !isIntended(step))) ?? [];
     if (plan !== undefined && hurts.length === 0) return;
     const { planLines } = await import('@holdfast/simulate');
-    // Services of a machine that is to be fenced are shown too, though they only move.
+    // If a node will be fenced, also show the steps that only move its services.
     const isFencing = hurts.some(({ kind }) => kind === 'fence');
     const lines = plan ? planLines({ steps: hurts }) : ['the cluster cannot tell what would happen'];
     const shown = plan && isFencing ? planLines(plan) : lines;

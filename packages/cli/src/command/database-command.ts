@@ -9,7 +9,7 @@ export const DATABASE_ARGUMENT = Args.string({
   description: 'the resource or its clone; needed if there are several',
 });
 
-/** The flags of a command that acts on a database. */
+/** Returns the flags of a command that acts on a database. */
 export function databaseFlags(waitSeconds: number) {
   return {
     wait: Flags.integer({ description: 'seconds to wait for each step', default: waitSeconds, min: 1 }),

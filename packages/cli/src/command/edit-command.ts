@@ -6,18 +6,18 @@ import { Flags } from '@oclif/core';
 import { consentFor } from './consent.ts';
 import { type PlanFlags, PlannedCommand } from './planned-command.ts';
 
-/** Flags of every command that changes the configuration. */
+/** Flags shared by all commands that change the configuration. */
 export interface ChangeFlags extends PlanFlags {
   readonly force: boolean;
 }
 
-/** Words of a command about its change. */
+/** Command-specific details of a configuration change. */
 export interface ChangeWords {
-  /** Printed when it is applied. */
+  /** Message printed once the change is applied. */
   readonly done: string;
-  /** The configuration that a person saw before and based the edit on. */
+  /** The configuration that the user saw and based the edit on. */
   readonly base?: RevisionedConfiguration;
-  /** True for steps that the command is there to take, so that nobody at a terminal is asked about them. */
+  /** Returns true for steps that are the command's purpose and need no interactive confirmation. */
   readonly isIntended?: (step: PlanStep) => boolean;
 }
 
@@ -32,7 +32,7 @@ export abstract class EditCommand extends PlannedCommand {
     }),
   };
 
-  /** Edits, commits, and tells what was done beyond what was asked. */
+  /** Applies an edit, commits it, and prints the resulting notes and warnings. */
   protected async change(
     flags: ChangeFlags,
     edit: (draft: ConfigurationDraft) => void,
@@ -55,7 +55,7 @@ export abstract class EditCommand extends PlannedCommand {
   }
 
   protected commitOptions(flags: ChangeFlags, isIntended?: (step: PlanStep) => boolean): CommitOptions {
-    // In a file nothing stops.
+    // Editing a CIB file stops no resources, so it needs no confirmation.
     if (this.fileOf(flags)) return { dryRun: flags['dry-run'], force: flags.force };
     const consent = consentFor({ ...flags, ...(isIntended ? { isIntended } : {}) });
     const tell = (sentence: string): void => this.logToStderr(`warning: ${sentence}`);

@@ -1,4 +1,4 @@
-/** A reader that has seen enough (`| head`) ends the output, and that is no error. */
+/** Exits without an error when the reader of standard output closes the pipe, as `| head` does. */
 export function endQuietlyWithoutReader(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') process.exit();

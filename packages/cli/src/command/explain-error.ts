@@ -1,15 +1,15 @@
 import { type HoldfastError, visibleText } from '@holdfast/model';
 
 /**
- * An error as lines for people: what failed, the place in the text with a mark under it, why, and what to do.
- * `text` is what the position refers to.
+ * Formats an error for the user: the message, the offending source line with a caret, the cause, and the suggested
+ * action. `text` is the source that the error's position refers to.
  */
 export function explainError(error: HoldfastError, text?: string): string[] {
   const lines = [`error: ${error.message}`];
   const { position } = error;
   const line = position && text !== undefined ? text.split('\n')[position.line - 1] : undefined;
   if (position && line !== undefined) {
-    // A long line is cut so that the mark stays visible.
+    // Truncate a long line so that the caret stays visible.
     const from = Math.max(0, position.column - 60);
     lines.push(`  ${line.slice(from, from + 100)}`, `  ${' '.repeat(position.column - 1 - from)}^`);
   }

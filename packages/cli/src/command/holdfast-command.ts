@@ -8,14 +8,14 @@ import { commandLine } from './command-line.ts';
 import { connectHere } from './connect-here.ts';
 import { reportError } from './explain-error.ts';
 
-/** Flags every command that talks to a daemon has. */
+/** Flags shared by all commands that connect to a daemon. */
 export interface ConnectionFlags {
   readonly socket?: string | undefined;
   readonly file?: string | undefined;
   readonly timeout: number;
 }
 
-/** Base of all commands: the daemon to talk to, JSON output, errors from the catalogue with their exit codes. */
+/** Base class of all commands. Provides the daemon connection, JSON output, and error reporting with exit codes. */
 export abstract class HoldfastCommand extends Command {
   static override enableJsonFlag = true;
   static override baseFlags = {
@@ -35,7 +35,7 @@ export abstract class HoldfastCommand extends Command {
     }),
   };
 
-  /** The text that positions in errors refer to. */
+  /** The source text that error positions refer to. */
   protected sourceText: string | undefined;
 
   protected override async init(): Promise<void> {
@@ -43,7 +43,7 @@ export abstract class HoldfastCommand extends Command {
     if (this.ctor.args.value) this.argv = withValueLast(this.argv);
   }
 
-  /** A client for the daemon, or the file, that the flags name. */
+  /** Creates a client for the daemon or CIB file that the flags select. */
   protected client(flags: ConnectionFlags): ControlClient {
     return connectHere(flags, {
       timeoutMs: flags.timeout * 1000,
@@ -51,12 +51,12 @@ export abstract class HoldfastCommand extends Command {
     });
   }
 
-  /** The file that the command works on in place of a cluster: nothing runs there. */
+  /** Returns the CIB file that the command operates on, or undefined if it operates on a cluster. */
   protected fileOf(flags: ConnectionFlags): string | undefined {
     return cibFileOf(flags);
   }
 
-  /** On a terminal nothing that a text holds does anything but to be seen. */
+  /** Prints a message, escaping control characters if the output is a terminal. */
   override log(message = '', ...values: unknown[]): void {
     super.log(textFor(process.stdout, message), ...values);
   }
@@ -70,12 +70,12 @@ export abstract class HoldfastCommand extends Command {
     else super.logJson(json);
   }
 
-  /** Prints lines; nothing when the answer is to be JSON. */
+  /** Prints lines, unless JSON output is enabled. */
   protected say(...lines: readonly string[]): void {
     for (const line of lines) this.log(line);
   }
 
-  /** Prints lines that have colours of our own, in which what others wrote was made visible (`visibleData`) before. */
+  /** Prints coloured lines without escaping. Untrusted text must already have passed through `visibleData`. */
   protected sayPainted(...lines: readonly string[]): void {
     for (const line of lines) super.log(line);
   }
@@ -85,7 +85,7 @@ export abstract class HoldfastCommand extends Command {
   ): Promise<void> {
     const known = wrongFlag(error, this.ctor) ?? wrongWord(error, this.ctor.usage) ?? error;
     if (!(known instanceof HoldfastError)) {
-      // Wrong use of flags and arguments is told by oclif; it exits with its own number there.
+      // oclif reports invalid flags and arguments itself, so replace its exit code with the usage code.
       if (known.oclif?.exit !== undefined && known.oclif.exit !== 0) known.oclif.exit = EXIT.usage;
       throw known;
     }
@@ -93,14 +93,14 @@ export abstract class HoldfastCommand extends Command {
   }
 }
 
-/** A value such as `-c work_mem=8MB` or `-INFINITY` is no flag: those of such commands have two hyphens. */
+/** Moves values such as `-c work_mem=8MB` or `-INFINITY` after `--`. These commands have only long flags. */
 function withValueLast(argv: readonly string[]): string[] {
   const isValue = (word: string) => /^-[^-]/.test(word);
   if (argv.includes('--') || !argv.some(isValue)) return [...argv];
   return [...argv.filter((word) => !isValue(word)), '--', ...argv.filter(isValue)];
 }
 
-/** Said by oclif of a flag that the command does not have, with a screen of help behind which that is lost. */
+/** Converts oclif's unknown-flag error, which a screen of help would obscure, into a short usage error. */
 function wrongFlag(error: Error & { readonly flags?: readonly string[] }, command: typeof Command) {
   const [typed] = error.flags ?? [];
   if (typed === undefined) return undefined;
@@ -115,7 +115,7 @@ function wrongFlag(error: Error & { readonly flags?: readonly string[] }, comman
   return new HoldfastError('USAGE', { problem: `there is no flag ${typed}; ${hint}` });
 }
 
-/** Said by oclif of a word that is none of those that may stand there: it does not tell how the command is used. */
+/** Converts oclif's invalid-choice error into one that also shows the command's usage. */
 function wrongWord(error: Error, usage: string | string[] | undefined): HoldfastError | undefined {
   const [, word, choices] = /^Expected (.*) to be one of: ([^\n]*)/s.exec(error.message) ?? [];
   if (word === undefined) return undefined;

@@ -5,15 +5,15 @@ import { Args, Flags } from '@oclif/core';
 import { EditCommand } from './edit-command.ts';
 import type { ConnectionFlags } from './holdfast-command.ts';
 
-/** The arguments of such a command. oclif does not inherit them, so each command names them. */
+/** The arguments of a `NodeEditCommand`. oclif does not inherit arguments, so each subclass declares them. */
 export const NODE_ARGS = { node: Args.string({ description: 'the node; without it, this one' }) };
 
-/** Flags of commands about several nodes at once. */
+/** Flags of commands that act on several nodes at once. */
 export const NODES_FLAGS = { all: Flags.boolean({ description: 'all nodes', default: false }) };
 
-/** A command that changes something about a node; without a name, about the one the daemon runs on. */
+/** A command that changes a node's settings. The node defaults to the one that the daemon runs on. */
 export abstract class NodeEditCommand extends EditCommand {
-  /** The name given, or that of the asked daemon. @throws HoldfastError NO_SUCH_OBJECT for an unknown node */
+  /** Returns the named node, or the daemon's own node. @throws HoldfastError NO_SUCH_OBJECT if it is unknown */
   protected async nodeNamed(flags: ConnectionFlags, name: string | undefined): Promise<string> {
     const status = await this.client(flags).status();
     if (name === undefined) return status.answeredBy;
@@ -26,7 +26,7 @@ export abstract class NodeEditCommand extends EditCommand {
     return name;
   }
 
-  /** The names given, all nodes, or that of the asked daemon. @throws HoldfastError NO_SUCH_OBJECT, USAGE */
+  /** Returns the named nodes, all nodes, or the daemon's own node. @throws HoldfastError NO_SUCH_OBJECT, USAGE */
   protected async nodesNamed(
     flags: ConnectionFlags & { readonly all: boolean },
     names: readonly unknown[],
@@ -37,7 +37,7 @@ export abstract class NodeEditCommand extends EditCommand {
     return (await this.client(flags).status()).nodes.map(({ name }) => name);
   }
 
-  /** A member, or a node that is only configured, by its name or id. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Resolves a node that is a member or only configured, by name or id. @throws HoldfastError NO_SUCH_OBJECT */
   protected async memberOrConfigured(flags: ConnectionFlags, name: string): Promise<string> {
     const { configuration } = await fetchConfiguration(this.client(flags));
     const isConfigured = configuration.nodes.some((each) => each.name === name || each.id === name);

@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 
-/** The arguments of commands about one value of a node. oclif does not inherit them, so each command names them. */
+/** Arguments of the commands that set, show or delete a node value. oclif does not inherit arguments. */
 export const NODE_VALUE_ARGS = {
   node: Args.string({ description: 'the node', required: true }),
   action: Args.string({ description: 'what to do', required: true, options: ['set', 'show', 'delete'] }),
@@ -9,7 +9,7 @@ export const NODE_VALUE_ARGS = {
   value: Args.string({ description: 'the value, for set' }),
 };
 
-/** The value that is to be set; null to delete it. @throws HoldfastError USAGE */
+/** Returns the value to set, or null to delete it. @throws HoldfastError USAGE */
 export function wantedValue({
   action,
   value,

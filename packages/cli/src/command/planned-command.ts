@@ -6,14 +6,14 @@ import { Flags } from '@oclif/core';
 import { consentFor } from './consent.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
 
-/** Flags of every command that changes what runs. */
+/** Flags shared by all commands that can start, stop or move resources. */
 export interface PlanFlags extends ConnectionFlags {
   readonly 'dry-run': boolean;
   readonly ask: boolean;
   readonly yes: boolean;
 }
 
-/** A command that changes what runs: it can say what it would lead to, and asks before it hurts. */
+/** A command that affects running resources. It supports `--dry-run` and confirms disruptive actions. */
 export abstract class PlannedCommand extends HoldfastCommand {
   static override baseFlags = {
     ...HoldfastCommand.baseFlags,
@@ -30,14 +30,14 @@ export abstract class PlannedCommand extends HoldfastCommand {
     yes: Flags.boolean({ description: 'agree to that', default: false, helpGroup: 'CHANGE' }),
   };
 
-  /** Says what would happen. */
+  /** Prints the predicted actions. */
   protected sayPlan(plan: Plan | undefined): void {
     if (plan === undefined) this.say('the cluster cannot tell what it would lead to');
     else if (plan.steps.length === 0) this.say('nothing would stop, start or move');
     else this.say('it would lead to this:', ...planLines(plan).map((line) => `  ${line}`));
   }
 
-  /** Says what could not be lost any more while a node is away. @param way it leaves by itself, or is fenced */
+  /** Warns about the redundancy lost while a node is down. @param way whether it leaves cleanly or is fenced */
   protected async tellWithout(flags: PlanFlags, node: string, way: 'left' | 'fenced'): Promise<void> {
     const client = this.client(flags);
     const { forecast = [] } = await client.status();
@@ -55,9 +55,9 @@ export abstract class PlannedCommand extends HoldfastCommand {
   }
 
   /**
-   * For what is no change of the configuration: says what it would lead to (then false: it is not to be done), or
-   * asks where that is needed. @param imagine the cluster after it @param own what happens besides, such as the
-   * fencing itself
+   * Previews or confirms an operation that is not a configuration change. Returns false for a dry run, in which case
+   * the caller must not proceed. @param simulate returns the cluster state after the operation @param own the
+   * operation's own steps, such as the fencing itself
    * @throws HoldfastError NOT_CONFIRMED
    */
   protected async mayGoOn(

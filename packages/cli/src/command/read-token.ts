@@ -3,10 +3,10 @@ import { readSecretInput } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 
 /**
- * A join token from where nobody else sees it: a file, or standard input, at a terminal after a question. Of a whole
- * line as `cluster token` prints it the token is taken.
- * @param source path of a file; undefined or `-`: standard input
- * @throws HoldfastError USAGE when there is none
+ * Reads a join token from a file, standard input or a prompt, where other users cannot see it. Also accepts the whole
+ * command line that `cluster token` prints.
+ * @param source path of a file; undefined or `-` for standard input
+ * @throws HoldfastError USAGE if there is no token
  */
 export async function readToken(source: string | undefined): Promise<string> {
   const path = source ?? '-';

@@ -4,7 +4,7 @@ import { Flags } from '@oclif/core';
 import { EditCommand } from './edit-command.ts';
 import type { ConnectionFlags } from './holdfast-command.ts';
 
-/** A command about a resource that may wait until the cluster has done what was asked. */
+/** A resource command that can wait until the cluster has carried out the request. */
 export abstract class ResourceCommand extends EditCommand {
   static override baseFlags = {
     ...EditCommand.baseFlags,
@@ -15,12 +15,12 @@ export abstract class ResourceCommand extends EditCommand {
     }),
   };
 
-  /** Seconds to wait until it is done: none where nothing runs. */
+  /** Returns the number of seconds to wait for completion, which is 0 for a CIB file. */
   protected waitOf(flags: ConnectionFlags & { readonly wait: number }): number {
     return this.fileOf(flags) === undefined ? flags.wait : 0;
   }
 
-  /** Waits until a condition about a resource is met and will last. @throws HoldfastError TIMEOUT */
+  /** Waits until a condition on a resource is met and stable. @throws HoldfastError TIMEOUT */
   protected async waitFor(
     client: ControlClient,
     waitS: number,

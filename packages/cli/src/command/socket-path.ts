@@ -7,8 +7,8 @@ import { DEFAULT_SOCKET } from '@holdfast/client';
 const SOCKET_VARIABLE = 'HOLDFAST_SOCKET';
 
 /**
- * The socket a command talks to: the flag, else HOLDFAST_SOCKET, else the first member that runs of a development
- * cluster in this folder, else that of an installed daemon.
+ * Resolves the control socket, in this order: the flag, HOLDFAST_SOCKET, the first running node of a development
+ * cluster in this directory, and the installed daemon's socket.
  */
 export function resolveSocket(
   flag: string | undefined,
@@ -20,7 +20,7 @@ export function resolveSocket(
   const development = defaultDevDirectory(directory);
   if (!existsSync(join(development, 'cluster.json'))) return DEFAULT_SOCKET;
   const { members } = readDevRecord(development);
-  // One that was killed leaves its socket behind, and one that was paused never answers.
+  // Prefer a running daemon: a killed one leaves a stale socket, and a paused one never responds.
   const asked = members.find(isAwake) ?? members.find((each) => existsSync(each.socket));
   return asked?.socket ?? DEFAULT_SOCKET;
 }

@@ -10,7 +10,7 @@ import { HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { EditCommand } from './edit-command.ts';
 
-/** The arguments of such a command. oclif does not inherit them, so each command names them. */
+/** The arguments of a `ValueCommand`. oclif does not inherit arguments, so each subclass declares them. */
 export const VALUE_ARGS = {
   id: Args.string({ description: 'the resource', required: true }),
   action: Args.string({ description: 'what to do', required: true, options: ['set', 'show', 'delete'] }),

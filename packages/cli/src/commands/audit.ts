@@ -2,7 +2,7 @@ import type { AuditRecord } from '@holdfast/client';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** `holdfast audit`: who changed what. */
+/** `holdfast audit`: prints the audit log. */
 export class Audit extends HoldfastCommand {
   static override summary = 'Show who changed what, and what was done to machines.';
   static override description =

@@ -1,7 +1,7 @@
 import { Command } from '@oclif/core';
 import { runCrmSimulate } from '../simulate/crm-simulate-program.ts';
 
-/** `holdfast crm-simulate`: the simulator with the arguments and the layout of the reference's. */
+/** `holdfast crm-simulate`: the simulator with the options and output of Pacemaker's `crm_simulate`. */
 export class CrmSimulate extends Command {
   static override summary =
     'The simulator under its old name: crm_simulate -x FILE -S -s -Q -D FILE -G FILE -t TIME ...';

@@ -9,31 +9,31 @@ import type { ChangeFlags } from '../command/edit-command.ts';
 import { isTyped, linesWithCommit, scriptLines } from '../shell/script-lines.ts';
 import { Configure } from './configure/index.ts';
 
-/** A statement behind `crm configure`: in a file, too, agents may speak against it, as crmsh lets them. */
+/** Runs a `crm configure` statement. As in crmsh, agent metadata is checked even when editing a CIB file. */
 class TypedStatement extends Configure {
   protected override client(flags: ChangeFlags): ControlClient {
     return tellLocalAgents(super.client(flags), this.fileOf(flags));
   }
 }
 
-/** Scripts that were written for crmsh know 1 for whatever is refused. Who asks for a check has its own numbers. */
+/** crmsh exits with 1 on any error. `--exit-code` and `--simple` keep their monitoring codes. */
 function endAsCrmsh(argv: readonly string[]): void {
   const isCheck = argv.includes('--exit-code') || argv.includes('--simple');
   if (Number(process.exitCode ?? 0) > 1 && !isCheck) process.exitCode = 1;
 }
 
-/** A shell forces single commits. */
+/** Returns the flags for the `shell` command. It has no `--force`, because each commit is forced separately. */
 function optionsOfShell(flags: readonly string[]): readonly string[] {
   return ['--keep-going', ...flags.filter((each) => each !== '--force')];
 }
 
-/** Ends so where there is no leader to ask. */
+/** Exit code of NO_LEADER. */
 const LOST = new HoldfastError('NO_LEADER').exitCode;
 
-/** Ends when nothing is planned or under way. */
+/** A command that returns once no action is pending or in progress. */
 const SETTLE = ['crm_resource', '--wait'];
 
-/** `holdfast crm ...` and the program `crm`: the command line of crmsh. */
+/** `holdfast crm ...` and the `crm` program: a crmsh-compatible command line. */
 export class Crm extends Command {
   static override summary =
     'Accept the command lines of crmsh: crm configure, resource, node, status, history, cluster, ra, verify, report.';
@@ -50,7 +50,7 @@ export class Crm extends Command {
     const { argv } = this;
     const result = await this.#carryOut();
     endAsCrmsh(argv);
-    // In a file nothing runs that could come to rest.
+    // A CIB file has no running resources to wait for.
     const isAwaited = readCrmOptions(argv).has('wait') && cibFileOf({}) === undefined;
     if (isAwaited && !process.exitCode) await this.config.runCommand('tool', SETTLE);
     return result;
@@ -72,15 +72,15 @@ export class Crm extends Command {
     }
     const { id, argv } = translateCrm(this.argv);
     if (id === 'configure') return this.#configure(argv);
-    // What is typed into crmsh, or piped, goes on behind a line that is refused.
+    // Like crmsh, an interactive or piped session continues after a line fails.
     const isSession = id === 'shell' && (argv.includes('-') || argv.every((each) => each.startsWith('--')));
     const result = await this.config.runCommand(id, isSession ? ['--keep-going', ...argv] : [...argv]);
-    // A part without a leader still knows what is wrong.
+    // A partition without a leader can still report its problems through `status`.
     const isLost = id === 'tool' && argv.includes('crm_mon') && process.exitCode === LOST;
     return isLost ? this.config.runCommand('status', ['--all', ...takeFlags(argv).flags]) : result;
   }
 
-  /** A statement; without one the level is entered, by a person or by the lines that are piped in. */
+  /** Runs a statement. Without one, enters the `configure` level, interactively or with piped input. */
   async #configure(argv: readonly string[]): Promise<unknown> {
     const { flags, words } = takeFlags(argv);
     if (words.length > 0) return TypedStatement.run([...argv], this.config);
@@ -88,7 +88,7 @@ export class Crm extends Command {
     return this.config.runCommand('shell', [...optionsOfShell(flags), 'configure', '-']);
   }
 
-  /** A script: as one change where that is possible, else line by line. */
+  /** Runs a script as one transaction if possible, and otherwise line by line. */
   async #type(text: string, level: 'root' | 'configure', flags: readonly string[]): Promise<unknown> {
     const configuration = async (): Promise<Configuration> =>
       (await fetchConfiguration(connectHere((await this.parse(TypedStatement, [...flags])).flags)))

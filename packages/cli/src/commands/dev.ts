@@ -1,7 +1,7 @@
 import { runDev } from '@holdfast/lab';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** `holdfast dev`: a cluster of real daemons on this machine, to try things. */
+/** `holdfast dev`: runs a development cluster of real daemons on this host. */
 export class Dev extends HoldfastCommand {
   static override summary = 'Boot a cluster of real daemons on this machine, break it, and watch.';
   static override description =
@@ -22,7 +22,7 @@ export class Dev extends HoldfastCommand {
     'dev [start|tour|status|stop|kill|pause|resume|cut|heal|fail|enter] [NODE|RESOURCE]';
 
   override async run(): Promise<void> {
-    // What is run elsewhere has help of its own.
+    // A help flag after `enter` belongs to the command that runs on the node.
     const enter = this.argv.indexOf('enter');
     const own = enter < 0 ? this.argv : this.argv.slice(0, enter);
     if (own.some((word) => ['--help', '-h', 'help'].includes(word)))

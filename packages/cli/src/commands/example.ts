@@ -25,7 +25,7 @@ import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
 interface Answer {
   readonly examples?: readonly { readonly name: string; readonly title: string; readonly machines: string }[];
   readonly machines?: readonly string[];
-  /** Statements, without passwords. */
+  /** The rendered statements, with passwords masked. */
   readonly configuration?: string;
 }
 
@@ -35,7 +35,7 @@ interface ExampleFlags extends ChangeFlags {
   readonly values?: string | undefined;
 }
 
-/** More machines would make the table wider than a page. */
+/** With more nodes, the placement forecast table would be too wide. */
 const MOST_FORETOLD = 5;
 
 const STANDARD_INPUT = '-';
@@ -45,7 +45,7 @@ const UNFENCED = [
   '#   holdfast node confirm MACHINE --powered-off --reason "..."',
 ];
 
-/** `holdfast example [NAME]`: the classic designs as configurations for one's own machines. */
+/** `holdfast example [NAME]`: renders a bundled example configuration for the user's nodes. */
 export class Example extends EditCommand {
   static override summary = 'List classic designs, or write one as a configuration for your machines.';
   static override description =
@@ -98,7 +98,7 @@ export class Example extends EditCommand {
         flags.for ?? (members && isForSoMany(example, members.length) ? members.join() : undefined);
       const question = `your machines (${machinesText(example)}): `;
       machines = readMachines(example, named ?? (await ask?.(question)) ?? refuseNameless(example));
-      // A file may know nothing of members.
+      // A CIB file may not list the cluster's nodes.
       if (members && !this.fileOf(flags)) demandMembers(machines, members);
       const tell = (line: string): void => this.logToStderr(line);
       values = await collectValues(example, { machines, given, ask, tell });
@@ -129,7 +129,7 @@ export class Example extends EditCommand {
     return { examples };
   }
 
-  /** Statements, and below them as a comment what runs where. */
+  /** Prints the statements, followed by the placement forecast as a comment. */
   async #write(text: string, machines: readonly string[]): Promise<void> {
     this.say(text.trimEnd());
     if (machines.length > MOST_FORETOLD) return;
@@ -156,21 +156,21 @@ export class Example extends EditCommand {
     else await this.change({ ...flags, yes: flags.yes || isAsked }, edit, `${name} is loaded`);
   }
 
-  /** Members that run resources. */
+  /** Returns the nodes that can run resources, which excludes witnesses. */
   async #members(flags: ExampleFlags): Promise<string[]> {
     const { nodes } = await this.client(flags).status();
     return nodes.filter(({ witness }) => !witness).map(({ name }) => name);
   }
 }
 
-/** Values of `--values` and `--set`; the latter count more. @throws HoldfastError USAGE, FILE_UNREADABLE */
+/** Merges `--values` and `--set`; `--set` takes precedence. @throws HoldfastError USAGE, FILE_UNREADABLE */
 async function givenValues({ set = [], values }: ExampleFlags): Promise<Map<string, string>> {
   const text = values === undefined ? '' : await readInput(values);
   const lines = text.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
   return new Map(
     [...lines.map((line) => line.trim()), ...set].map((pair) => {
       const at = pair.indexOf('=');
-      // The text may be a password.
+      // The error does not quote the input, because it may be a password.
       if (at < 1) throw new HoldfastError('USAGE', { problem: 'a value is given as NAME=VALUE' });
       return [pair.slice(0, at).trim(), pair.slice(at + 1)];
     }),

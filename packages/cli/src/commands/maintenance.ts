@@ -6,7 +6,7 @@ import { Args } from '@oclif/core';
 import { EditCommand } from '../command/edit-command.ts';
 import { pacemakerManages } from '../import/pacemaker-manages.ts';
 
-/** `holdfast maintenance on|off`: for the whole cluster. */
+/** `holdfast maintenance on|off`: sets maintenance mode for the whole cluster. */
 export class Maintenance extends EditCommand {
   static override summary =
     'Leave everything in the cluster alone, also its monitors, or take care of it again.';
@@ -16,7 +16,7 @@ export class Maintenance extends EditCommand {
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(Maintenance);
-    // A daemon behind another socket is one for development, which has services of its own.
+    // A daemon on a non-default socket is a development daemon, which shares no services with Pacemaker.
     const isInstalled = !this.fileOf(flags) && this.client(flags).socketPath === DEFAULT_SOCKET;
     if (args.state === 'off' && isInstalled && !flags.force && !flags['dry-run'] && pacemakerManages())
       throw new HoldfastError('PACEMAKER_MANAGES');

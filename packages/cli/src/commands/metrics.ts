@@ -1,6 +1,6 @@
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** `holdfast metrics`: numbers for monitoring. */
+/** `holdfast metrics`: prints metrics in Prometheus format. */
 export class Metrics extends HoldfastCommand {
   static override summary = 'Print the cluster in numbers, as Prometheus reads them.';
   static override description =

@@ -26,10 +26,10 @@ import type { PlanStep } from '@holdfast/simulate';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
 import { answerHere } from '../tool/answer-here.ts';
 
-/** Time that `--wait` without a number waits. */
+/** Timeout of `--wait` when no duration is given. */
 const LONGEST_WAIT_MS = 3_600_000;
 
-/** `holdfast pcs ...` and the program `pcs`: the command line of pcs. */
+/** `holdfast pcs ...` and the `pcs` program: a pcs-compatible command line. */
 export class Pcs extends EditCommand {
   static override summary =
     'Accept the command lines of pcs: pcs status, resource, stonith, constraint, property, node, cluster, config.';
@@ -102,7 +102,7 @@ export class Pcs extends EditCommand {
     return result;
   }
 
-  /** Calls one of Pacemaker's commands as pcs does. @throws HoldfastError USAGE for an empty list */
+  /** Runs a Pacemaker-compatible command the way pcs would. @throws HoldfastError USAGE for an empty list */
   async #call(flags: ChangeFlags, { program, args, list, before, below }: PcsCall): Promise<void> {
     const { code, stdout, stderr } = await answerHere(program, args, flags);
     process.exitCode = code;
@@ -117,7 +117,7 @@ export class Pcs extends EditCommand {
     if (list?.hasLevels) await this.#show(flags, levelsBelow);
   }
 
-  /** Prints what is configured, with the ids that it has in a CIB. */
+  /** Prints a view of the configuration, using the ids that its objects have in CIB XML. */
   async #show(flags: ChangeFlags, view: PcsView): Promise<void> {
     const client = this.client(flags);
     const [{ configuration }, status] = await Promise.all([fetchConfiguration(client), client.status()]);
@@ -130,7 +130,7 @@ export class Pcs extends EditCommand {
     if (lines.length > 0) this.say(lines.join('\n'));
   }
 
-  /** @throws HoldfastError NO_SUCH_OBJECT for a node that is no member */
+  /** Resolves a list of nodes. @throws HoldfastError NO_SUCH_OBJECT for an unknown node */
   async #members(flags: ChangeFlags, nodes: readonly string[] | 'all'): Promise<readonly string[]> {
     if (nodes.length === 0) return [];
     const known = (await this.client(flags).status()).nodes.map(({ name }) => name);

@@ -8,7 +8,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** `holdfast report`: everything that a supporter asks for, in one archive. */
+/** `holdfast report`: collects a support bundle into one archive. */
 export class Report extends HoldfastCommand {
   static override summary = 'Collect configuration, status, history and logs of all members in one archive.';
   static override description =
@@ -50,7 +50,7 @@ async function pack(path: string, name: string, files: ReadonlyMap<string, strin
       mkdirSync(dirname(join(folder, name, file)), { recursive: true });
       writeFileSync(join(folder, name, file), text, { mode: 0o600 });
     }
-    // Only who asked for it may read it: nobody knows what is in a log.
+    // Create the archive readable only by its owner, because logs may contain sensitive data.
     writeFileSync(path, '', { mode: 0o600 });
     await promisify(execFile)('tar', ['-czf', path, '-C', folder, name]);
   } catch (error) {

@@ -34,7 +34,7 @@ export class Shell extends HoldfastCommand {
 
   override async run(): Promise<void> {
     const { argv, flags } = await this.parse(Shell);
-    // `-` behind lines stands for those that are typed, or piped in, from there on.
+    // A trailing `-` means that further lines are read from standard input.
     const goesOn = argv.at(-1) === '-';
     const given = goesOn ? argv.slice(0, -1) : argv;
     const copy = takeCopy(flags);
@@ -51,7 +51,7 @@ export class Shell extends HoldfastCommand {
       run: async (id, argv, file) => {
         const original = [isFile ? '--file' : '--socket', client.socketPath];
         const to = id === 'help' ? [] : file === undefined ? original : ['--file', file];
-        // An argument that is left out would be read from the lines that are still to come.
+        // oclif would otherwise read a missing argument from standard input and consume the following lines.
         const command = await this.config.findCommand(id)?.load();
         for (const each of Object.values(command?.args ?? {})) each.ignoreStdin = true;
         await this.config.runCommand(id, [...withFlags({ id, argv }, to)]).catch(refuseLine);
@@ -69,7 +69,7 @@ export class Shell extends HoldfastCommand {
       }
       if (!goesOn) return;
     }
-    // Lines that come before somebody reads them are lost, so this one begins last.
+    // readline drops lines that arrive before a consumer is attached, so it is created last.
     lines = createInterface({
       input: process.stdin,
       output: process.stdout,
@@ -96,7 +96,7 @@ export class Shell extends HoldfastCommand {
     await this.#carryOut(session, 'quit', isTerminal);
   }
 
-  /** Carries out a line and says why one is refused; false when the shell is to end. */
+  /** Executes a line and prints any error. Returns false if the shell should exit. */
   async #carryOut(session: ShellSession, line: string, isTerminal: boolean): Promise<boolean> {
     try {
       const goesOn = await session.execute(line);
@@ -107,7 +107,7 @@ export class Shell extends HoldfastCommand {
       for (const each of explainError(error, line)) this.logToStderr(each);
       process.exitCode = error.exitCode;
       if (isTerminal) return true;
-      // What follows may need that line.
+      // A script stops here by default, because later lines may depend on the failed one.
       if (!this.#keepsGoing && session.isChanged)
         this.logToStderr('the script ends here: nothing since the last commit is applied');
       return this.#keepsGoing;
@@ -115,7 +115,7 @@ export class Shell extends HoldfastCommand {
   }
 }
 
-/** A command that cannot read its words would end the program, and with it the session. */
+/** Converts an oclif parse error into a usage error, so that it does not terminate the session. */
 function refuseLine(error: unknown): never {
   if (!(error instanceof Errors.CLIError) || error instanceof Errors.ExitError) throw error;
   const [problem = ''] = error.message.split('\n');

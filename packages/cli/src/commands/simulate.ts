@@ -9,7 +9,7 @@ import { runSimulation } from '../simulate/run-simulation.ts';
 
 const many = (description: string) => Flags.string({ description, multiple: true, default: [] });
 
-/** `holdfast simulate [FILE]`: what the cluster would do. */
+/** `holdfast simulate [FILE]`: shows the actions that the cluster would take. */
 export class Simulate extends HoldfastCommand {
   static override summary =
     'Show what the cluster would do: with its state now, or with a CIB or statements from a file.';

@@ -10,7 +10,7 @@ interface StatusFlags extends ConnectionFlags, StatusOptions {
   readonly within: number;
 }
 
-/** `holdfast status`: the cluster as the asked member knows it. */
+/** `holdfast status`: shows the cluster as the queried node sees it. */
 export class Status extends HoldfastCommand {
   static override summary = 'Show whether all is well, what is not, since when, why, and what helps.';
   static override examples = [
@@ -78,7 +78,7 @@ export class Status extends HoldfastCommand {
       if (item.kind !== 'status') continue;
       if (this.jsonEnabled()) process.stdout.write(`${visibleText(JSON.stringify(item.status))}\n`);
       else {
-        // A terminal is redrawn from the top; elsewhere each status follows the last.
+        // Redraw the screen on a terminal. Otherwise append each status to the output.
         const text = showStatus(item.status, flags).join('\n');
         process.stdout.write(isTerminal ? `\u001b[H\u001b[2J${text}\n` : `${text}\n\n`);
       }

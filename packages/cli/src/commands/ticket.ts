@@ -7,7 +7,7 @@ import { commandLine } from '../command/command-line.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
 import { answerHere } from '../tool/answer-here.ts';
 
-/** Options of crm_ticket for each action. */
+/** The `crm_ticket` options for each action. */
 const ACTIONS = {
   grant: ['--grant'],
   revoke: ['--revoke'],

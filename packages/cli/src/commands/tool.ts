@@ -4,7 +4,7 @@ import { Command } from '@oclif/core';
 import { takeDestination } from '../command/chosen-file.ts';
 import { quickTool } from '../tool/quick-tool.ts';
 
-/** `holdfast tool NAME ...`: what stands behind programs that the daemon does not answer itself. */
+/** `holdfast tool NAME ...`: implements the compatibility programs that the daemon does not serve itself. */
 export class Tool extends Command {
   static override summary = 'Accept the command lines of crm_verify, corosync-quorumtool and others.';
   static override examples = [
@@ -15,7 +15,7 @@ export class Tool extends Command {
   static override usage = 'tool NAME [ARGUMENT]...';
 
   override async run(): Promise<unknown> {
-    // Behind `--file FILE` it comes this way.
+    // A leading `--file FILE` bypasses the fast path in `main.ts`, so `quickTool` is tried here too.
     const { to, words } = takeDestination(this.argv);
     if (await quickTool(words, to)) return undefined;
     const { id, argv } = translateTool(words);

@@ -51,7 +51,7 @@ export class Verify extends HoldfastCommand {
     });
   }
 
-  /** A file can also be checked where there is no cluster; then nobody is asked about agents. */
+  /** Checks the agent metadata. When verifying a file, an unreachable daemon is only a warning. */
   async #agents(
     configuration: Configuration,
     flags: ConnectionFlags,

@@ -1,29 +1,29 @@
 import type { AgentMetadata, AgentParameter } from '@holdfast/formats';
 import { OPERATION_META } from '@holdfast/model';
 
-/** Possible values of a name: a list of words, or the word for a type. */
+/** The possible values of a setting: a list of choices, or a type name. */
 type ValueType = readonly string[] | string;
 
-/** Attributes of an operation that people write. */
+/** The operation attributes that users commonly set. */
 const WRITTEN = ['interval', 'timeout', 'role', 'on-fail', 'enabled', 'start-delay', 'record-pending'];
 const OPERATION_ATTRIBUTES: ReadonlyMap<string, ValueType> = new Map(
   [...OPERATION_META].filter(([name]) => WRITTEN.includes(name)),
 );
 
-/** `NAME=` for each name of a table, or once the name is there, what its value may be. */
+/** Completes `NAME=` for each name in a table or, once the name is typed, its possible values. */
 export function pairsOf(table: ReadonlyMap<string, ValueType>, begun: string): string[] {
   const [name = '', value] = begun.split('=');
   if (value === undefined) return [...table.keys()].map((each) => `${each}=`);
   return valuesOf(table.get(name)).map((each) => `${name}=${each}`);
 }
 
-/** Values of a type, where it has few. */
+/** Returns the values of a boolean or enumerated type. */
 export function valuesOf(type: ValueType | undefined): readonly string[] {
   if (type === 'boolean') return ['true', 'false'];
   return typeof type === 'object' ? type : [];
 }
 
-/** The parameters of an agent, as a table; a value may be one that it has by itself. */
+/** Maps an agent's parameters to their suggested values: the allowed choices, or else the default. */
 export function parametersOf(metadata: AgentMetadata | undefined): ReadonlyMap<string, ValueType> {
   return new Map(metadata?.parameters.map((each) => [each.name, typeOf(each)]));
 }
@@ -33,7 +33,7 @@ function typeOf(parameter: AgentParameter): ValueType {
   return parameter.options.length > 0 ? parameter.options : [parameter.default ?? ''].filter(Boolean);
 }
 
-/** `op NAME [NAME=VALUE]...`: operations of the agent, then their attributes. */
+/** Completes `op NAME [NAME=VALUE]...`: first the agent's operations, then their attributes. */
 export function operationWords(
   metadata: AgentMetadata | undefined,
   before: readonly string[],

@@ -3,23 +3,23 @@ import { type AgentMetadata, STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { CLUSTER_OPTIONS, RESOURCE_META } from '@holdfast/model';
 import { operationWords, pairsOf, parametersOf, valuesOf } from './complete-values.ts';
 
-/** Names that a cluster knows now. */
+/** Names from the live cluster that are offered as completions. */
 export interface KnownNames {
-  /** Resources, and what they are in. */
+  /** Returns the ids of all resources, including groups, clones and bundles. */
   resources(): Promise<readonly string[]>;
   nodes(): Promise<readonly string[]>;
-  /** Everything that is configured. */
+  /** Returns the ids of all configuration objects. */
   objects(): Promise<readonly string[]>;
   agents(): Promise<readonly string[]>;
-  /** The description of an agent by itself; undefined: nobody has it. */
+  /** Returns an agent's metadata, or undefined if no node has the agent. */
   describe(agent: string): Promise<AgentMetadata | undefined>;
-  /** The agent of a configured resource. */
+  /** Returns the agent of a configured resource. */
   agentOf(resource: string): Promise<string | undefined>;
 }
 
-/** Statements whose second word is an agent. */
+/** Statements whose second argument is an agent. */
 const WITH_AGENT = ['primitive', 'rsc_template', 'create'];
-/** Commands of `configure` whose words are ids. */
+/** Subcommands of `configure` whose arguments are ids. */
 const WITH_IDS = [
   'show',
   'edit',
@@ -32,7 +32,7 @@ const WITH_IDS = [
   'set',
   'default-timeouts',
 ];
-/** Statements that are names with values. */
+/** Statements that consist of `NAME=VALUE` pairs. */
 const SETTINGS: Readonly<Record<string, typeof CLUSTER_OPTIONS>> = {
   property: CLUSTER_OPTIONS,
   rsc_defaults: RESOURCE_META,
@@ -43,9 +43,9 @@ const AGENT_LEVELS = ['ra', 'agent'];
 const SETS = ['set', 'show', 'delete'];
 
 /**
- * Words that may stand where the last of some words is begun, as typed behind `crm`, `pcs` or `holdfast`.
- * @param words the last one is what was typed of it, or empty
- * @param program whose commands they are
+ * Returns the completions for the last argument of a `crm`, `pcs` or `holdfast` command line.
+ * @param words the arguments; the last one is partial and may be empty
+ * @param program the program being completed
  */
 export async function completeWords(
   words: readonly string[],
@@ -80,7 +80,7 @@ async function candidates(
 
 function commandsOf(level: string | undefined, program: string): readonly string[] {
   if (program === 'pcs') return level === undefined ? Object.keys(PCS_COMMANDS) : (PCS_COMMANDS[level] ?? []);
-  // Shells know the commands of holdfast without asking.
+  // The shell's completion script already lists the `holdfast` commands.
   if (program === 'holdfast') return level === 'configure' ? STATEMENT_KEYWORDS : [];
   if (level === undefined) return [...Object.keys(LEVELS), ...ROOT.keys()];
   const statements = level === 'configure' ? [...STATEMENT_KEYWORDS, ...OF_THE_DRAFT.keys()] : [];
@@ -100,7 +100,7 @@ async function ofStatement(
   return [...(await known.resources()), ...(await known.nodes())];
 }
 
-/** Behind the id of a resource: names of its own, or nodes. */
+/** Completes the arguments after a resource id: its attribute and parameter names, or node names. */
 async function ofResource(
   command: string,
   [id = '', ...rest]: readonly string[],
@@ -129,7 +129,7 @@ async function ofResource(
   }
 }
 
-/** `ID AGENT [params] NAME=VALUE...`. */
+/** Completes `ID AGENT [params] NAME=VALUE...`. */
 async function ofAgent(
   [id, agent, ...rest]: readonly string[],
   begun: string,
@@ -142,7 +142,7 @@ async function ofAgent(
   return agents.flatMap((each) => (each.startsWith(agentClass) ? [each.slice(agentClass.length)] : []));
 }
 
-/** Names of the section that was begun last, and the sections. */
+/** Completes the names in the current section (`params`, `op`, `meta`) and the section keywords. */
 function ofSections(
   rest: readonly string[],
   begun: string,

@@ -3,7 +3,7 @@ import type { ControlClient } from '@holdfast/client';
 import { type Resource, revisionedConfigurationFromJson } from '@holdfast/model';
 import type { KnownNames } from './complete-words.ts';
 
-/** Names of a cluster, or a file; nothing where it does not answer: a person who types is not told of errors. */
+/** Looks up names in a cluster or CIB file. Errors yield empty results, so that typing is not disturbed. */
 export function knownNames(client: ControlClient): KnownNames {
   const or = <T>(found: Promise<readonly T[]>): Promise<readonly T[]> => found.catch(() => []);
   const resources = async (): Promise<readonly string[]> =>

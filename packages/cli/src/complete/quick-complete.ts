@@ -4,10 +4,10 @@ import { resolveSocket } from '../command/socket-path.ts';
 import { completeWords } from './complete-words.ts';
 import { knownNames } from './known-names.ts';
 
-/** Time for all questions together: somebody waits with a finger on the key. */
+/** Request timeout. It is short because the user is waiting at the keyboard. */
 const PATIENCE_MS = 2000;
 
-/** `holdfast complete LINE`: what the completion of shells asks. The line ends where the cursor is. */
+/** Implements `holdfast complete LINE`, which shell completion calls with the line up to the cursor. */
 export async function quickComplete([line = '']: readonly string[]): Promise<void> {
   const [program = '', ...words] = line.trimStart().split(/\s+/);
   const socketPath = resolveSocket(undefined, process.env, process.cwd());

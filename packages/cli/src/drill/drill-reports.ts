@@ -1,6 +1,6 @@
 import { type ControlClient, type DrillReport, durationText } from '@holdfast/client';
 
-/** Reports of drills that have ended, oldest first; from every member that answers. */
+/** Fetches the reports of finished drills from all reachable nodes, oldest first. */
 export async function fetchReports(client: ControlClient): Promise<DrillReport[]> {
   const { events } = await client.history({
     sinceMs: 0,
@@ -12,7 +12,7 @@ export async function fetchReports(client: ControlClient): Promise<DrillReport[]
     .map(({ fields }) => fields as unknown as DrillReport);
 }
 
-/** Time in which the service did not answer, all silences together. */
+/** Describes the total downtime of the service during a drill. */
 export function silentText({ silences, outcome }: DrillReport): string {
   if (outcome === 'refused') return 'nothing was touched';
   if (outcome === 'interrupted') return 'not measured';
@@ -20,7 +20,7 @@ export function silentText({ silences, outcome }: DrillReport): string {
   return all === 0 ? 'answered all the time' : `${durationText(all)} without answer`;
 }
 
-/** `2026-12-23 03:00`, by the clock of who reads it. */
+/** Formats a timestamp in local time, such as `2026-12-23 03:00`. */
 export function clockText(atMs: number): string {
   const date = new Date(atMs);
   const two = (value: number): string => String(value).padStart(2, '0');
@@ -28,7 +28,7 @@ export function clockText(atMs: number): string {
   return `${day} ${two(date.getHours())}:${two(date.getMinutes())}`;
 }
 
-/** Everything in a report, for people. */
+/** Formats a full drill report. */
 export function reportLines(report: DrillReport): string[] {
   const { id, by, runner, beganAtMs, tookMs, outcome, reason, probe, forecast, silences, differences } =
     report;

@@ -4,20 +4,20 @@ import { HoldfastError } from '@holdfast/model';
 import { fetchReports } from './drill-reports.ts';
 
 const LOOK_MS = 1000;
-/** This member may itself be the one that is reset. */
+/** How long the queried node may be unreachable. It may be the node that the drill resets. */
 const MOST_SILENT_MS = 20 * 60_000;
 const UNKNOWN = 'the member that was asked does not answer; the drill goes on';
 
 export interface Following {
-  /** Called with what the drill does now, each time that it is something else. */
+  /** Called whenever the drill enters a new phase. */
   readonly onPhase: (phase: string) => void;
-  /** Called when Ctrl-C has ended the drill early. */
+  /** Called when Ctrl-C cancels the drill. */
   readonly onStop: () => void;
 }
 
 /**
- * Waits for the end of a drill, and returns its report. Ctrl-C ends the drill, and the wait goes on until everything is
- * back; a second one ends the wait only. @throws HoldfastError TIMEOUT when nobody can tell the end
+ * Waits for a drill to finish and returns its report. Ctrl-C cancels the drill and waits for the rollback; a second
+ * Ctrl-C only stops the wait. @throws HoldfastError TIMEOUT if the outcome is unavailable
  */
 export async function followDrill(
   client: ControlClient,
@@ -42,9 +42,9 @@ export async function followDrill(
         () => undefined,
       );
       if (running !== undefined) heardMs = performance.now();
-      // The first word may have met a cluster without a leader, or a member that is starting.
+      // Repeat the cancellation, which may have failed because there was no leader or the node was starting.
       if (isEnding && running?.id === id) await end();
-      // This member may hear of the beginning, and of the end, a moment later than the one that carries it out.
+      // This node may learn of the drill's start and end slightly later than the node that runs it.
       const report = running?.id === id ? undefined : await findReport(client, id);
       if (report) return report;
       const phase = running?.id === id ? running.phase : UNKNOWN;

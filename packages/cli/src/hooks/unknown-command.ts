@@ -3,10 +3,10 @@ import type { Hook } from '@oclif/core';
 import { closest } from '../command/closest-word.ts';
 import { explainError } from '../command/explain-error.ts';
 
-/** Most commands of a topic that are listed when none is like what was typed. */
+/** Maximum number of a topic's commands to list when none resembles the input. */
 const LISTED = 12;
 
-/** oclif's hook for words that are no command: says which command was probably meant, and ends with its exit code. */
+/** The oclif hook for unknown commands. Suggests the closest command and exits with the usage code. */
 export const unknownCommand: Hook.CommandNotFound = async ({ id, argv, config }) => {
   const known = config.commands.filter((each) => !each.hidden).map((each) => each.id.replaceAll(':', ' '));
   const words = [...id.split(':'), ...(argv ?? [])];

@@ -12,13 +12,13 @@ import { HoldfastError, shellWord, withoutSecrets } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** Name of the file with the statements, among those that `--out` writes. */
+/** Name of the configuration file that `--out` writes. */
 const STATEMENTS = 'cluster.crm';
 
-/** Commands that give nodes the attributes which they had: only a running cluster has such. */
+/** Name of the script that restores transient node attributes, which exist only in a running cluster. */
 const ATTRIBUTES = 'attributes.sh';
 
-/** A command that says the files of another product in our terms. It changes no cluster. */
+/** A command that converts another product's configuration for Holdfast. It does not change any cluster. */
 export abstract class ImportCommand extends HoldfastCommand {
   static override baseFlags = {
     ...HoldfastCommand.baseFlags,
@@ -29,8 +29,9 @@ export abstract class ImportCommand extends HoldfastCommand {
   };
 
   /**
-   * Tells the result: without a folder statements on standard output and the list on the other one; with one everything
-   * goes there, and what was not kept is shown. @param sources texts to which the list refers and that no file holds
+   * Outputs the result. Without `out`, the statements go to standard output and the import notes to standard error.
+   * With it, both are written there, and the notes on changed or dropped items are printed. @param sources inputs that
+   * the notes refer to but that exist in no file
    */
   protected tell(
     result: ImportResult,
@@ -46,7 +47,7 @@ export abstract class ImportCommand extends HoldfastCommand {
       return withoutSecrets(result);
     }
     const list = formatImportNotes(notes);
-    // The first one is refused when it is there: it may have been worked on.
+    // Fail if the configuration file exists, because the user may have edited it.
     this.#write(join(out, STATEMENTS), printConfiguration(configuration), 'wx');
     for (const { name, text } of sources) this.#write(join(out, name), text);
     this.#write(join(out, 'list.txt'), `${list.join('\n')}\n`);
@@ -62,12 +63,12 @@ export abstract class ImportCommand extends HoldfastCommand {
     return withoutSecrets(result);
   }
 
-  /** A file with its text. @throws HoldfastError FILE_UNREADABLE, TEXT_ENCODING */
+  /** Reads an input file. @throws HoldfastError FILE_UNREADABLE, TEXT_ENCODING */
   protected async read(path: string): Promise<ForeignFile> {
     return { name: path === '-' ? 'standard input' : path, text: await readInput(path) };
   }
 
-  /** Only its owner reads it, since it may hold passwords. */
+  /** Writes a file that only its owner can read, because it may contain passwords. */
   #write(path: string, text: string, flag = 'w'): void {
     try {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
@@ -82,6 +83,6 @@ export abstract class ImportCommand extends HoldfastCommand {
 
 function attributeCommand({ node, name, value }: NodeAttribute): string {
   const words = [node, 'set', name, value].map(shellWord);
-  // Scores may begin with a minus.
+  // `--` is needed because a score may start with a minus sign.
   return `holdfast node status-attr -- ${words.join(' ')}\n`;
 }

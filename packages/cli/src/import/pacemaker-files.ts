@@ -5,17 +5,17 @@ import { join } from 'node:path';
 import { decodeText } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 
-/** Pacemaker's own program: ours of that name asks our daemon. */
+/** Full path of Pacemaker's `cibadmin`. Holdfast's program of that name would query the Holdfast daemon. */
 const CIBADMIN = '/usr/sbin/cibadmin';
-/** The configuration of a Pacemaker that does not run. */
+/** The CIB that Pacemaker keeps on disk, used when it is not running. */
 const SAVED_CIB = '/var/lib/pacemaker/cib/cib.xml';
 const COROSYNC = '/etc/corosync/corosync.conf';
 const SBD = ['/etc/default/sbd', '/etc/sysconfig/sbd'];
 const BOOTH = '/etc/booth';
-/** A CIB of thousands of resources. */
+/** Output limit in bytes, enough for a CIB with thousands of resources. */
 const LARGEST_CIB = 512 * 1024 * 1024;
 
-/** Where the files of this machine's own cluster are, beside its CIB; those that are not there are left out. */
+/** Returns the paths of the Corosync, sbd and booth configuration files that exist on this host. */
 export function ownFiles(): { corosync?: string; sbd?: string; booth: string[] } {
   const sbd = SBD.find((path) => existsSync(path));
   const booths = existsSync(BOOTH) ? readdirSync(BOOTH).filter((name) => name.endsWith('.conf')) : [];
@@ -27,8 +27,8 @@ export function ownFiles(): { corosync?: string; sbd?: string; booth: string[] }
 }
 
 /**
- * The CIB of the Pacemaker that runs here, or the one that it left when it was stopped.
- * @throws HoldfastError USAGE where there is neither
+ * Returns the CIB of the local Pacemaker, or its saved CIB if Pacemaker is not running.
+ * @throws HoldfastError USAGE if neither is available
  */
 export function ownCib(timeoutMs: number): { readonly text: string; readonly isLive: boolean } {
   const { CIB_file: _, CIB_shadow: _copy, ...env } = process.env;
@@ -44,7 +44,7 @@ export function ownCib(timeoutMs: number): { readonly text: string; readonly isL
   return { text: decodeText(saved, SAVED_CIB), isLive: false };
 }
 
-/** Addresses of host names, as other machines would reach them: a name that only means this machine has none. */
+/** Resolves host names. Loopback addresses are ignored, because other nodes could not reach them. */
 export async function addressesOf(names: ReadonlySet<string>): Promise<ReadonlyMap<string, string>> {
   const found = await Promise.all(
     [...names].map(async (name): Promise<[string, string][]> => {

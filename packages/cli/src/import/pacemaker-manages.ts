@@ -2,12 +2,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { isTrue } from '@holdfast/model';
 
-/** Pacemaker's own program: ours of that name asks our daemon. */
+/** Full path of Pacemaker's `crm_attribute`. Holdfast's program of that name would query Holdfast. */
 const CRM_ATTRIBUTE = '/usr/sbin/crm_attribute';
-/** Long for a program that asks a daemon beside it. */
+/** A generous timeout for a query to a local daemon. */
 const ANSWER_MS = 10_000;
 
-/** True while a Pacemaker runs on this machine and is not in maintenance. */
+/** Returns true if Pacemaker is running on this host and is not in maintenance mode. */
 export function pacemakerManages(): boolean {
   if (!existsSync(CRM_ATTRIBUTE)) return false;
   const { CIB_file: _, CIB_shadow: _copy, ...env } = process.env;

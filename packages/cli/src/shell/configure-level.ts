@@ -29,7 +29,7 @@ import type { Preferences } from './preferences.ts';
 import type { ShellHost } from './shell-host.ts';
 import type { TriedEvents } from './tried-events.ts';
 
-/** Commands of the level besides statements. */
+/** The commands of the `configure` level, other than statements. */
 export const CONFIGURE_COMMANDS = [
   'show',
   'commit',
@@ -51,7 +51,7 @@ export const CONFIGURE_COMMANDS = [
   'simulate',
 ] as const;
 
-/** Other names that crmsh has for them. */
+/** crmsh's aliases for the `configure` commands. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   remove: 'delete',
   rm: 'delete',
@@ -61,16 +61,16 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   'validate-all': 'verify',
   ptest: 'simulate',
 };
-/** First words of all lines of this level that may be shortened. */
+/** All keywords of the `configure` level that may be abbreviated. */
 export const CONFIGURE_WORDS: readonly string[] = [
   ...CONFIGURE_COMMANDS,
   ...Object.keys(OTHER_NAMES),
   ...STATEMENT_KEYWORDS,
 ];
-/** Commands of crmsh that prepare its own tests, or ask for what is always so here. */
+/** crmsh commands that are no-ops here: its internal test hooks, and the schema upgrade. */
 const WITHOUT_EFFECT = ['_test', '_regtest', '_objects', 'upgrade'];
 
-/** The level `configure`: a draft that nothing else sees until `commit`. */
+/** The shell's `configure` level. Changes accumulate in a private draft until `commit`. */
 export class ConfigureLevel {
   readonly #host: ShellHost;
   readonly #preferences: Preferences;
@@ -85,17 +85,17 @@ export class ConfigureLevel {
     this.#events = events;
   }
 
-  /** True when something is not committed. */
+  /** Whether there are uncommitted changes. */
   get changed(): boolean {
     return this.#changed;
   }
 
-  /** Ids of what is configured here, for completion. */
+  /** Returns the ids in the draft, for completion. */
   ids(): string[] {
     return this.#draft?.objects().flatMap((each) => statementId(each) ?? []) ?? [];
   }
 
-  /** Forgets what was not committed. */
+  /** Discards uncommitted changes. */
   close(): void {
     this.#base = undefined;
     this.#draft = undefined;
@@ -103,8 +103,8 @@ export class ConfigureLevel {
   }
 
   /**
-   * Goes on with what the host works on now. A draft comes along where both say the same; false: it does not, and stays
-   * about the other unless that is given up.
+   * Rebases the draft after a switch of CIB. The draft is kept if both configurations are equal. Otherwise the user
+   * must agree to drop it; returns false if the user declines.
    */
   async follow(): Promise<boolean> {
     const { configuration } = this.#base ?? {};
@@ -119,7 +119,7 @@ export class ConfigureLevel {
     return true;
   }
 
-  /** One line of the level. @throws HoldfastError what a command refuses */
+  /** Executes one line. @throws HoldfastError if the command fails */
   async execute(line: string, [typed = '', ...words]: readonly string[]): Promise<void> {
     if (WITHOUT_EFFECT.includes(typed)) return;
     const written = wholeWord(typed, CONFIGURE_WORDS) ?? typed;
@@ -134,7 +134,7 @@ export class ConfigureLevel {
       case 'get-property':
         return this.#getProperty(draft, words);
       case 'verify':
-        // Everything is checked, but who names a resource means one that is there.
+        // The whole configuration is verified, but any named resource must exist.
         for (const id of words) draft.get(id);
         return this.#verify(draft.configuration());
       case 'simulate':
@@ -159,10 +159,10 @@ export class ConfigureLevel {
         break;
       }
       default: {
-        // A refused statement leaves no trace.
+        // Edit a copy, so that a rejected statement leaves the draft unchanged.
         const next = draft.copy();
         this.#edit(next, command, words, text);
-        // One that holds what it cannot would have every later line refused, also those that show it.
+        // Build the configuration now, because an invalid draft would make every later command fail, even `show`.
         next.configuration();
         this.#draft = next;
       }
@@ -170,7 +170,7 @@ export class ConfigureLevel {
     this.#changed = true;
   }
 
-  /** Applies the draft as one transaction. `force`: also what agents say cannot work. */
+  /** Commits the draft as one transaction. `force` overrides agent metadata errors. */
   async commit(force = false): Promise<void> {
     const { base, draft } = await this.#open();
     const { notes, warnings, operations } = await this.#host.commit(base, draft, force);
@@ -217,7 +217,7 @@ export class ConfigureLevel {
         keepingRecords(draft, () => draft.erase(first === 'nodes' ? 'nodes' : 'others'));
         break;
       case 'filter':
-        // The shell makes nothing of no program: everything would be deleted.
+        // An empty shell command produces no output, which would delete every object.
         if (first.trim() === '')
           throw new HoldfastError('USAGE', { problem: 'filter PROGRAM [OBJECT]...: the program is missing' });
         this.#replace(draft, words.slice(1), (each) => this.#host.filter(first, each));
@@ -234,7 +234,7 @@ export class ConfigureLevel {
     }
   }
 
-  /** A mistake does not cost what was typed. */
+  /** Opens objects in the editor. On error, keeps the temporary file so that the user's work is not lost. */
   #editByHand(draft: ConfigurationDraft, words: readonly string[]): void {
     let edited: EditedText | undefined;
     try {
@@ -249,7 +249,7 @@ export class ConfigureLevel {
     edited?.remove();
   }
 
-  /** Puts what a program or a person makes of the text of some objects in their place. */
+  /** Replaces the selected objects with the result of transforming their text. */
   #replace(draft: ConfigurationDraft, words: readonly string[], change: (text: string) => string): void {
     const isXml = words[0] === 'xml';
     const objects = selectObjects(draft.objects(), isXml ? words.slice(1) : words);
@@ -331,7 +331,7 @@ export class ConfigureLevel {
     }
   }
 
-  /** The cluster is asked, which does not know the draft. */
+  /** Simulates the committed configuration. Refuses if there are changes, as the cluster cannot see the draft. */
   async #simulate(): Promise<void> {
     if (this.#changed)
       throw new HoldfastError('USAGE', {
@@ -353,7 +353,7 @@ function nameOf(statement: Statement): string {
   return statement.kind === 'node' ? statement.node.name : (statementId(statement) ?? '');
 }
 
-/** Makes what several statements would; returns the ids of what is new. */
+/** Runs an `assist` command, which generates several statements. Returns the ids of the new objects. */
 function assist(draft: ConfigurationDraft, [command, ...ids]: readonly string[]): readonly string[] {
   if (command === 'template') return [shareTemplate(draft, ids)];
   if (command === 'weak-bond' || command === 'weak_bond') return bondWeakly(draft, ids);

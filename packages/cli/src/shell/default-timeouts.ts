@@ -2,8 +2,8 @@ import { type AdvisedAction, adviseOperations, type ConfigurationDraft } from '@
 import { HoldfastError, type Primitive } from '@holdfast/model';
 
 /**
- * Gives operations of some primitives the timeouts that their agents advise, in place of those they have.
- * @param advice what an agent says, by its name as in `ocf:heartbeat:IPaddr2`
+ * Replaces the operation timeouts of the given primitives with those that their agents recommend.
+ * @param advice returns the recommendations for an agent name such as `ocf:heartbeat:IPaddr2`
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export async function setDefaultTimeouts(
@@ -29,7 +29,7 @@ function withAdvised(primitive: Primitive, advice: readonly AdvisedAction[]): Pr
     return { ...each, attributes };
   });
   const advised = adviseOperations({ ...primitive, operations: bare }, advice);
-  // A monitor changes what the cluster does, which is not what was asked for.
+  // Do not add a monitor, because that would change the cluster's behaviour and not only timeouts.
   const wanted = advised.operations.filter((each, index) => index < bare.length || each.name !== 'monitor');
   const operations = wanted.map((each, index) => {
     const written = primitive.operations[index]?.attributes ?? {};

@@ -18,18 +18,18 @@ import { knownNames } from '../complete/known-names.ts';
 import type { ShellHost } from './shell-host.ts';
 import { ShellSession } from './shell-session.ts';
 
-/** Surroundings of a session that differ between a terminal and a script. */
+/** The session options that differ between a terminal and a script. */
 export interface SessionSurroundings
   extends Pick<ShellHost, 'copy' | 'confirm' | 'isScript' | 'print' | 'warn'> {
-  /** Runs a command of ours by its id. @param file of the copy that it is to work on */
+  /** Runs a `holdfast` command by its id. @param file the shadow CIB file to operate on, if any */
   readonly run: (id: string, argv: readonly string[], file: string | undefined) => Promise<void>;
-  /** Somebody has to agree before something stops: not where nothing runs. */
+  /** Whether a commit that stops resources needs confirmation. False for a CIB file. */
   readonly asks: boolean;
-  /** Descriptions of agents where the client works on a file, which has none. */
+  /** The source of agent metadata if the client operates on a CIB file, which has none. */
   readonly describeAgents?: ControlClient['describeAgents'];
 }
 
-/** A session of the shell on a cluster, or on a file. @throws HoldfastError what the cluster answers */
+/** Opens a shell session on a cluster or a CIB file. @throws HoldfastError any error from the cluster */
 export async function openSession(
   original: ControlClient,
   { asks, describeAgents, run, ...surroundings }: SessionSurroundings,
@@ -47,7 +47,7 @@ export async function openSession(
     ...surroundings,
     clusterName: cluster.name,
     use,
-    // Copies are made of the original, and given to it.
+    // Shadow CIBs are created from and committed to the original target, never the current shadow.
     run: (id, argv) => run(id, argv, id === 'configure:copy' ? undefined : file),
     shown: async (configuration) =>
       process.stdout.isTTY
@@ -91,7 +91,7 @@ function filterText(command: string, text: string): string {
     encoding: 'utf8',
   });
   if (status === 0) return stdout;
-  // An error beside a status says only that not all of the text was read.
+  // If there is an exit status, `error` only means that the filter did not read all of its input.
   const ended = status === null ? (error?.message ?? 'it was ended') : `it ended with ${status}`;
   const problem = stderr?.trim() || ended;
   throw new HoldfastError('USAGE', { problem: `the filter "${command}" failed: ${problem}` });

@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/model';
 
-/** Preferences of crmsh with their defaults there, in the order in which it shows them. */
+/** crmsh's preferences and their defaults, in the order in which crmsh lists them. */
 const DEFAULTS: Readonly<Record<string, string>> = {
   editor: process.env.EDITOR ?? 'vi',
   pager: process.env.PAGER ?? 'less',
@@ -19,13 +19,12 @@ const DEFAULTS: Readonly<Record<string, string>> = {
 const SWITCHES = ['sort-elements', 'wait', 'add-quotes'];
 
 /**
- * Preferences of one session of the shell. The editor, `sort-elements` and `manage-children` have an effect; the others
- * are kept so that scripts written for crmsh go through.
+ * The preferences of one shell session. Only `editor`, `sort-elements` and `manage-children` have an effect. The others
+ * are accepted so that crmsh scripts run unchanged.
  */
 export class Preferences {
   readonly #values = new Map(Object.entries(DEFAULTS));
 
-  /** The value of one preference. */
   get(name: string): string {
     return this.#values.get(name) ?? '';
   }
@@ -34,7 +33,7 @@ export class Preferences {
     return this.get(name) === 'yes';
   }
 
-  /** One command of the level `options`; returns what it prints. @throws HoldfastError USAGE */
+  /** Executes a command of the `options` level and returns its output. @throws HoldfastError USAGE */
   execute([command = 'show', ...words]: readonly string[]): string[] {
     switch (command) {
       case 'show':

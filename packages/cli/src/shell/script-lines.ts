@@ -4,14 +4,14 @@ import { type Configuration, HoldfastError } from '@holdfast/model';
 import { CONFIGURE_COMMANDS } from './configure-level.ts';
 
 /**
- * Lines of a script that does more than to configure, for the shell; undefined for a text of statements, which is
- * loaded as a whole. @param level where the script begins
+ * Returns the lines for the shell if a script contains commands other than statements. Returns undefined for plain
+ * statements, which are loaded as one transaction. @param level the level at which the script starts
  */
 export function scriptLines(
   text: string,
   level: 'root' | 'configure' = 'root',
 ): readonly string[] | undefined {
-  // A text of statements may say where they stand and that it is to be committed: it is so as a whole, or not at all.
+  // `configure`, `commit` and `verify` may accompany plain statements, which are still committed atomically.
   const isSteering = (word: string): boolean => ['configure', 'commit', 'verify'].includes(word);
   const words =
     level === 'root'
@@ -19,7 +19,7 @@ export function scriptLines(
       : [...Object.keys(LEVELS), ...CONFIGURE_COMMANDS].filter((each) => !isSteering(each));
   const lines = text.split('\n');
   const first = lines.map((line) => line.trim().split(/\s/)[0] ?? '');
-  // That word alone may begin a statement, too.
+  // `node` is a level name but also starts a statement.
   if (!first.some((word) => word !== 'node' && words.includes(word))) return undefined;
   try {
     readStatements(text);
@@ -30,21 +30,21 @@ export function scriptLines(
   }
 }
 
-/** The lines of a script as somebody types them. */
+/** Splits a script into the lines that a user would type into the shell. */
 function typedLines(text: string, level: 'root' | 'configure'): readonly string[] {
-  // What is left uncommitted at the end is committed there.
+  // The final `quit` commits any pending changes.
   const entered = level === 'root' ? [] : [level];
   return [...entered, ...text.split('\n').filter((line) => line.trim() !== ''), 'quit'];
 }
 
-/** True for statements of a script that says itself where they stand: they are typed, and not loaded. */
+/** Returns true if a script enters the `configure` level itself, so that it is run instead of loaded. */
 export function isTyped(text: string): boolean {
   return /^\s*configure\s*$/m.test(text);
 }
 
 /**
- * Lines of a text that says itself when to commit, and cannot be committed whole: what is refused is left out, as if
- * the lines were typed. Undefined for any other. @param configuration fetched for such a text only
+ * Returns the shell lines of a script that contains `commit` but cannot be applied as a whole, so that only its invalid
+ * lines are skipped. Otherwise returns undefined. @param configuration called only if needed
  */
 export async function linesWithCommit(
   text: string,

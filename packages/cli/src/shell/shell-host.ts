@@ -4,40 +4,39 @@ import type { AdvisedAction, ConfigurationDraft } from '@holdfast/formats';
 import type { Configuration, RevisionedConfiguration } from '@holdfast/model';
 import type { KnownNames } from '../complete/complete-words.ts';
 
-/** Surroundings that the shell needs. */
+/** The I/O and cluster access that the shell depends on. */
 export interface ShellHost {
   /** Shown in the prompt. */
   readonly clusterName: string;
-  /** The copy of the configuration that it begins with. @default none */
+  /** The shadow CIB that the session starts with. @default none */
   readonly copy?: string | undefined;
-  /** Has all that follows work on a copy; undefined: on what the session would work on without one. */
+  /** Switches to a shadow CIB or, if undefined, back to the session's original target. */
   use(copy: string | undefined): void;
-  /** A configuration as it may be seen where lines are printed: without passwords on a terminal. */
+  /** Prepares a configuration for display. Passwords are masked on a terminal. */
   shown(configuration: Configuration): Promise<Configuration>;
   fetch(): Promise<RevisionedConfiguration>;
-  /** Nodes and their states. */
   nodes(): Promise<readonly NodeReport[]>;
-  /** `force`: also what agents say cannot work. */
+  /** Commits a draft. `force` overrides agent metadata errors. */
   commit(base: RevisionedConfiguration, draft: ConfigurationDraft, force: boolean): Promise<EditResult>;
-  /** Objections of agents to a configuration. */
+  /** Checks a configuration against the metadata of its agents. */
   agents(configuration: Configuration): Promise<AgentFindings>;
-  /** Times that an agent advises. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Returns the timeouts and intervals that an agent recommends. @throws HoldfastError NO_SUCH_OBJECT */
   advice(agent: string): Promise<readonly AdvisedAction[]>;
   /** Names for completion. */
   readonly names: KnownNames;
-  /** Runs a command of ours by its id; it prints for itself. */
+  /** Runs a `holdfast` command by its id. The command prints its own output. */
   run(id: string, argv: readonly string[]): Promise<void>;
   confirm(question: string): Promise<boolean>;
-  /** Nobody is there to be asked: what is left uncommitted at the end of a script is committed. @default false */
+  /** Whether the session is non-interactive. A script commits pending changes on exit. @default false */
   readonly isScript?: boolean;
-  /** Tells what went otherwise than a script may expect. */
+  /** Prints a warning about behaviour that a script may not expect. */
   readonly warn?: (line: string) => void;
   print(line: string): void;
-  /** Text of a file; `-` is standard input. */
+  /** Reads a file, or standard input for `-`. */
   read(file: string): Promise<string>;
   write(file: string, text: string): void;
-  /** Runs a text through a command of the system's shell. @throws HoldfastError USAGE when it fails */
+  /** Pipes text through a shell command. @throws HoldfastError USAGE if the command fails */
   filter(command: string, text: string): string;
-  /** Lets a person edit a text. @throws HoldfastError EDITOR_FAILED */
+  /** Opens text in an editor. @throws HoldfastError EDITOR_FAILED */
   edit(text: string, editor: string): EditedText;
 }

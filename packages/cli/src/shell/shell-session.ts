@@ -31,7 +31,7 @@ const LEVELS = [
   'cibstatus',
   'assist',
 ] as const;
-/** Levels of crmsh that ours lacks: what a script says there must not be taken for words of the level around it. */
+/** Unsupported crmsh levels. They are tracked so that a script's commands in them do not run in another level. */
 const ELSEWHERE = ['template', 'script'] as const;
 type Level = 'root' | (typeof LEVELS)[number] | (typeof ELSEWHERE)[number];
 
@@ -40,23 +40,23 @@ const LEAVE = ['up', 'end', 'back'];
 const QUIT = ['quit', 'exit', 'bye'];
 
 /**
- * The interactive shell: levels as in crmsh, and in `configure` a draft to which nothing else sees until `commit`.
- * It knows no terminal; lines go in, lines come out through the host.
+ * The interactive shell, with crmsh's levels. Changes in `configure` stay in a draft until `commit`. It has no terminal
+ * of its own: it takes lines as input and prints through the `ShellHost`.
  */
 export class ShellSession {
   readonly #host: ShellHost;
   #level: Level = 'root';
-  /** The level was entered from `configure`. */
+  /** Whether the current level was entered from `configure`. */
   #isInside = false;
   readonly #preferences = new Preferences();
-  /** A line was refused: a script commits only by its own word from then on. */
+  /** Whether a line has failed. After that, a script commits only on an explicit `commit`. */
   #refused = false;
   readonly #configure: ConfigureLevel;
   readonly #copy: WorkingCopy;
   readonly #events: TriedEvents;
-  /** Flags for the time that `history limit` chose. */
+  /** The flags for the time range set by `history limit`. */
   #timeframe: readonly string[] = [];
-  /** Lines that ended with a backslash so far. */
+  /** The pending lines that ended with a backslash. */
   #unfinished = '';
 
   constructor(host: ShellHost) {
@@ -66,19 +66,18 @@ export class ShellSession {
     this.#copy = new WorkingCopy(host);
   }
 
-  /** Text before the cursor. */
   get prompt(): string {
     if (this.#unfinished !== '') return '   > ';
     const level = this.#level === 'root' ? '' : this.#level;
     return `crm(${this.#copy.name ?? this.#host.clusterName})${level}${this.#configure.changed ? '*' : ''}# `;
   }
 
-  /** True when something is not committed. */
+  /** Whether there are uncommitted changes. */
   get isChanged(): boolean {
     return this.#configure.changed;
   }
 
-  /** Takes one line; false when the shell is to end. @throws HoldfastError what a command refuses */
+  /** Executes one line. Returns false if the shell should exit. @throws HoldfastError if the command fails */
   async execute(line: string): Promise<boolean> {
     try {
       return await this.#execute(line);
@@ -107,14 +106,14 @@ export class ShellSession {
     return true;
   }
 
-  /** The same with names that the cluster knows. */
+  /** Returns the completions for a line, including names from the cluster. */
   async suggest(line: string): Promise<string[]> {
     const level = this.#level === 'root' ? [] : [this.#level];
     const live = await completeWords([...level, ...line.trimStart().split(/\s+/)], this.#host.names);
     return [...new Set([...this.complete(line), ...live])];
   }
 
-  /** Words that may stand where the cursor is, without asking the cluster. */
+  /** Returns the completions for a line without querying the cluster. */
   complete(line: string): string[] {
     const words = line.split(/\s+/);
     const last = words.at(-1) ?? '';
@@ -152,7 +151,7 @@ export class ShellSession {
     this.#isInside = isInside;
   }
 
-  /** A person may mend what cannot be committed; lines of a script that follow are for the other level. */
+  /** Switches level. If the commit fails, a user stays to fix the draft, but a script drops it and moves on. */
   async #leaveFor(level: Level): Promise<void> {
     try {
       await this.#leave();
@@ -165,7 +164,7 @@ export class ShellSession {
     this.#goTo(level);
   }
 
-  /** True when the level may be left: nothing is uncommitted, or it was committed or given up. */
+  /** Commits or discards the pending changes. Returns true once the level can be left. */
   async #leave(): Promise<boolean> {
     if (this.#configure.changed && (await this.#commitsOnLeaving())) await this.#configure.commit();
     this.#configure.close();
@@ -175,7 +174,7 @@ export class ShellSession {
   async #commitsOnLeaving(): Promise<boolean> {
     const { isScript = false, warn } = this.#host;
     if (!isScript) return this.#host.confirm('There are uncommitted changes. Commit them?');
-    // Half of what the script wanted may be worse than nothing.
+    // Applying only part of a script may be worse than applying nothing.
     if (this.#refused) warn?.('lines were refused: what is not committed is not applied');
     return !this.#refused;
   }
@@ -213,7 +212,7 @@ export class ShellSession {
     await this.#host.run(id, id === 'configure' ? [statementOf(text, words, argv)] : argv);
   }
 
-  /** Nodes as they are configured. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Prints the configured nodes. @throws HoldfastError NO_SUCH_OBJECT */
   async #tellNodes(wanted: string | undefined): Promise<void> {
     const { configuration } = await this.#host.fetch();
     const lines = formatConfiguredNodes(configuration.nodes, await this.#host.nodes(), wanted);
@@ -222,7 +221,7 @@ export class ShellSession {
     for (const line of lines) this.#host.print(line);
   }
 
-  /** Names by which the machines are reached. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Prints the names by which the nodes are reached. @throws HoldfastError NO_SUCH_OBJECT */
   async #tellServers(wanted: readonly string[]): Promise<void> {
     const known = await this.#host.names.nodes();
     const missing = wanted.find((each) => !known.includes(each));
@@ -230,7 +229,7 @@ export class ShellSession {
     for (const each of wanted.length > 0 ? wanted : known) this.#host.print(each);
   }
 
-  /** The words with the level that they are about, as behind `crm`. */
+  /** Prefixes a command with its level, as it would be written after `crm`. */
   #wholeCommand(words: readonly string[]): readonly string[] {
     const [first = '', second = ''] = words;
     const isStatus = second === 'cibstatus' || this.#level === 'cib';
@@ -238,7 +237,7 @@ export class ShellSession {
     if (this.#level === 'root')
       return first === 'configure' && LEVELS_IN_CONFIGURE.includes(second) ? words.slice(1) : words;
     const isInside = this.#level === 'configure' && LEVELS_IN_CONFIGURE.includes(first);
-    // That word alone was a command, behind which others followed.
+    // A bare `history` is also a command, so a line that is no history subcommand belongs to the root level.
     const isPast =
       this.#level === 'history' && ![...TIMEFRAME, ...(COMMANDS.history?.keys() ?? [])].includes(first);
     return isInside || isPast ? words : [this.#level, ...words];
@@ -246,7 +245,7 @@ export class ShellSession {
 
   async #enter(level: Level): Promise<void> {
     const isElsewhere = ELSEWHERE.some((each) => each === level);
-    // It changes a draft.
+    // `assist` edits a draft, so outside `configure` this call throws a usage error.
     if (level === 'assist' && this.#level !== 'configure' && !this.#isInside) translateCrm([level]);
     if (!isElsewhere || this.#host.isScript) {
       const staysInside = this.#level === 'configure' || this.#isInside;
@@ -254,21 +253,21 @@ export class ShellSession {
       if (staysInside && isInner) this.#goTo(level, true);
       else await this.#leaveFor(level);
     }
-    // It tells what there is instead.
+    // For an unsupported level, this call throws an error that names the alternative.
     if (isElsewhere) translateCrm([level]);
     if (level === 'history' && !this.#isInside) await this.#host.run('history', []);
   }
 
-  /** The level that a word names; it may be shortened where levels are entered from. */
+  /** Returns the level that a token names. Abbreviations are accepted at the root level. */
   #levelOf(word = ''): Level | undefined {
-    // Without its name, `node` is an unfinished statement there.
+    // In `configure`, a bare `node` is an incomplete statement, not a level.
     if (this.#level === 'configure' && STATEMENT_KEYWORDS.includes(word)) return undefined;
     const meant = this.#level === 'root' ? wholeWord(word, [...LEVELS, ...ELSEWHERE, ...ROOT.keys()]) : word;
     return [...LEVELS, ...ELSEWHERE].find((each) => each === meant);
   }
 }
 
-/** A statement behind `configure` as it was typed, quotes and all, its first word in full. */
+/** Returns the statement after `configure` as typed, including quotes, with its keyword expanded. */
 function statementOf(
   text: string,
   [command = '', typed = '']: readonly string[],

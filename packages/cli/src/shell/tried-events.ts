@@ -7,13 +7,13 @@ import {
 } from '@holdfast/model';
 import type { ShellHost } from './shell-host.ts';
 
-/** States that a node may be put in, with the flag of `simulate` for each. */
+/** The node states that can be injected, with the `simulate` flag for each. */
 const NODE_STATES: Readonly<Record<string, string>> = {
   online: '--node-up',
   offline: '--node-down',
   unclean: '--node-fail',
 };
-/** Exit codes by the names that crmsh has for them. */
+/** OCF exit codes by their crmsh names. */
 const CODES: Readonly<Record<string, number>> = {
   success: 0,
   generic: 1,
@@ -26,14 +26,14 @@ const CODES: Readonly<Record<string, number>> = {
   master: 8,
   failed_master: 9,
 };
-/** An operation that did not end with a code of its agent has failed. */
+/** Operation statuses that count as a failure regardless of the exit code. */
 const FAILED = ['timeout', 'error', 'notsupported'];
 const SHOWN = ['scores', 'utilization'];
 
-/** Commands of the level `cibstatus`. */
+/** The commands of the `cibstatus` level. */
 export const EVENT_COMMANDS = ['node', 'op', 'quorum', 'ticket', 'simulate', 'run', 'show', 'load', 'origin'];
 
-/** Events that are tried out, as in the level `cibstatus` of crmsh: nothing happens to the cluster. */
+/** Collects events to simulate, like crmsh's `cibstatus` level. The cluster is not affected. */
 export class TriedEvents {
   readonly #host: ShellHost;
   #flags: readonly string[] = [];
@@ -42,12 +42,12 @@ export class TriedEvents {
     this.#host = host;
   }
 
-  /** Flags by which `simulate` takes the events into account. */
+  /** The `simulate` flags that inject the collected events. */
   get flags(): readonly string[] {
     return this.#flags;
   }
 
-  /** Carries out what stands behind `cibstatus`. @throws HoldfastError USAGE, NO_SUCH_OBJECT */
+  /** Executes a `cibstatus` subcommand. @throws HoldfastError USAGE, NO_SUCH_OBJECT */
   async execute([command = 'show', ...words]: readonly string[]): Promise<void> {
     const [first = '', second = ''] = words;
     switch (command) {
@@ -92,7 +92,7 @@ export class TriedEvents {
     this.#flags = [...this.#flags, flag, value];
   }
 
-  /** `OPERATION RESOURCE CODE [STATUS] NODE` as `simulate` takes a result. */
+  /** Converts `OPERATION RESOURCE CODE [STATUS] NODE` to the value of `simulate --op`. */
   async #operation(words: readonly string[]): Promise<string> {
     const [operation = '', resource = '', code = '', ...rest] = words;
     const [status, node] = rest.length > 1 ? rest : ['done', rest[0]];
@@ -107,7 +107,7 @@ function misused(problem: string): HoldfastError {
   return new HoldfastError('USAGE', { problem });
 }
 
-/** A task with its interval: of a monitor without one it is that of the first that comes again. */
+/** Returns `TASK_INTERVAL`. A monitor without an interval gets that of the resource's first recurring monitor. */
 function taskOf(operation: string, resource: string, configuration: Configuration): string {
   const [name = '', seconds] = operation.split(':');
   if (name === 'probe') return 'monitor_0';

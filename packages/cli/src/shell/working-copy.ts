@@ -3,19 +3,19 @@ import { shadowNames, writeShadow } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import type { ShellHost } from './shell-host.ts';
 
-/** Commands of the level `cib`. */
+/** The commands of the `cib` level. */
 export const COPY_COMMANDS = ['new', 'use', 'import', 'list', 'diff', 'commit', 'reset', 'delete'];
-/** Words behind `cib new` and `cib use` that are no names. */
+/** Keywords of `cib new` and `cib use`, as opposed to shadow CIB names. */
 const WORDS = ['force', '--force', 'withstatus', 'empty'];
 
 /**
- * Target of a session: the cluster or file that it began with, or a copy of the configuration, to which `cib new`,
- * `cib use` and `cib import` go over, as in crmsh.
+ * The shell's `cib` level. Tracks whether the session operates on its original cluster or file, or on a shadow CIB
+ * selected by `cib new`, `cib use` or `cib import`, as in crmsh.
  */
 export class WorkingCopy {
   readonly #host: ShellHost;
   #name: string | undefined;
-  /** The copy that could not be had: lines that were meant for it must not reach the cluster. */
+  /** The shadow CIB that a script failed to select. Lines meant for it must not reach the live cluster. */
   #missed: string | undefined;
 
   constructor(host: ShellHost) {
@@ -23,12 +23,12 @@ export class WorkingCopy {
     this.#name = host.copy;
   }
 
-  /** Name of the copy; undefined: it is none. */
+  /** Name of the shadow CIB in use; undefined if there is none. */
   get name(): string | undefined {
     return this.#name;
   }
 
-  /** Refuses what a script meant for a copy that is not in use. @throws HoldfastError USAGE */
+  /** Rejects commands after a script has failed to select its shadow CIB. @throws HoldfastError USAGE */
   refuseAstray(): void {
     if (this.#missed === undefined) return;
     const problem = `this was meant for the copy ${this.#missed}, which is not in use; "cib use live" returns to the cluster`;
@@ -36,8 +36,8 @@ export class WorkingCopy {
   }
 
   /**
-   * Carries out what stands behind `cib`. @param follow has a draft go over to what is in use now; false: it stays
-   * @throws HoldfastError what is refused
+   * Executes a `cib` subcommand. @param rebase moves the draft to the new CIB; returns false to cancel the switch
+   * @throws HoldfastError if the command fails
    */
   async execute([command = '', ...words]: readonly string[], follow: () => Promise<boolean>): Promise<void> {
     const [name, ...others] = words.filter((each) => !WORDS.includes(each));

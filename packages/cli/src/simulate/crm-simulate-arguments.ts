@@ -3,7 +3,7 @@ import { CommandFailure, EXIT, HelpAsked, type OptionRule, readOptions } from '@
 import { parseOperationSpec } from '@holdfast/simulate';
 import { CRM_SIMULATE_OPTIONS, crmSimulateHelp, HELP_OPTIONS } from './crm-simulate-options.ts';
 
-/** One call of `crm_simulate`: help, version, timings of a folder, or a simulation. */
+/** A parsed `crm_simulate` invocation: help, version, profiling of a directory, or a simulation. */
 export type CrmSimulateCall =
   | { readonly kind: 'help'; readonly text: string }
   | { readonly kind: 'version' }
@@ -14,9 +14,9 @@ export type CrmSimulateCall =
       readonly form: 'text' | 'xml' | 'none';
       /** File for the output instead of stdout. */
       readonly outputPath?: string;
-      /** Store the result in the input file. */
+      /** Whether to store the result in the input file. */
       readonly inPlace: boolean;
-      /** Show warnings about the input. */
+      /** Whether to print warnings about the input. */
       readonly verbose: boolean;
     };
 
@@ -53,7 +53,7 @@ function requestOf(values: Values): SimulationRequest {
   const last = (name: string): string | undefined => values.get(name)?.at(-1);
   const all = (name: string): readonly string[] => values.get(name) ?? [];
   const simulate = values.has('simulate') || values.has('in-place');
-  // Scores and files of a graph mean that it is made.
+  // Requesting scores or a graph file implies `--run`.
   const causes = ['run', 'save-graph', 'save-dotfile', 'show-scores', 'show-utilization'];
   const wantsGraph = causes.some((name) => values.has(name));
   return {
@@ -69,7 +69,7 @@ function requestOf(values: Values): SimulationRequest {
     allActions: values.has('all-actions'),
     now: last('set-datetime'),
     events: eventsOf(values),
-    // A name that is no operation cannot occur, and so cannot fail.
+    // A malformed operation spec can never match an action, so it is ignored.
     failures: all('op-fail').filter((text) => parseOperationSpec(text) !== undefined),
     save: {
       dot: last('save-dotfile'),
@@ -98,7 +98,7 @@ function eventsOf(values: Values): SimulationRequest['events'] {
   };
 }
 
-/** The last source named counts; without any the cluster is asked. */
+/** Selects the input: the last `--xml-file`, else standard input for `--xml-pipe`, else the live cluster. */
 function inputOf(values: Values): SimulationRequest['input'] {
   const path = values.get('xml-file')?.at(-1);
   if (path !== undefined) return { kind: 'file', path };
@@ -111,7 +111,7 @@ function integerOption(short: string, text: string | undefined, fallback: number
   throw new CommandFailure(EXIT.usage, `Cannot parse integer value “${text}” for -${short}`);
 }
 
-/** Long names with their values in order; an option without value has the empty text. Other words are ignored. */
+/** Maps each long option name to its values, with '' for an option that takes none. Ignores other arguments. */
 function collect(argv: readonly string[]): Map<string, string[]> {
   const rules = CRM_SIMULATE_OPTIONS.map(
     ({ long, short, value }): OptionRule => ({

@@ -1,10 +1,10 @@
-/** Section of the help in which an option stands. */
+/** The help section that lists an option. */
 export type OptionGroup = 'output' | 'operations' | 'synthetic' | 'artifact' | 'source' | 'application';
 
 export interface CrmSimulateOption {
   readonly short?: string;
   readonly long: string;
-  /** Name of its value, if it takes one. */
+  /** Placeholder for the option's value, if it takes one. */
   readonly value?: string;
   readonly group: OptionGroup;
   readonly help: string;
@@ -24,7 +24,7 @@ const valued = (
   help: string,
 ): CrmSimulateOption => ({ group, short, long, value, help });
 
-/** Options of the reference's simulator, in the order of its help. */
+/** The options of Pacemaker's `crm_simulate`, in the order of its help. */
 export const CRM_SIMULATE_OPTIONS: readonly CrmSimulateOption[] = [
   {
     group: 'output',
@@ -96,7 +96,7 @@ OPSPEC is \${resource}_\${task}_\${interval_in_ms}@\${node}=\${rc}
 (memcached_monitor_20000@bart.example.com=7, for example); \${rc} is an OCF return code.
 `;
 
-/** The help texts by the option that asks for them. */
+/** The help sections that each help option prints. */
 export const HELP_OPTIONS: ReadonlyMap<string, readonly OptionGroup[]> = new Map<
   string,
   readonly OptionGroup[]
@@ -110,7 +110,7 @@ export const HELP_OPTIONS: ReadonlyMap<string, readonly OptionGroup[]> = new Map
   ['help-source', ['source']],
 ]);
 
-/** Usage with the options of some groups. */
+/** Returns the usage text for the given option groups. */
 export function crmSimulateHelp(groups: readonly OptionGroup[]): string {
   const helps = [...HELP_OPTIONS.keys()].map((name) => `  ${`${name === 'help' ? '-h, ' : ''}--${name}`}\n`);
   const sections = groups.map((group) => {

@@ -10,8 +10,8 @@ import { formatProfile, profileFolder } from './profile-folder.ts';
 import { runSimulation } from './run-simulation.ts';
 
 /**
- * The program `crm_simulate`: reads its arguments, prints, and sets the exit code. The reference is called for every
- * question that a script has, so this loads nothing of the frame around the other commands.
+ * Runs `crm_simulate`: parses the arguments, prints the result and sets the exit code. Scripts call it very often, so
+ * it does not load the command framework.
  */
 export async function runCrmSimulate(argv: readonly string[], version: () => string): Promise<void> {
   try {
@@ -50,11 +50,11 @@ async function simulate(
   else writeFileSync(outputPath, text);
   if (verbose) for (const each of outcome.simulation.result.warnings) complain(`${each}\n`);
   for (const each of outcome.errors) complain(`${each}\n`);
-  // Only a graph that cannot be played to its end is an error; events that make no sense are told of.
+  // Only a graph that cannot be completed is an error. Invalid events are merely reported.
   if (request.simulate && outcome.simulation.playback.outcome === 'incomplete') process.exitCode = EXIT.error;
 }
 
-/** Loaded only to ask a cluster: a file needs no connection. */
+/** Loads the client on demand, because simulating a file needs no connection. */
 async function connect(): Promise<ControlClient> {
   const { connectHere } = await import('../command/connect-here.ts');
   return connectHere();

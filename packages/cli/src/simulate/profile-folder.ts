@@ -3,15 +3,15 @@ import { readTextFile, textFor } from '@holdfast/admin';
 import { parseCib } from '@holdfast/formats';
 import { computeTransition } from '@holdfast/policy-engine';
 
-/** One document of a profile. */
+/** The timing of one CIB file. */
 export interface ProfiledFile {
   readonly path: string;
   readonly seconds: number;
 }
 
 /**
- * Computes every XML document of a folder a number of times and tells how long each took. A folder that cannot be read
- * has no documents, and a document that cannot be read is left out, as the reference does.
+ * Runs the policy engine `repeat` times on each XML file in a directory and returns the timings. As in Pacemaker, an
+ * unreadable directory counts as empty and an unreadable file is skipped.
  */
 export function profileFolder(folder: string, repeat: number, nowSeconds: number): ProfiledFile[] {
   return listDocuments(folder).flatMap((path) => {
@@ -38,7 +38,7 @@ function listDocuments(folder: string): string[] {
   }
 }
 
-/** The timings as the reference prints them. */
+/** Formats the timings as Pacemaker does. */
 export function formatProfile(files: readonly ProfiledFile[]): string {
   return `Timings:\n${files.map(({ path, seconds }) => `  * Testing ${path} ... ${seconds.toFixed(2)} secs\n`).join('')}`;
 }

@@ -6,21 +6,21 @@ import { simulateDocument } from '@holdfast/simulate';
 import { parseCrmSimulate } from './crm-simulate-arguments.ts';
 
 export interface BatchOptions {
-  /** Folder with NAME.xml and perhaps cases.json, a list of `{ name, args }`. */
+  /** Directory with NAME.xml files and an optional cases.json, a list of `{ name, args }`. */
   readonly folder: string;
-  /** Folder for NAME.summary, NAME.exp, NAME.scores and NAME.dot. */
+  /** Output directory for NAME.summary, NAME.exp, NAME.scores and NAME.dot. */
   readonly out: string;
-  /** Wall clock for inputs without a date, epoch seconds. */
+  /** The current time in epoch seconds, used for inputs without a date. */
   readonly nowSeconds: number;
 }
 
 export interface BatchResult {
   readonly done: number;
-  /** Inputs that could not be simulated, with why. */
+  /** The inputs that could not be simulated, with the reason. */
   readonly failed: readonly { readonly name: string; readonly problem: string }[];
 }
 
-/** Simulates every document of a folder in this process. @throws HoldfastError FILE_UNREADABLE for the folder itself */
+/** Simulates every XML file in a directory. @throws HoldfastError FILE_UNREADABLE if the directory is missing */
 export function runBatch({ folder, out, nowSeconds }: BatchOptions): BatchResult {
   const names = listCases(folder);
   mkdirSync(out, { recursive: true });
@@ -53,7 +53,7 @@ function listCases(folder: string): { name: string; args: readonly string[] }[] 
     .map((file) => ({ name: basename(file, '.xml'), args: given.get(basename(file, '.xml')) ?? [] }));
 }
 
-/** Arguments per case: from cases.json in the folder, or beside a folder named `xml`. */
+/** Reads each case's arguments from cases.json in the directory or in its parent. */
 function readArguments(folder: string): [string, readonly string[]][] {
   const path = [join(folder, 'cases.json'), join(folder, '..', 'cases.json')].find((each) =>
     existsSync(each),

@@ -11,7 +11,7 @@ import {
   simulateEvents,
 } from '@holdfast/simulate';
 
-/** Simulates, and writes the files asked for. `nowSeconds` is the wall clock. @throws HoldfastError */
+/** Runs a simulation and writes the requested files. `nowSeconds` is the current time. @throws HoldfastError */
 export function runSimulation(
   input: ClusterInformation,
   request: SimulationRequest,

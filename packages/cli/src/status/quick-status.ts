@@ -13,9 +13,9 @@ const FLAGS: readonly OptionRule[] = [
 ];
 
 /**
- * `status` without anything but itself: loading the command framework takes longer than the answer, and this is the
- * command that people and monitoring call most. Returns false, having done nothing, when the arguments ask for more
- * than the plain status; then the command of the framework does it, with the same output.
+ * Fast path for `status`, the most frequent command: loading the command framework takes longer than the request.
+ * Returns false without side effects if the arguments need more than the plain status. The full command then runs and
+ * produces the same output.
  */
 export async function quickStatus([command, ...args]: readonly string[]): Promise<boolean> {
   const { given, rest } = readLeadingOptions(args, FLAGS);

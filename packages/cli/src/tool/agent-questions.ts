@@ -16,7 +16,7 @@ import { connectHere } from '../command/connect-here.ts';
 
 const STANDARDS = ['ocf', 'lsb', 'service', 'systemd', 'stonith'];
 
-/** Questions of `crm_resource` about agents, and not about a cluster. Undefined: it is another one. */
+/** Serves the `crm_resource` queries about installed agents. Returns undefined for any other invocation. */
 export async function answerAboutAgents(
   call: CommandCall,
   given: GivenOptions,
@@ -60,7 +60,7 @@ export async function answerAboutAgents(
   return listed(call, names, { name: 'agents', attributes: { standard, provider }, item: 'agent' });
 }
 
-/** Scripts by which services were started before systemd; only this machine's are known. */
+/** Lists the LSB init scripts on this host. Those of other nodes are not known. */
 function initScripts(): string[] {
   const folder = '/etc/init.d';
   if (!existsSync(folder)) return [];
@@ -68,7 +68,7 @@ function initScripts(): string[] {
   return readdirSync(folder).filter(isScript).sort();
 }
 
-/** Questions of `stonith_admin` about fence agents. Undefined: it is another one. */
+/** Serves the `stonith_admin` queries about fence agents. Returns undefined for any other invocation. */
 export async function answerAboutFenceAgents(
   _call: CommandCall,
   given: GivenOptions,
@@ -90,7 +90,7 @@ export async function answerAboutFenceAgents(
   return { code: 105, stdout: '', stderr: "Can't get fence agent meta-data: No such device\n" };
 }
 
-/** The cluster itself says what an agent is to do: nobody has to configure it. */
+/** Marks a fence agent's `action` parameter as optional, because the cluster supplies it. */
 function fenceMetadata(text: string): string {
   const free = (element: XmlElement): XmlElement => {
     const isAction = element.name === 'parameter' && element.attributes['name'] === 'action';
@@ -100,7 +100,7 @@ function fenceMetadata(text: string): string {
   return formatXml(free(readXml(text)));
 }
 
-/** Element of a list in a document, with the name of what is in it. */
+/** The XML element for a list, and the element name of its items. */
 interface ListElement {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string | undefined>>;

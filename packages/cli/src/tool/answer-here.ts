@@ -23,13 +23,13 @@ const COPIES: ConfigurationCopies = {
   remove: (name) => rmSync(shadowFile(name), { force: true }),
 };
 
-/** Questions about what is installed. */
+/** Handlers for queries about installed agents, by program. */
 const ABOUT_AGENTS: Readonly<Record<string, typeof answerAboutAgents>> = {
   crm_resource: answerAboutAgents,
   stonith_admin: answerAboutFenceAgents,
 };
 
-/** Answers a command of Pacemaker's in this process, from a daemon or a file. `origin` is for the audit record. */
+/** Runs a Pacemaker-compatible command in this process, on a daemon or a file. `origin` is for the audit log. */
 export async function answerHere(
   program: string,
   args: readonly string[],
@@ -46,14 +46,14 @@ export async function answerHere(
     if (told) return await answerInForm(call, async () => told);
     const path = answeredBy === 'daemon' ? await daemonProgram(program, to) : undefined;
     if (path) return await answerInForm(call, async (plain) => spawnProgram(path, plain.args));
-    // Copies are made of the cluster, and given to it, whichever of them is chosen.
+    // Shadow CIBs are created from and committed to the live cluster, whichever shadow is selected.
     if (program === 'crm_shadow') delete process.env.CIB_shadow;
     let cluster: ClientCluster | undefined;
     try {
       const client = needsCluster && connectHere(to, origin === undefined ? {} : { origin });
       if (client) cluster = await ClientCluster.connect(client, cibFileOf(to) !== undefined);
     } catch (error) {
-      // Without a leader only the daemon itself knows the configuration.
+      // Connects to the cluster. Without a leader, only the daemon itself has the configuration.
       const isLost = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
       const fallback = isLost && process.getuid?.() === 0 && (await daemonProgram(program, to));
       if (fallback) return spawnProgram(fallback, args);
@@ -66,9 +66,9 @@ export async function answerHere(
   }
 }
 
-/** Longest answer: the configuration of a large cluster. */
+/** Output limit in bytes, enough for the configuration of a large cluster. */
 const MOST_BYTES = 64 * 1024 * 1024;
-/** Set for a command that the daemon is to answer: what it leaves to a process of its own does not come back. */
+/** Set on a command forwarded to the daemon, so that a CLI process it delegates to cannot forward it again. */
 const BY_DAEMON = 'HOLDFAST_BY_DAEMON';
 
 /** Returns the path of the script through which the local daemon answers a program, if this process may call it. */

@@ -4,7 +4,7 @@ import { type ClusterInformation, HoldfastError, type RevisionedConfiguration } 
 import type { Cluster, ClusterNode, CommandRequest } from '@holdfast/pacemaker-tools';
 import { unpackCluster } from '@holdfast/policy-engine';
 
-/** A cluster, or a file, as the commands that agents call are answered from it. */
+/** Adapts a `ControlClient` to the `Cluster` interface that the Pacemaker-compatible commands use. */
 export class ClientCluster implements Cluster {
   readonly self: string;
   readonly #client: ControlClient;
@@ -28,7 +28,7 @@ export class ClientCluster implements Cluster {
     this.#isFile = facts.isFile;
   }
 
-  /** @param isFile the client answers from one @throws HoldfastError */
+  /** @param isFile whether the client is backed by a CIB file @throws HoldfastError */
   static async connect(client: ControlClient, isFile = false): Promise<ClientCluster> {
     const [{ answeredBy }, configuration, { now }] = await Promise.all([
       client.status(),
@@ -62,7 +62,7 @@ export class ClientCluster implements Cluster {
     return (await this.#client.daemon()).reach ?? [];
   }
 
-  /** Written in a CIB; a cluster tells its own. */
+  /** Returns the last change recorded in a CIB file's header. A live cluster reports its own. */
   lastChange(): ReturnType<NonNullable<Cluster['lastChange']>> {
     const { header } = this.#information;
     const [time, user, client] = ['cib-last-written', 'update-user', 'update-client'].map(

@@ -3,7 +3,7 @@ import { readStandardInput } from '@holdfast/admin';
 
 /**
  * Input files of a Pacemaker-compatible program, which reads them synchronously and before it changes anything.
- * Standard input is consumed only if the program asks for it: the program is then run again with the text at hand.
+ * Standard input is consumed only if the program requests it; the program is then run again with that input.
  */
 export class ProgramInput {
   #text: string | undefined;

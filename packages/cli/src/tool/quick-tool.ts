@@ -5,8 +5,8 @@ import { endQuietlyWithoutReader } from '../command/end-quietly.ts';
 import { answerHere } from './answer-here.ts';
 
 /**
- * `holdfast tool NAME ...` for commands that the daemon answers as well: on files, and where the daemon does not read
- * what they are given. Returns false for one that is a command of ours by another name.
+ * Fast path of `holdfast tool NAME ...` for commands that the daemon also serves, used for CIB files and for input that
+ * the daemon does not read. Returns false if the program maps to a `holdfast` command.
  */
 export async function quickTool(
   [program = '', ...args]: readonly string[],
@@ -19,7 +19,7 @@ export async function quickTool(
   if (report) writeFileSync(report.file, stdout);
   else process.stdout.write(stdout);
   process.stderr.write(stderr);
-  // In a session an answer does not make up for a line that was refused.
+  // In a shell session, a successful command must not reset the exit code of an earlier failure.
   if (code !== 0) process.exitCode = code;
   return true;
 }

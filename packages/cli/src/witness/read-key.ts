@@ -8,10 +8,10 @@ export interface StoreKey {
 }
 
 /**
- * A key from where nobody else sees it: a file, or standard input, at a terminal after questions. Its id and its secret
- * are two words, or lines of a credentials file of Amazon's tools.
- * @param source path of a file; `-`: standard input
- * @throws HoldfastError USAGE when there is none
+ * Reads an access key from a file, standard input or a prompt, where other users cannot see it. The input is the key id
+ * and secret separated by whitespace, or an AWS credentials file.
+ * @param source path of a file; `-` for standard input
+ * @throws HoldfastError USAGE if there is no key
  */
 export async function readKey(source: string): Promise<StoreKey> {
   if (source === '-' && process.stdin.isTTY) return askForKey();
@@ -24,7 +24,7 @@ export async function readKey(source: string): Promise<StoreKey> {
   return key;
 }
 
-/** Undefined: the text has none. */
+/** Parses an access key. Returns undefined if the text contains none. */
 export function keyIn(text: string): StoreKey | undefined {
   const lineOf = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*(\\S+)`, 'im').exec(text)?.[1];
   const keyId = lineOf('aws_access_key_id');

@@ -2,7 +2,7 @@ import type { StoreTrialRequest } from '@holdfast/client';
 import { type ConfigurationDraft, findInBlocks, setInBlocks } from '@holdfast/formats';
 import type { Configuration } from '@holdfast/model';
 
-/** The cluster options that name the witness object's store, by what they are to it. */
+/** The cluster options that configure the object store of the witness object, by field. */
 const OPTIONS = {
   store: 'witness-object',
   keyId: 'witness-object-key-id',
@@ -10,7 +10,7 @@ const OPTIONS = {
 } as const;
 const NAMES = Object.entries(OPTIONS) as [keyof StoreTrialRequest, string][];
 
-/** The store that the configuration names; undefined: none. */
+/** Returns the object store that the configuration names, or undefined if there is none. */
 export function storeIn({ options }: Configuration): StoreTrialRequest | undefined {
   const found = Object.fromEntries(NAMES.map(([part, name]) => [part, findInBlocks(options, name)]));
   const { store, keyId, secret } = found as Partial<StoreTrialRequest>;
@@ -18,7 +18,7 @@ export function storeIn({ options }: Configuration): StoreTrialRequest | undefin
   return { store, ...(keyId ? { keyId } : {}), ...(secret ? { secret } : {}) };
 }
 
-/** Names a store with its key, and nothing of the one before; undefined: none. */
+/** Replaces all object store options, including the access key. Removes them if `store` is undefined. */
 export function putStore(draft: ConfigurationDraft, store: StoreTrialRequest | undefined): void {
   for (const statement of draft.objects()) {
     if (statement.kind !== 'options') continue;

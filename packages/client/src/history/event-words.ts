@@ -2,7 +2,7 @@ import { foundCodeText, OCF, OP_STATUS } from '@holdfast/model';
 import type { ClusterEvent, EventFields, HistoryEvent, TypedEvent } from '@holdfast/protocol';
 import { isTypedEvent } from '@holdfast/protocol';
 
-/** Milliseconds as people say them. */
+/** Formats a duration in human-readable units. */
 export function durationText(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)} ms`;
   if (ms < 60_000) return `${(ms / 1000).toFixed(1)} s`;
@@ -10,7 +10,7 @@ export function durationText(ms: number): string {
   return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
-/** One event as a sentence without an end. What a later version tells is shown in its own words. */
+/** Formats an event as a sentence without a full stop. Unknown events use their own message. */
 export function eventText(event: HistoryEvent | ClusterEvent): string {
   return isTypedEvent(event) ? typedText(event) : event.message;
 }
@@ -68,7 +68,7 @@ const PHASES: Readonly<Record<string, string>> = {
   superseded: 'gave way to a newer one',
 };
 
-/** `alice on n1: holdfast configure ...`, or what was done to a machine. */
+/** Formats an audit event, such as `alice on n1: holdfast configure ...` or an action on a node. */
 function auditText({ who, host, action, reason, version, difference = [] }: EventFields['audit']): string {
   const isChange = version !== undefined;
   const subject = action === 'ticket' ? `ticket ${difference.join(', ')}` : action;
@@ -76,7 +76,7 @@ function auditText({ who, host, action, reason, version, difference = [] }: Even
   return `${who}${host === undefined ? '' : ` on ${host}`}: ${what}${isChange ? ` (version ${version})` : ''}`;
 }
 
-/** `web started on n1 after 0.8 s`, or how it failed, with the agent's words. */
+/** Describes a finished operation and its duration, including the agent's exit reason if it failed. */
 export function operationText(fields: EventFields['operation-ended']): string {
   const { resource, operation, node, failed, tookMs, rcCode, targetRc = OCF.ok, opStatus, reason } = fields;
   if (!failed) return `${resource}: ${operation} on ${node} done after ${durationText(tookMs)}`;
@@ -90,7 +90,7 @@ export function operationText(fields: EventFields['operation-ended']): string {
   return `${resource}: ${what} on ${node} FAILED after ${durationText(tookMs)}: ${reason ?? code}`;
 }
 
-/** True for a check that found a service running where it was to be stopped, which has hurt nobody. */
+/** Returns whether a monitor found a resource running that should be stopped, which is not an outage. */
 export function isFoundRunning({
   operation,
   rcCode,

@@ -2,11 +2,11 @@ import type { EventFields } from '@holdfast/protocol';
 
 type Operation = EventFields['operation-ended'];
 
-/** Operations that bring a copy up on a node, and those that end one there. */
+/** Operations that start an instance on a node. `DOWN` has those that stop one. */
 const UP: ReadonlySet<string> = new Set(['start', 'migrate_from']);
 const DOWN: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
 
-/** The effect of some operations on each resource, in words: `web moved n1 -> n2`, `db restarted on n3`. */
+/** Summarizes the effect of operations on each resource, e.g. `web moved n1 -> n2`, `db restarted on n3`. */
 export function resourceMoves(operations: readonly Operation[]): string[] {
   const done = operations.filter(({ failed }) => !failed);
   const resources = [...new Set(done.map(({ resource }) => resource))];
@@ -42,7 +42,7 @@ function movesOf(operations: readonly Operation[]): string[] {
   return moves;
 }
 
-/** Names that are told; of a hundred nobody reads the last. */
+/** Maximum number of names listed; the rest are only counted. */
 const TOLD = 6;
 
 function listOf(names: readonly string[]): string {

@@ -3,33 +3,33 @@ import { isTypedEvent } from '@holdfast/protocol';
 import { durationText, eventText, isFoundRunning } from './event-words.ts';
 import { resourceMoves } from './resource-moves.ts';
 
-/** Something that happened, with all that came of it until the cluster was at rest again. */
+/** An incident: a triggering event and all of its consequences until the cluster was idle again. */
 export interface Story {
-  /** Names it for `holdfast history show`: its first transition, or its first event. */
+  /** The id for `holdfast history show`: that of the first transition, or else of the first event. */
   readonly id: string;
   readonly atMs: number;
   readonly endMs: number;
-  /** `fault` hurt somebody, `change` was somebody's wish, `note` is for who looks closely. */
+  /** `fault`: something failed. `change`: an operator request or a transition. `note`: informational. */
   readonly level: 'fault' | 'change' | 'note';
-  /** Causes in words, the first one first. */
+  /** Descriptions of the causes, earliest first. */
   readonly causes: readonly string[];
-  /** Deeds of the cluster, in short. */
+  /** Short descriptions of the actions that the cluster took. */
   readonly effects: readonly string[];
   readonly events: readonly HistoryEvent[];
 }
 
-/** Subject that a reader asks about: any of the names of each sort. Empty: everything. */
+/** A history filter. An event must match one name from each non-empty list. */
 export interface Subject {
   readonly resources: readonly string[];
   readonly nodes: readonly string[];
 }
 
-/** Events so much later belong to the next story, unless a transition is under way. Milliseconds. */
+/** Gap after which an event starts a new incident, unless a transition is running. Milliseconds. */
 const REST_MS = 2_000;
-/** After these something follows that may take its time: a loss, a plan, an admission. Milliseconds. */
+/** The longer gap allowed after a `BEGINNINGS` event, whose consequences can be slow. Milliseconds. */
 const BEGINNING_MS = 15_000;
 const BEGINNINGS: ReadonlySet<string> = new Set(['leader-changed', 'booted', 'member-lost']);
-/** A transition whose end nobody has told is over after that. Milliseconds. */
+/** Time after which a transition with no recorded end is assumed to have finished. Milliseconds. */
 const LONGEST_MS = 20 * 60_000;
 
 const FAULTS: ReadonlySet<string> = new Set([
@@ -41,17 +41,17 @@ const FAULTS: ReadonlySet<string> = new Set([
   'sole-voter',
   'member-outdated',
 ]);
-/** Steps that are told of one story; `history show` has all. */
+/** Maximum number of effects listed per incident; `history show` prints all of them. */
 const MOST_EFFECTS = 8;
 
-/** Puts events together to stories, oldest first. */
+/** Groups events into incidents, oldest first. */
 export function storiesOf(events: readonly HistoryEvent[]): Story[] {
   const stories: HistoryEvent[][] = [];
   let under: Map<string, number> = new Map();
   let untilMs = Number.NEGATIVE_INFINITY;
-  // What somebody asks for once the cluster has done its part is a cause of its own, however soon it comes.
+  // Once a transition has finished, an operator request starts a new incident, however soon it follows.
   let hasSettled = false;
-  // Nobody was left to tell how its transitions ended. A machine that starts afterwards starts the cluster.
+  // After a cluster stop, no node logs the end of open transitions, so the next boot starts a new incident.
   let hasStoppedAll = false;
   for (const event of told(events)) {
     for (const [transition, sinceMs] of under)
@@ -68,7 +68,7 @@ export function storiesOf(events: readonly HistoryEvent[]): Story[] {
     untilMs = event.atMs + (BEGINNINGS.has(event.event) ? BEGINNING_MS : REST_MS);
     if (!isTypedEvent(event)) continue;
     if (event.event === 'audit' && event.fields.action === 'stop-all') hasStoppedAll = true;
-    // Nobody carries on transitions of the leader before.
+    // A new leader does not continue its predecessor's transitions.
     if (event.event === 'leader-changed') under.clear();
     if (event.event === 'transition') under.set(event.fields.transition, event.atMs);
     if (event.event === 'transition-ended') {
@@ -79,7 +79,7 @@ export function storiesOf(events: readonly HistoryEvent[]): Story[] {
   return stories.map(storyOf);
 }
 
-/** Each thing once, in order: every member tells who leads, and one that begins tells what nobody needs. */
+/** Sorts events and keeps one `leader-changed` per term, dropping those that name no leader. */
 function told(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const terms = new Set<number>();
   return inOrder(events).filter((event) => {
@@ -91,7 +91,7 @@ function told(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   });
 }
 
-/** By time, but what is in the log by the log: clocks of members differ, and each change was told by another one. */
+/** Sorts events by time, but replicated log entries by index, because node clocks differ. */
 function inOrder(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const placed = events.map((event) => {
     const { index } = event.fields;
@@ -132,13 +132,13 @@ function isFault(event: TypedEvent): boolean {
   return event.fields.failed && !isFoundRunning(event.fields);
 }
 
-/** Somebody asked for it; what the cluster does by itself is in the audit record, too. */
+/** Returns whether an audit event is an operator request, as opposed to an automatic action. */
 function isWish(event: HistoryEvent | TypedEvent): boolean {
   if (!isTypedEvent(event) || event.event !== 'audit') return false;
   return event.fields.host !== undefined || event.fields.version !== undefined;
 }
 
-/** Reasons of the first plan, for a story that no event has begun. */
+/** Returns the first transition's causes, for an incident that has no triggering event. */
 function reasonsOf(plan: TypedEvent | undefined, first: HistoryEvent): readonly string[] {
   const causes = plan?.event === 'transition' ? plan.fields.causes : [];
   return causes.length > 0 ? causes : [eventText(first)];
@@ -174,7 +174,7 @@ function effectOf(event: TypedEvent): string[] {
   return [`${device} could NOT fence ${target} (${after})${said}`];
 }
 
-/** Tells whether an event names one of the resources (or a copy of it) and one of the nodes. */
+/** Returns whether an event mentions one of the resources (or its instances) and one of the nodes. */
 export function isAbout(event: HistoryEvent, { resources, nodes }: Subject): boolean {
   if (resources.length === 0 && nodes.length === 0) return true;
   const text = JSON.stringify([event.fields, event.message]);
@@ -183,7 +183,7 @@ export function isAbout(event: HistoryEvent, { resources, nodes }: Subject): boo
   );
 }
 
-/** Not `web` in `web-backup`, but in `web:1`. */
+/** Builds a regular expression for a whole name: `web` matches in `web:1` but not in `web-backup`. */
 function wholeName(name: string): RegExp {
   const escaped = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   return new RegExp(`(^|[^\\w.-])${escaped}($|[^\\w.-]|\\.($|[^\\w]))`);

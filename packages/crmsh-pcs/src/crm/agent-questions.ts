@@ -1,11 +1,11 @@
-/** A question of crmsh about agents, in the place of a part of their names. */
+/** A `crm ra` query, encoded in the argument that normally filters agents by name. */
 export interface AgentQuestion {
   readonly about: 'classes' | 'names' | 'providers';
-  /** Parts of a name: a class and a provider, or a type. */
+  /** The query's arguments: class and provider for `names`, type and class for `providers`. */
   readonly parts: readonly string[];
 }
 
-/** Reads `classes`, `names:CLASS[:PROVIDER]` or `providers:TYPE[:CLASS]`; undefined: it is a part of a name. */
+/** Parses `classes`, `names:CLASS[:PROVIDER]` or `providers:TYPE[:CLASS]`. Undefined for anything else. */
 export function agentQuestion(word: string): AgentQuestion | undefined {
   const [, about, , rest = ''] = /^(classes|names|providers)(:(.*))?$/.exec(word) ?? [];
   if (about === undefined) return undefined;
@@ -13,7 +13,7 @@ export function agentQuestion(word: string): AgentQuestion | undefined {
   return { about: about as AgentQuestion['about'], parts };
 }
 
-/** Lines that answer it: classes with their providers, types, or the providers of a type in one line. */
+/** Formats the result of a query as crmsh does: classes with their providers, types, or providers. */
 export function answerInShort({ about, parts }: AgentQuestion, agents: readonly string[]): string[] {
   const named = agents.map((each) => each.split(':'));
   const providersOf = (wanted: readonly string[][]): string =>

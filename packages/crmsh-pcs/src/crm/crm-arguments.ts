@@ -1,13 +1,13 @@
 import { takeFlags } from '@holdfast/admin';
 import { parseBoolean, parseDurationMs } from '@holdfast/model';
 
-/** A command of ours with its arguments. */
+/** A Holdfast command with its arguments. */
 export interface TranslatedCommand {
   readonly id: string;
   readonly argv: readonly string[];
 }
 
-/** Commands whose arguments crmsh orders in another way, or which are others with an argument. */
+/** Argument translators for the commands whose crmsh syntax differs from Holdfast's. */
 const SHAPES: Readonly<Record<string, (args: readonly string[]) => TranslatedCommand>> = {
   'resource:list': (args) =>
     args.length > 0 ? located(args) : { id: 'tool', argv: ['crm_resource', '--list'] },
@@ -29,27 +29,27 @@ const SHAPES: Readonly<Record<string, (args: readonly string[]) => TranslatedCom
   simulate: (args) => ({ id: 'simulate', argv: args.flatMap((each) => SIMULATE_WORDS[each] ?? []) }),
 };
 
-/** Words of `configure ptest`; the others choose between drawings and levels of detail. */
+/** The arguments of `configure ptest` that have a flag. The others only select graphs and verbosity. */
 const SIMULATE_WORDS: Readonly<Record<string, string>> = { scores: '--scores', utilization: '--utilization' };
 
-/** The command with its arguments in the order in which ours takes them; flags of ours may be among them. */
+/** Translates crmsh's arguments for a Holdfast command. Holdfast flags may be mixed in. */
 export function shaped(id: string, args: readonly string[]): TranslatedCommand {
   const { flags, words } = takeFlags(args);
-  // Other flags have values that are no words of crmsh.
+  // Other flags may take values that would be mistaken for crmsh arguments.
   if (words.some((each) => each.startsWith('--') && each !== '--all')) return { id, argv: args };
-  // As data, or with a limit of time, ours answers.
+  // Flags for JSON output or a timeout need the Holdfast command instead of the Pacemaker tool.
   const isOurs = flags.some((each) => /^--(?!socket|file)/.test(each));
   const command = SHAPES[id]?.(words);
   if (!command || (command.id === 'tool' && isOurs)) return { id, argv: args };
   return { ...command, argv: withFlags(command, flags) };
 }
 
-/** Flags of ours go before the name of a program, whose arguments may have the same names. */
+/** Adds Holdfast flags to a command. They precede a tool's name, as its options may have the same names. */
 export function withFlags({ id, argv }: TranslatedCommand, flags: readonly string[]): readonly string[] {
   return id === 'tool' ? [...flags, ...argv] : [...argv, ...flags];
 }
 
-/** Words behind `crm status` as options of `crm_mon`. */
+/** The `crm_mon` option for each argument of `crm status`. */
 const STATUS_WORDS: Readonly<Record<string, string>> = {
   full: '-ncrft',
   bynode: '-n',
@@ -69,8 +69,8 @@ const STATUS_WORDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The status in the words that scripts look for. Ours, which has reasons, is for people at a terminal, and where flags
- * of ours are given.
+ * Translates `crm status` to `crm_mon`, whose output scripts parse. On a terminal or with Holdfast flags it becomes
+ * `holdfast status`, which also gives reasons.
  */
 export function shownStatus(args: readonly string[]): TranslatedCommand {
   const { flags, words } = takeFlags(args);
@@ -82,25 +82,25 @@ export function shownStatus(args: readonly string[]): TranslatedCommand {
   return { ...command, argv: withFlags(command, flags) };
 }
 
-/** Where each of the resources runs, in the words that scripts look for. */
+/** Translates `resource locate` to `crm_resource --locate`, whose output scripts parse. */
 function located(ids: readonly string[]): TranslatedCommand {
   if (ids.length !== 1) return each('locate', ids);
   return { id: 'tool', argv: ['crm_resource', '--locate', '--resource', ...ids] };
 }
 
-/** `[RSC [NODE]]`. */
+/** Translates `resource operations [RSC [NODE]]`. */
 function operationsOf([id, node]: readonly string[]): TranslatedCommand {
   const chosen = [...(id ? ['--resource', id] : []), ...(node ? ['--node', node] : [])];
   return { id: 'tool', argv: ['crm_resource', '--list-operations', ...chosen] };
 }
 
-/** A command of ours that takes one resource, for each of several. */
+/** Runs a Holdfast command that takes one resource once for each of the given ids. */
 function each(command: string, ids: readonly string[]): TranslatedCommand {
   if (ids.length < 2) return { id: `resource:${command}`, argv: ids };
   return { id: 'shell', argv: ids.map((id) => `resource ${command} ${id}`) };
 }
 
-/** `RSC [on|off]`, in any word for it. */
+/** Translates `RSC [on|off]`, accepting any spelling of the boolean. */
 function switched([id = '', ...words]: readonly string[]): string[] {
   const state = (word: string): string => {
     const on = parseBoolean(word);
@@ -109,7 +109,7 @@ function switched([id = '', ...words]: readonly string[]): string[] {
   return [id, ...words.map(state)];
 }
 
-/** `RSC [NODE] [LIFETIME] [force]`; forced also where something speaks against it. */
+/** Translates `RSC [NODE] [LIFETIME] [force]`. `force` also overrides warnings. */
 function moveArguments(args: readonly string[]): string[] {
   return args.flatMap((each, at) => {
     if (at === 0) return [each];
@@ -118,7 +118,7 @@ function moveArguments(args: readonly string[]): string[] {
   });
 }
 
-/** `RSC [OPERATION] [INTERVAL] [FOLDER]`, told apart by how they look. */
+/** Translates `RSC [OPERATION] [INTERVAL] [DIRECTORY]`, recognizing each argument by its form. */
 function trace([id = '', ...words]: readonly string[]): TranslatedCommand {
   const folder = words.find((each) => each.startsWith('/'));
   const interval = words.find((each) => /^\d+$/.test(each));
@@ -130,19 +130,19 @@ function trace([id = '', ...words]: readonly string[]): TranslatedCommand {
   };
 }
 
-/** `[NODE]... [reboot|forever]`. */
+/** Translates `node standby [NODE]... [reboot|forever]`. */
 function standby(args: readonly string[]): TranslatedCommand {
   const argv = args.filter((each) => !['reboot', 'forever'].includes(each));
   return { id: 'node:standby', argv: args.includes('reboot') ? [...argv, '--until-reboot'] : argv };
 }
 
-/** `load [xml] METHOD FILE`: `replace` leaves the nodes. */
+/** Translates `load [xml] METHOD FILE`. The method `replace` keeps the node definitions. */
 function loadArguments(args: readonly string[]): string[] {
   const [method = '', ...rest] = args.filter((each) => each !== 'xml');
   return method === 'replace' ? [method, ...rest, '--keep-nodes'] : [method, ...rest];
 }
 
-/** `CLASS:PROVIDER:TYPE`, or `TYPE CLASS [PROVIDER]`. */
+/** Builds an agent name from `CLASS:PROVIDER:TYPE` or `TYPE CLASS [PROVIDER]`. */
 function agentName([type = '', agentClass, provider]: readonly string[]): string {
   return [agentClass, provider, type].filter((each) => each !== undefined).join(':');
 }

@@ -1,4 +1,4 @@
-/** Levels of crmsh with their commands: ours, and words put before the arguments. */
+/** The commands of each crmsh level, mapped to a Holdfast command id and its leading arguments. */
 export const LEVELS: Readonly<Record<string, ReadonlyMap<string, string>>> = {
   resource: new Map([
     ['status', 'resource:list'],
@@ -107,7 +107,7 @@ export const LEVELS: Readonly<Record<string, ReadonlyMap<string, string>>> = {
   ]),
 };
 
-/** Levels that crmsh has within `configure`, too: a draft waits there. */
+/** Levels that crmsh also offers inside `configure`, where uncommitted changes are kept meanwhile. */
 export const LEVELS_IN_CONFIGURE: readonly string[] = ['ra', 'cib', 'history', 'cibstatus', 'template'];
 
 /** Maps each top-level crmsh command, and its aliases, to the command that implements it. */
@@ -120,7 +120,7 @@ export const ROOT: ReadonlyMap<string, string> = new Map([
   ['help', 'help'],
 ]);
 
-/** Commands of `configure` that the shell has for its draft: typed alone, they work on the configuration as it is. */
+/** `configure` commands that work on the shell's draft. Run on their own, they use the live configuration. */
 export const OF_THE_DRAFT: ReadonlyMap<string, 'reads' | 'changes'> = new Map([
   ['save', 'reads'],
   ['get-property', 'reads'],

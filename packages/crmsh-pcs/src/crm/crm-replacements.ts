@@ -1,7 +1,7 @@
 const SITES =
   'each site is a cluster of its own; "holdfast ticket grant TICKET --force" says which one runs what';
 
-/** Ways to get the same where no command of ours is the counterpart, by the first words of the command of crmsh. */
+/** Alternatives to suggest for unsupported crmsh commands, keyed by level or by level and command. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
   cib: 'name the copy with each command: "crm -c NAME ...", or "holdfast --file FILE ..."',
   assist: '"crm configure assist template|weak-bond ..."',
@@ -33,7 +33,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   template: 'load a file with statements: "holdfast configure load FILE"',
 };
 
-/** Names what replaces a command line of crmsh; undefined: nothing is known. */
+/** Returns the alternative to suggest for an unsupported crmsh command, if there is one. */
 export function replacementOf(words: readonly string[]): string | undefined {
   const [level = '', command = ''] = words;
   return REPLACEMENTS[`${level} ${command.replaceAll('-', '_')}`] ?? REPLACEMENTS[level];

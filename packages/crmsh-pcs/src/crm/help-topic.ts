@@ -1,7 +1,7 @@
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { LEVELS, OF_THE_DRAFT } from './crm-levels.ts';
 
-/** Words behind `holdfast help` for what crmsh calls so: a level, a command of one, or both. */
+/** Maps a crmsh help topic (a level, a command or both) to the arguments of `holdfast help`. */
 export function helpTopic(words: readonly string[], level?: string): readonly string[] {
   const [first, command] = words;
   if (first === undefined) return level === undefined ? [] : [topicOf(level)];
@@ -13,13 +13,13 @@ export function helpTopic(words: readonly string[], level?: string): readonly st
   return STATEMENT_KEYWORDS.includes(first) || OF_THE_DRAFT.has(first) ? ['configure'] : words;
 }
 
-/** Our command for one of crmsh; undefined where another program answers. */
+/** Returns the Holdfast command for a crmsh command, or undefined if a Pacemaker tool handles it. */
 function ourCommand(commands: ReadonlyMap<string, string> | undefined, name = ''): string | undefined {
   const [id = ''] = commands?.get(name)?.split(' ') ?? [];
   return id === '' || id === 'tool' ? undefined : id;
 }
 
-/** Our commands of a level stand together. */
+/** Returns the Holdfast help topic for a crmsh level, which is that of the level's first command. */
 function topicOf(level: string): string {
   const [first = level] = LEVELS[level]?.values() ?? [];
   return /^\w+/.exec(first)?.[0] ?? level;

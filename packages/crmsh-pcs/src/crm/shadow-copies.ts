@@ -5,12 +5,12 @@ import { HoldfastError } from '@holdfast/model';
 
 const PREFIX = 'shadow.';
 
-/** Folder of the copies, where Pacemaker has those of a user: CIB_shadow_dir, or `.cib` in the home. */
+/** Returns the directory of the user's shadow CIBs: `CIB_shadow_dir` or `~/.cib`, as in Pacemaker. */
 function folder(): string {
   return process.env.CIB_shadow_dir || join(userInfo().homedir, '.cib');
 }
 
-/** The file of a copy, whether it is there or not. @throws HoldfastError USAGE */
+/** Returns the path of a shadow CIB, which need not exist. @throws HoldfastError USAGE */
 export function shadowFile(name: string): string {
   if (!/^[\w][\w.-]*$/.test(name))
     throw new HoldfastError('USAGE', {
@@ -19,7 +19,7 @@ export function shadowFile(name: string): string {
   return join(folder(), PREFIX + name);
 }
 
-/** Names of all copies. */
+/** Returns the names of all shadow CIBs. */
 export function shadowNames(): string[] {
   try {
     const files = readdirSync(folder()).filter((each) => each.startsWith(PREFIX));
@@ -30,7 +30,8 @@ export function shadowNames(): string[] {
 }
 
 /**
- * Writes a copy, for its user alone: it may hold passwords. @param isNew refuse to replace one
+ * Writes a shadow CIB with mode 0600, because it may contain passwords.
+ * @param isNew whether to fail if it exists
  * @throws HoldfastError CONFIG_EXISTS, FILE_UNWRITABLE
  */
 export function writeShadow(name: string, text: string, { isNew }: { readonly isNew: boolean }): string {
@@ -46,7 +47,7 @@ export function writeShadow(name: string, text: string, { isNew }: { readonly is
   return path;
 }
 
-/** Deletes a copy. @throws HoldfastError NO_SUCH_OBJECT */
+/** Deletes a shadow CIB. @throws HoldfastError NO_SUCH_OBJECT */
 export function deleteShadow(name: string): void {
   try {
     rmSync(shadowFile(name));

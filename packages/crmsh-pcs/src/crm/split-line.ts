@@ -1,4 +1,4 @@
-/** Words as a shell splits them: quotes keep blanks and are taken away, a backslash keeps what follows it. */
+/** Splits a line into arguments as a shell does, honouring quotes and backslash escapes. */
 export function splitLine(text: string): string[] {
   const words = text.match(/(?:[^\s"'\\]+|\\.|"(?:[^"\\]|\\.)*"|'[^']*'|["'\\])+/gs) ?? [];
   return words.map((each) =>

@@ -24,7 +24,7 @@ export function readCrmOptions(argv: readonly string[]): GivenOptions {
   return readLeadingOptions(argv, GLOBAL_OPTIONS).given;
 }
 
-/** First words behind `configure`. */
+/** The commands and statement keywords that may follow `configure`. */
 const CONFIGURE_WORDS: readonly string[] = [
   ...(LEVELS.configure?.keys() ?? []),
   ...OF_THE_DRAFT.keys(),
@@ -32,8 +32,8 @@ const CONFIGURE_WORDS: readonly string[] = [
 ];
 
 /**
- * Turns a command line of crmsh into one of ours. Levels and commands may be abbreviated where that is unambiguous.
- * @throws HoldfastError USAGE for what there is no counterpart of
+ * Translates a crmsh command line to a Holdfast command. Levels and commands may be abbreviated if unambiguous.
+ * @throws HoldfastError USAGE if the command has no equivalent
  */
 export function translateCrm(argv: readonly string[]): TranslatedCommand {
   const { given, rest } = readLeadingOptions(argv, GLOBAL_OPTIONS);
@@ -45,7 +45,7 @@ export function translateCrm(argv: readonly string[]): TranslatedCommand {
   return { ...command, argv: [...words, ...forceFlags(command.id)] };
 }
 
-/** Commands that change the configuration, by the beginning of their ids. */
+/** Patterns for the ids of the commands that change the configuration. */
 const CHANGES = [
   /^configure(?!:show|:verify)/,
   /^maintenance$/,
@@ -53,7 +53,7 @@ const CHANGES = [
   /^resource:(?!list|locate|cleanup|restart|failcount|operations)/,
 ];
 
-/** Flags of a command of ours by which it asks nobody. A move stays refused where nothing could come of it. */
+/** Returns the Holdfast flags equivalent to `crm -F`. A move that cannot succeed is still refused. */
 export function forceFlags(id: string): string[] {
   if (id === 'shell') return ['--yes'];
   if (id === 'ticket') return ['--force'];
@@ -61,18 +61,18 @@ export function forceFlags(id: string): string[] {
   return id.startsWith('configure') ? ['--force', '--yes'] : ['--yes'];
 }
 
-/** Levels that are entered by their name alone; `configure` reads statements then, if they are piped in. */
+/** Levels that start a shell when given without a command. `configure` reads piped statements instead. */
 const ENTERED = ['resource', 'node', 'cluster', 'ra', 'cib', 'site'];
 
-/** Questions about nodes that a session answers. */
+/** The `node` commands that the shell implements. */
 const IN_SHELL = ['server', 'show', 'list'];
 
 function translateWords([first, ...rest]: readonly string[]): TranslatedCommand {
   if (first === undefined) return { id: 'shell', argv: [] };
-  // The whole line may be one word.
+  // The whole command line may be quoted as one argument.
   if (/\s/.test(first)) return translateWords([...splitLine(first), ...rest]);
   if (first === '-h') return { id: 'help', argv: [] };
-  // Preferences are those of one session: what they begin with can be shown, and set before other lines of a shell.
+  // Options belong to one shell session, so on their own they can only be shown or apply to later lines.
   if (first === 'options') return { id: 'shell', argv: [asLine([first, ...rest])] };
   // Simulated events belong to one session. Without arguments the session reads them from standard input.
   if (first === 'cibstatus')
@@ -92,7 +92,7 @@ function translateWords([first, ...rest]: readonly string[]): TranslatedCommand 
   if (rest.length === 0 && ENTERED.includes(level)) return { id: 'shell', argv: [level, '-'] };
   const [typed = '', ...args] = rest;
   if (typed === 'help') return { id: 'help', argv: helpTopic(args, level) };
-  // A session knows what else crmsh says of copies, such as `cib new NAME empty`.
+  // The shell implements the longer `cib` commands, such as `cib new NAME empty`.
   const copying = level === 'cib' ? rest.map((each) => each.replace(/^--force$/, 'force')) : [];
   const { words: copyWords } = takeFlags(copying);
   if (copyWords.length > 2 || copyWords[0] === 'import') return inShell(['cib', ...copying]);
@@ -100,7 +100,7 @@ function translateWords([first, ...rest]: readonly string[]): TranslatedCommand 
     return inShell(['node', ...rest]);
   const verb = level === 'configure' ? (wholeWord(typed, CONFIGURE_WORDS) ?? typed) : typed;
   const commands = LEVELS[level] ?? new Map<string, string>();
-  // Every word may be a statement in `configure`.
+  // In `configure` an unknown command is not an error, because it may be a statement.
   const name = level === 'configure' ? verb : commandOf(verb, commands);
   const known = name === undefined ? undefined : commands.get(name);
   if (known === '')
@@ -118,7 +118,7 @@ function translateWords([first, ...rest]: readonly string[]): TranslatedCommand 
   }
   if (level !== 'configure' || replacementOf([level, verb])) throw unknown([level, verb]);
   const use = OF_THE_DRAFT.get(verb);
-  // What is no command is a statement, or a text of them, as it was typed.
+  // Anything else is one or more statements, which are passed on as typed.
   if (use === undefined) return { id: 'configure', argv: [verb, ...args].slice(0, rest.length) };
   return inShell([verb, ...args], { before: ['configure'], after: use === 'changes' ? ['commit'] : [] });
 }
@@ -135,19 +135,19 @@ function inShell(
   return { id: 'shell', argv: [...before, asLine(words), ...after, ...flags] };
 }
 
-/** A command of a level; names that stand for the same one do not make a word mean several. */
+/** Resolves an abbreviated or mistyped command of a level. Aliases do not make a fuzzy match ambiguous. */
 function commandOf(word: string, commands: ReadonlyMap<string, string>): string | undefined {
   const names = [...commands.keys()];
   if (names.some((each) => each.startsWith(word))) return match(word, names);
   return slipOf(word, names, (name) => commands.get(name) ?? name);
 }
 
-/** Commands of ours that always show or check everything. */
+/** Whether the Holdfast command always covers the whole cluster, so that arguments are dropped. */
 function isWhole(known: string, verb: string): boolean {
   return known.startsWith('status') || verb.startsWith('validate');
 }
 
-/** Words as a line of the shell. */
+/** Joins arguments into one shell line, with quoting. */
 export function asLine(words: readonly string[]): string {
   return words.map(quoted).join(' ');
 }
@@ -158,14 +158,14 @@ function quoted(word: string): string {
   return word.includes("'") ? `"${word.replace(/["\\]/g, '\\$&')}"` : `'${word}'`;
 }
 
-/** Words that ours needs before the arguments; one that ends with a colon is part of the first. */
+/** Prepends the leading arguments. If the last ends with a colon, it is joined to the first of `args`. */
 function withWords(before: readonly string[], args: readonly string[]): readonly string[] {
   const last = before.at(-1) ?? '';
   const [first = '', ...others] = args;
   return last.endsWith(':') ? [...before.slice(0, -1), last + first, ...others] : [...before, ...args];
 }
 
-/** Levels that came later: abbreviations go on meaning what they meant. */
+/** Levels that cannot be abbreviated, so that abbreviations in existing scripts stay unambiguous. */
 const NEVER_SHORT = ['ra', 'corosync', 'cib'];
 
 function match(word: string, names: readonly string[]): string | undefined {

@@ -3,8 +3,8 @@ import { routeOf } from '@holdfast/pacemaker-tools';
 import type { TranslatedCommand } from './crm-arguments.ts';
 
 /**
- * Turns a call of a program of Pacemaker or Corosync into a command of ours.
- * @throws HoldfastError USAGE for one that only the daemon answers
+ * Translates an invocation of a Pacemaker or Corosync tool to a Holdfast command.
+ * @throws HoldfastError USAGE if only the daemon can run it
  */
 export function translateTool([program = '', ...args]: readonly string[]): TranslatedCommand {
   if (program === 'crm_simulate') return { id: 'crm-simulate', argv: args };

@@ -1,4 +1,4 @@
-/** Other names of a command, each with the one that stands for all of them. */
+/** Command aliases, mapped to their canonical names. */
 const SAME: Readonly<Record<string, string>> = {
   collocation: 'colocation',
   get_property: 'get-property',
@@ -9,7 +9,7 @@ const SAME: Readonly<Record<string, string>> = {
   back: 'up',
 };
 
-/** Commands of crmsh that ours lacks: what is short for one of them is not short for another. */
+/** Further crmsh commands. They count as candidates so that abbreviations resolve as they do in crmsh. */
 const ELSEWHERE = [
   'assist',
   'cib',
@@ -23,8 +23,8 @@ const ELSEWHERE = [
 ];
 
 /**
- * The command that a word means in a level: itself in any case, the only one that begins with it, or the one that it
- * lacks letters of. Undefined where none or several are meant.
+ * Resolves a token to a command name, ignoring case: by exact match, then unique prefix, then fuzzy match. Returns
+ * undefined if there is no match or more than one.
  */
 export function wholeWord(word: string, names: Iterable<string>): string | undefined {
   const written = word.toLowerCase();
@@ -39,13 +39,13 @@ export function wholeWord(word: string, names: Iterable<string>): string | undef
   return slipOf(written, [...names, ...ELSEWHERE], (name) => SAME[name] ?? name);
 }
 
-/** A word must have this share of a name's letters to be short for it. */
+/** Minimum length of a token, as a fraction of the name, for a fuzzy match. */
 const LEAST_SHARE = 1 / 4;
 
 /**
- * The only name that a word has letters of, in their order and with the first one: `mv` is `move`, `primitve` is
- * `primitive`, as in crmsh. Undefined where none or several are meant.
- * @param meaning the same for names that stand for the same
+ * Returns the only name that starts with the token's first letter and contains the token as a subsequence, as in crmsh:
+ * `mv` is `move`, `primitve` is `primitive`. Returns undefined if there is no match or more than one.
+ * @param meaning maps aliases to one canonical value
  */
 export function slipOf(
   word: string,

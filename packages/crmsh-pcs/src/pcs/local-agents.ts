@@ -4,25 +4,24 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { AgentsReport, ControlClient } from '@holdfast/client';
 
-/** Time that an agent has to describe itself. */
+/** Timeout of an agent's metadata action. */
 const PATIENCE_MS = 10_000;
 
-/** A file has no members to be asked about agents: this machine tells of its own, as with pcs. */
+/** Makes a client that works on a file take agent metadata from the local host, as pcs does. */
 export function tellLocalAgents(client: ControlClient, file: string | undefined): ControlClient {
   if (file !== undefined) client.describeAgents = describeLocalAgents;
   return client;
 }
 
 /**
- * Descriptions of the agents of this machine by themselves, for lines that work on a file. Agents of a provider that
- * this machine does not know at all, or fence agents where it has none, are not told to be missing: the file may be
- * another cluster's.
+ * Describes the agents installed on this host, for commands that work on a file. An agent is not reported missing if
+ * the host lacks its whole provider, or has no fence agents at all, because the file may belong to another cluster.
  */
 export async function describeLocalAgents(names: readonly string[]): Promise<AgentsReport> {
   const installed = installedHere();
   const known = names.filter((each) => installed.includes(each));
   const isMissing = (name: string): boolean => {
-    // Plugins of cluster-glue, such as `external/ssh`, are not looked for.
+    // Plugins of cluster-glue, such as `external/ssh`, are never reported missing.
     const kin = /^(?:ocf:[^:]+:|stonith:fence_)/.exec(name)?.[0];
     return kin !== undefined && installed.some((each) => each.startsWith(kin));
   };
@@ -46,7 +45,7 @@ function installedHere(): string[] {
   return [...namesIn(root).flatMap(ofProvider), ...new Set(fence.map((each) => `stonith:${each}`))].sort();
 }
 
-/** Fence agents lie among the programs of a machine, where a plain user may have no path to. */
+/** Returns the directories to search for fence agents. `/usr/sbin` may be missing from a user's PATH. */
 function programFolders(): string[] {
   return [...new Set([...(process.env.PATH ?? '').split(':'), '/usr/sbin'])];
 }
@@ -55,7 +54,7 @@ function ocfFolder(): string {
   return join(process.env.OCF_ROOT ?? '/usr/lib/ocf', 'resource.d');
 }
 
-/** Nothing where there is no such folder. */
+/** Lists a directory without its hidden files. Returns an empty list if it cannot be read. */
 function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder).filter((each) => !each.startsWith('.'));
@@ -64,7 +63,7 @@ function namesIn(folder: string): string[] {
   }
 }
 
-/** File of an agent on this machine, whether it is there or not. */
+/** Returns the local path of an agent, which need not exist. */
 export function programOf(agent: string): string {
   const [agentClass = '', provider = '', type = ''] = agent.split(':');
   if (agentClass !== 'stonith') return join(ocfFolder(), provider, type);
@@ -72,7 +71,7 @@ export function programOf(agent: string): string {
   return join(folder ?? '', provider);
 }
 
-/** Null where it says nothing in time. */
+/** Runs an agent's metadata action. Resolves with null if it prints nothing before the timeout. */
 function metadataOf(agent: string): Promise<string | null> {
   const action = agent.startsWith('stonith:') ? ['-o', 'metadata'] : ['meta-data'];
   const env = { ...process.env, OCF_ROOT: process.env.OCF_ROOT ?? '/usr/lib/ocf' };
@@ -87,13 +86,13 @@ function metadataOf(agent: string): Promise<string | null> {
       text += part;
     });
     child.once('error', () => resolve(null));
-    // What it started may hold its output for ever.
+    // A child of the killed agent could keep the pipe open forever.
     child.once('exit', (_, signal) => signal && child.stdout.destroy());
     child.once('close', () => resolve(text === '' ? null : text));
   });
 }
 
-/** Parameters that the program reads without describing them. */
+/** Returns the `OCF_RESKEY_*` parameters that the agent's code uses, even if its metadata omits them. */
 function readsOf(agent: string): string[] {
   const text = readFileSync(programOf(agent), 'latin1');
   return [...new Set(Array.from(text.matchAll(/OCF_RESKEY_(\w+)/g), ([, name = '']) => name))];

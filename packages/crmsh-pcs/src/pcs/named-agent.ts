@@ -6,7 +6,7 @@ import { misused, type NamedAgent } from './pcs-words.ts';
 
 const HEARTBEAT = 'ocf:heartbeat:';
 const NO_AGENT: NamedAgent = { name: '', advice: [], unfences: false, unique: [] };
-/** Pacemaker's own description of units: they have none. */
+/** The default operations that Pacemaker reports for systemd units, which have no metadata. */
 const UNIT_ADVICE: readonly AdvisedAction[] = [
   { name: 'monitor', interval: '60s', timeout: '100s' },
   { name: 'start', interval: '0s', timeout: '100s' },
@@ -15,8 +15,9 @@ const UNIT_ADVICE: readonly AdvisedAction[] = [
 const WITHOUT_PROVIDER = /^(stonith|systemd|service|lsb|nagios|upstart):./;
 
 /**
- * The agent that a line names, if it names one. Without class and provider it is looked for among those installed.
- * @throws HoldfastError USAGE where none or several may be meant, or what the cluster answers
+ * Resolves an agent name and fetches its metadata. A name without class and provider is looked up among the installed
+ * agents.
+ * @throws HoldfastError USAGE if the name is unknown or ambiguous, or the cluster's error
  */
 export async function namedAgent(client: ControlClient, written: string | undefined): Promise<NamedAgent> {
   if (written === undefined) return NO_AGENT;
@@ -42,13 +43,13 @@ async function wholeName(client: ControlClient, written: string): Promise<string
   const found = installed.filter((each) => each.split(':')[2]?.toLowerCase() === type);
   const [only, ...others] = found;
   if (only === undefined) throw misused(`there is no agent ${written}: name it CLASS:PROVIDER:TYPE`);
-  // As everywhere: without a provider it is that of resource-agents.
+  // If several providers have the agent, `ocf:heartbeat` wins, as in the other commands.
   const usual = found.find((each) => each.startsWith(HEARTBEAT));
   if (usual === undefined && others.length > 0) throw misused(`${written} may be one of ${found.join(', ')}`);
   return usual ?? only;
 }
 
-/** Undefined: no member has it, which the change itself tells. */
+/** Returns an agent's metadata, or undefined if no node has it. The commit reports that error. */
 async function descriptionOf(client: ControlClient, name: string): Promise<AgentMetadata | undefined> {
   try {
     return await describeAgent(client, name);

@@ -5,11 +5,11 @@ import { freshId, misused, type PcsEdit, type PcsMeaning, type PcsWords, SHOWS }
 
 const TYPES = ['type:role', 'type:acl_target', 'type:acl_group'];
 const REMOVES = ['delete', 'remove'];
-/** Elements of those who have roles, by the word of pcs. */
+/** The CIB elements for pcs's `user` and `group`. */
 const HOLDERS = { user: 'acl_target', group: 'acl_group' } as const;
 type Holder = keyof typeof HOLDERS;
 
-/** `acl ...`. Undefined: there is no such command. */
+/** Translates `pcs acl`. Returns undefined for an unknown subcommand. */
 export function pcsAcl({ words }: PcsWords): PcsMeaning | undefined {
   const [command = '', action = '', ...args] = words;
   if (SHOWS.includes(command)) return { id: 'configure:show', argv: TYPES };
@@ -126,7 +126,7 @@ function permission(action: string, [id, ...words]: readonly string[]): PcsEdit 
   };
 }
 
-/** `read|write|deny xpath|id WHAT`, any number of times. */
+/** Parses any number of `read|write|deny xpath|id WHAT` triples. */
 function readPermissions(words: readonly string[]): Readonly<Record<string, string>>[] {
   const found: Readonly<Record<string, string>>[] = [];
   for (let at = 0; at < words.length; at += 3) {

@@ -15,7 +15,7 @@ import { failuresView } from './pcs-failures.ts';
 import { resourceOf } from './pcs-objects.ts';
 import { misused, type PcsMeaning, type PcsWords } from './pcs-words.ts';
 
-/** `move`, `move-with-constraint` and `ban`, each `ID [NODE] [lifetime=TIME] [--promoted]`. */
+/** Translates `move`, `move-with-constraint` and `ban`, each `ID [NODE] [lifetime=TIME] [--promoted]`. */
 export function placed(command: string, args: readonly string[], options: PcsWords['options']): PcsMeaning {
   if (options.has('promoted')) return promotedPlace(command, args);
   const words = args.flatMap((each) => {
@@ -26,7 +26,7 @@ export function placed(command: string, args: readonly string[], options: PcsWor
   return { id: 'resource:move', argv: command === 'move' ? words : [...words, '--keep', '--wait', '0'] };
 }
 
-/** The same for the promoted copy alone: the others stay where they are. */
+/** Translates a move or ban with `--promoted`, which affects only the promoted role. */
 function promotedPlace(command: string, args: readonly string[]): PcsMeaning {
   const [id, node] = args.filter((each) => lifetimeOf(each) === undefined);
   if (command === 'move')
@@ -47,7 +47,7 @@ function promotedPlace(command: string, args: readonly string[]): PcsMeaning {
   };
 }
 
-/** @throws HoldfastError NO_SUCH_OBJECT, USAGE */
+/** Requires a promotable clone or a bundle. @throws HoldfastError NO_SUCH_OBJECT, USAGE */
 function refuseUnlessPromotable(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
   const isPromotable = found.kind === 'clone' && isTrue(findInBlocks(found.clone.meta, 'promotable'));
@@ -59,19 +59,19 @@ function lifetimeOf(word: string): string | undefined {
   return /^lifetime=(.+)$/.exec(word)?.[1];
 }
 
-/** `restart ID`. One copy of several cannot be restarted alone. */
+/** Translates `restart ID`. A single instance of a clone cannot be restarted. */
 export function restarted([id = '', node]: readonly string[]): TranslatedCommand {
   if (node !== undefined) throw misused(`a restart is one of all copies of ${id}: leave out "${node}"`);
   return { id: 'resource:restart', argv: [id] };
 }
 
-/** `cleanup` and `refresh`, each `[ID] [node=NODE]`. */
+/** Translates `cleanup` and `refresh`, each `[ID] [node=NODE]`. */
 export function forgotten(command: 'cleanup' | 'refresh', args: readonly string[]): TranslatedCommand {
   const { id = '', node } = aboutFailures(args);
   return { id: `resource:${command}`, argv: node === undefined ? (id === '' ? [] : [id]) : [id, node] };
 }
 
-/** `failcount [show|reset] ...`, as `failuresView` and `cleanup` take the words. */
+/** Translates `failcount [show|reset] ...`. A reset is a cleanup. */
 export function failures([command, ...args]: readonly string[], options: PcsWords['options']): PcsMeaning {
   const isCommand = command === 'show' || command === 'reset';
   const words = isCommand || command === undefined ? args : [command, ...args];
@@ -85,7 +85,7 @@ export function failures([command, ...args]: readonly string[], options: PcsWord
   return { ...question, counts: failuresView(words, options.has('full')) };
 }
 
-/** Failures are forgotten for all operations of a resource together. */
+/** Parses `[ID] [node=NODE]`. Operation filters are rejected, because a cleanup covers all operations. */
 function aboutFailures(args: readonly string[]): { readonly id?: string; readonly node?: string } {
   const operation = args.find((each) => /^(operation|interval)=/.test(each));
   if (operation !== undefined)
@@ -95,7 +95,7 @@ function aboutFailures(args: readonly string[]): { readonly id?: string; readonl
   return { ...(id === undefined ? {} : { id }), ...(node === undefined ? {} : { node }) };
 }
 
-/** `clear --expired ID [NODE]`: only moves and bans that have no effect any more. */
+/** Translates `clear --expired ID [NODE]`, which removes only expired moves and bans. */
 export function clearExpired([id = '', node]: readonly string[]): PcsMeaning {
   return {
     edit: (draft) => {
@@ -106,7 +106,7 @@ export function clearExpired([id = '', node]: readonly string[]): PcsMeaning {
   };
 }
 
-/** `debug-start ID` and the like: the agent runs on this machine, whatever the cluster has decided. */
+/** Translates `debug-start ID` and its siblings, which run the agent locally, bypassing the cluster. */
 export function runByHand(action: string, args: readonly string[], options: PcsWords['options']): PcsMeaning {
   const [id, ...others] = args;
   if (id === undefined || others.length > 0) throw misused(`resource debug-${action} ID`);

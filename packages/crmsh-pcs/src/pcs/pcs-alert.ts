@@ -5,7 +5,7 @@ import { byName, type Pair, pairsOf, refuseOthers } from './pcs-pairs.ts';
 import { freeId } from './pcs-sets.ts';
 import { freshId, misused, type PcsMeaning, type PcsWords, SHOWS, sections } from './pcs-words.ts';
 
-/** `alert ...`. Undefined: there is no such command. */
+/** Translates `pcs alert`. Returns undefined for an unknown subcommand. */
 export function pcsAlert({ words, options }: PcsWords): PcsMeaning | undefined {
   const [command = '', ...args] = words;
   if (SHOWS.includes(command)) return { id: 'configure:show', argv: ['type:alert'] };
@@ -31,7 +31,7 @@ export function pcsAlert({ words, options }: PcsWords): PcsMeaning | undefined {
   }
 }
 
-/** `[NAME=VALUE]... [options NAME=VALUE...] [meta NAME=VALUE...]`. */
+/** The parsed arguments `[NAME=VALUE]... [options NAME=VALUE...] [meta NAME=VALUE...]`. */
 interface WrittenAlert {
   readonly own: readonly Pair[];
   readonly options: readonly Pair[];
@@ -62,7 +62,7 @@ function createAlert(draft: ConfigurationDraft, given: WrittenAlert): void {
   replaceAlert(draft, changed({ name: 'alert', attributes: { id }, children: [] }, given));
 }
 
-/** `recipient add ALERT value=VALUE ...`, `recipient update ID ...`, `recipient remove ID...`. */
+/** Translates `recipient add ALERT value=VALUE ...`, `recipient update ID ...` and `recipient remove ID...`. */
 function recipient([command, id = '', ...words]: readonly string[], force: boolean): PcsMeaning | undefined {
   switch (command) {
     case 'add': {

@@ -18,7 +18,7 @@ const CONTAINER = [
 ];
 const NETWORK = ['control-port', 'host-interface', 'host-netmask', 'ip-range-start'];
 const LAST_PORT = 65_535;
-/** Bounds of options that are numbers. */
+/** Valid ranges of the numeric bundle options. */
 const BOUNDS: Readonly<Record<string, readonly [least: number, most: number]>> = {
   masters: [0, Infinity],
   'promoted-max': [0, Infinity],
@@ -29,7 +29,7 @@ const BOUNDS: Readonly<Record<string, readonly [least: number, most: number]>> =
   port: [1, LAST_PORT],
   'internal-port': [1, LAST_PORT],
 };
-/** Mappings: their options, those of which one is needed, and the middle of the ids that pcs gives them. */
+/** The valid options of each kind of mapping, and those of which exactly one is required. */
 const MAPPINGS = {
   'port-map': { known: ['id', 'internal-port', 'port', 'range'], oneOf: ['port', 'range'] },
   'storage-map': {
@@ -39,7 +39,7 @@ const MAPPINGS = {
 } as const;
 type MappingKind = keyof typeof MAPPINGS;
 
-/** Words about a bundle, by their part. */
+/** The arguments of a bundle command, grouped by keyword. */
 interface WrittenBundle {
   readonly container: readonly Pair[];
   readonly network: readonly Pair[];
@@ -48,7 +48,7 @@ interface WrittenBundle {
   readonly force: boolean;
 }
 
-/** `bundle create|update|reset ID ...`. Undefined: there is no such command. */
+/** Translates `bundle create|update|reset ID ...`. Returns undefined for an unknown subcommand. */
 export function pcsBundle(
   [command, id = '', ...words]: readonly string[],
   options: PcsWords['options'],
@@ -74,7 +74,7 @@ function readBundle(words: readonly string[], options: PcsWords['options']): Wri
   return { container, network, parts, meta, force: options.has('force') };
 }
 
-/** Names that are to be set: removing one that is not known does no harm. */
+/** Returns the names being set. Those being removed are not validated, because that is harmless. */
 function given(pairs: readonly Pair[]): string[] {
   return pairs.flatMap(([name, value]) => (value === null ? [] : [name]));
 }
@@ -125,7 +125,7 @@ function update(draft: ConfigurationDraft, id: string, written: WrittenBundle): 
   draft.replace({ ...found, bundle: { ...changed(bundle, written), meta } });
 }
 
-/** Nothing of before stays but what is inside, and the runtime. */
+/** Replaces a bundle's whole configuration, keeping only its resource and container runtime. */
 function reset(draft: ConfigurationDraft, id: string, written: WrittenBundle): void {
   const found = bundleOf(draft, id);
   const { bundle } = found;
@@ -173,7 +173,7 @@ function assigned(attributes: Attributes, pairs: readonly Pair[]): Attributes {
   ]);
 }
 
-/** `port-map add NAME=VALUE...` and `port-map remove ID...`: what is removed goes first. */
+/** Applies the `add NAME=VALUE...` and `remove ID...` clauses of one kind of mapping, removals first. */
 function mapped(
   owner: string,
   kind: MappingKind,

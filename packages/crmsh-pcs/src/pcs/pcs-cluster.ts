@@ -6,10 +6,10 @@ import { assignPairs, byName, type Pair, pairsOf, refuseOtherThanNumbers } from 
 import { pushDifference } from './pcs-push.ts';
 import { misused, type PcsMeaning, type PcsWords, SHOWS } from './pcs-words.ts';
 
-/** Everything that the status has. */
+/** The Holdfast command that shows the full status. */
 export const STATUS: TranslatedCommand = { id: 'status', argv: ['--all'] };
 
-/** Attribute of a node, and its value, that each command sets. */
+/** The node attribute that each command sets or removes. */
 const SWITCHES: Readonly<Record<string, Pair>> = {
   standby: ['standby', 'on'],
   unstandby: ['standby', null],
@@ -17,7 +17,7 @@ const SWITCHES: Readonly<Record<string, Pair>> = {
   unmaintenance: ['maintenance', null],
 };
 
-/** `node ...`. Undefined, here and below: there is no such command. */
+/** Translates `pcs node`. Returns undefined for an unknown subcommand. */
 export function pcsNode({ words, options }: PcsWords): PcsMeaning | undefined {
   const [command = '', ...args] = words;
   const [name = '', ...pairs] = args;
@@ -50,7 +50,7 @@ export function pcsNode({ words, options }: PcsWords): PcsMeaning | undefined {
   return { nodes: [name], edit: (draft) => changeNode(draft, name, 'utilization', byName(given)) };
 }
 
-/** Refuses to remove what the node does not have. @throws HoldfastError NO_SUCH_OBJECT */
+/** Rejects the removal of an attribute that the node does not have. @throws HoldfastError NO_SUCH_OBJECT */
 function refuseMissing(draft: ConfigurationDraft, name: string, pairs: readonly Pair[]): void {
   const found = draft.find(name);
   const attributes = found?.kind === 'node' ? found.node.attributes : [];
@@ -58,7 +58,7 @@ function refuseMissing(draft: ConfigurationDraft, name: string, pairs: readonly 
   if (missing) throw new HoldfastError('NO_SUCH_OBJECT', { kind: `attribute of ${name}`, id: missing[0] });
 }
 
-/** A member may be there without a word about it in the configuration. */
+/** Changes a node's attributes or utilization, adding the node to the configuration if necessary. */
 function changeNode(
   draft: ConfigurationDraft,
   name: string,
@@ -72,7 +72,7 @@ function changeNode(
   if (first) draft.replace({ kind: 'node', node: { ...node, [part]: [{ id, ...first }, ...others] } });
 }
 
-/** `cluster ...`. */
+/** Translates `pcs cluster`. Returns undefined for an unsupported subcommand. */
 export function pcsCluster({ words, options }: PcsWords): PcsMeaning | undefined {
   const [command = '', ...args] = words;
   switch (command) {
@@ -106,12 +106,12 @@ export function pcsCluster({ words, options }: PcsWords): PcsMeaning | undefined
   }
 }
 
-/** True for a word that is about a part of the configuration: a file here is always about all of it. */
+/** Whether the argument selects a part of the CIB. Saving and loading support only complete files. */
 function isPart(word: string): boolean {
   return /^(scope|diff-against)=/.test(word);
 }
 
-/** `config ...`. */
+/** Translates `pcs config`. Returns undefined for an unsupported subcommand. */
 export function pcsConfig({ words }: PcsWords): PcsMeaning | undefined {
   const [command = '', action = '', version = ''] = words;
   if (SHOWS.includes(command)) return { id: 'configure:show', argv: [] };

@@ -7,7 +7,7 @@ import { freshId, misused } from './pcs-words.ts';
 
 type GroupStatement = Extract<Statement, { kind: 'group' }>;
 
-/** `clone [ID] [meta] [NAME=VALUE]...`, or `promotable ...`. @throws HoldfastError USAGE for what is a clone already */
+/** Applies `clone|promotable [ID] [meta] [NAME=VALUE]...`. @throws HoldfastError USAGE if already cloned */
 export function cloneResource(
   draft: ConfigurationDraft,
   id: string,
@@ -22,7 +22,7 @@ export function cloneResource(
   refuseUnlessCloneable(draft, id);
   const meta = newBlock(byName([...given, ...promotable]));
   const clone = { kind: 'clone', id: cloneId(draft, id, named), child: id, params: [], meta } as const;
-  // As a new statement, so that constraints on the resource are about the clone from now on.
+  // Adding the clone as a new statement redirects the resource's constraints to it.
   draft.put({ statement: { kind: 'clone', clone }, position: { line: 1, column: 1 } }, 'create');
 }
 
@@ -35,7 +35,7 @@ function cloneId(draft: ConfigurationDraft, id: string, named: string | undefine
   }
 }
 
-/** A member leaves its group for a clone of its own. */
+/** Checks that a resource can be cloned. A group member is first removed from its group. */
 function refuseUnlessCloneable(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
   if (found.kind !== 'primitive' && found.kind !== 'group') throw misused(`${id} is a ${found.kind}`);
@@ -48,19 +48,19 @@ function refuseUnlessCloneable(draft: ConfigurationDraft, id: string): void {
   } else if (parent) throw misused(`${id} is in a ${parent.kind} already`);
 }
 
-/** `unclone ID`: the clone, or what is in it, by its name. */
+/** Applies `unclone ID`, where the id is that of the clone or of a resource in it. */
 export function unclone(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
   const parents = parentsOf(draft, id).map((each) => draft.get(each));
   const clone = [found, ...parents].find((each) => each.kind === 'clone');
   if (clone?.kind !== 'clone') throw misused(`${id} is not cloned`);
   const parent = draft.parentOf(id);
-  // A member that is named leaves the group, which stays a clone.
+  // Uncloning one member of a cloned group removes it from the group, which stays cloned.
   if (parent?.kind === 'group') takeOut(draft, parent, [id]);
   else dissolve(draft, [clone.clone.id]);
 }
 
-/** A change of the members of a group. */
+/** The resources to add to a group, and their position in it. */
 export interface GroupChange {
   readonly group: string;
   readonly members: readonly string[];
@@ -68,7 +68,7 @@ export interface GroupChange {
   readonly after?: string;
 }
 
-/** `group add GROUP RESOURCE...`: makes the group where there is none, and takes members out of others. */
+/** Applies `group add GROUP RESOURCE...`. Creates the group if needed and moves members from other groups. */
 export function addToGroup(
   draft: ConfigurationDraft,
   { group: id, members, before, after }: GroupChange,
@@ -103,7 +103,7 @@ export function addToGroup(
   }
 }
 
-/** Constraints on a group would go with it unseen. @throws HoldfastError USAGE */
+/** Refuses to empty another group that has constraints, which would be lost. @throws HoldfastError USAGE */
 function refuseEmptied(draft: ConfigurationDraft, group: string, moved: readonly string[]): void {
   for (const each of moved) {
     const parent = draft.parentOf(each);
@@ -128,7 +128,7 @@ function refuseUnlessGroupable(draft: ConfigurationDraft, id: string): void {
   if (parent && parent.kind !== 'group') throw misused(`${id} is in a ${parent.kind} already`);
 }
 
-/** `ungroup GROUP [RESOURCE]...`: without members the whole group goes. */
+/** Applies `ungroup GROUP [RESOURCE]...`. Without resources, the whole group is dissolved. */
 export function removeFromGroup(draft: ConfigurationDraft, id: string, members: readonly string[]): void {
   const found = draft.find(id);
   if (found?.kind !== 'group') throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'group', id });
@@ -141,19 +141,19 @@ export function removeFromGroup(draft: ConfigurationDraft, id: string, members: 
   takeOut(draft, found, gone);
 }
 
-/** An empty group goes, with its clone. */
+/** Removes members from a group. A group that becomes empty is deleted, together with its clone. */
 function takeOut(draft: ConfigurationDraft, found: GroupStatement, gone: readonly string[]): void {
   const members = found.group.members.filter((each) => !gone.includes(each));
   if (members.length > 0) draft.replace({ ...found, group: { ...found.group, members } });
   else dissolve(draft, [...parentsOf(draft, found.group.id), found.group.id]);
 }
 
-/** Removes resources with all that is in them. @throws HoldfastError NO_SUCH_OBJECT */
+/** Deletes resources and everything that they contain. @throws HoldfastError NO_SUCH_OBJECT */
 export function deleteResources(draft: ConfigurationDraft, ids: readonly string[]): void {
   if (ids.length === 0) throw misused('a resource is missing');
   const inside = (id: string): string[] => [id, ...childrenOf(resourceOf(draft, id)).flatMap(inside)];
   const doomed = new Set(ids.flatMap(inside));
-  // What holds nothing any more goes, too.
+  // Groups and clones that become empty are deleted too.
   for (const id of ids)
     for (const parent of parentsOf(draft, id)) {
       const left = primitivesIn(draft, parent).filter((each) => !doomed.has(each));

@@ -3,7 +3,7 @@ import type { PCS_LEVELS } from './pcs-words.ts';
 const MOVES = ['create', 'update', 'delete', 'remove'] as const;
 const SWITCHES = ['enable', 'disable', 'manage', 'unmanage'] as const;
 
-/** Second words of pcs that have a meaning here, for those who type. */
+/** The supported subcommands of each pcs command, for shell completion. */
 export const PCS_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   status: ['resources', 'nodes', 'cluster', 'quorum', 'wait'],
   resource: [

@@ -10,7 +10,7 @@ const TYPES = ['type:location', 'type:colocation', 'type:order', 'type:rsc_ticke
 const KINDS = ['location', 'colocation', 'order', 'ticket'];
 const REMOVES = ['delete', 'remove'];
 
-/** `constraint ...`. Undefined: there is no such command here. */
+/** Translates `pcs constraint`. Returns undefined for an unsupported subcommand. */
 export function pcsConstraint({ words, options }: PcsWords): PcsMeaning | undefined {
   const [kind = '', ...rest] = words;
   const [command = '', ...args] = rest;
@@ -29,7 +29,7 @@ export function pcsConstraint({ words, options }: PcsWords): PcsMeaning | undefi
   return kind === 'colocation' ? addColocation(rest, force) : addTicket(rest, force);
 }
 
-/** `constraint remove ID...`, by the id of a constraint or of one of its rules. */
+/** Translates `constraint remove ID...`, where each id names a constraint or one of its rules. */
 function removing(ids: readonly string[]): PcsEdit {
   if (ids.length === 0) throw misused('the id of a constraint is missing');
   return {
@@ -55,7 +55,7 @@ function removeOne(draft: ConfigurationDraft, id: string): void {
   throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'constraint', id });
 }
 
-/** `order remove RESOURCE...`, `colocation remove ONE OTHER`, `ticket remove TICKET RESOURCE`. */
+/** Translates `order remove RESOURCE...`, `colocation remove A B` and `ticket remove TICKET RESOURCE`. */
 function removingResources(kind: string, ids: readonly string[]): PcsEdit {
   const [first, second] = ids;
   if (first === undefined || (kind !== 'order' && (second === undefined || ids.length > 2)))

@@ -2,7 +2,7 @@ import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { misused, type PcsMeaning, type PcsWords } from './pcs-words.ts';
 
-/** `cib element description ID [TEXT]`; without a text it is removed. Undefined: there is no such command. */
+/** Translates `cib element description ID [TEXT]`. Omitting the text removes the description. */
 export function pcsCib({ words }: PcsWords): PcsMeaning | undefined {
   const [element, what, id, text = '', ...others] = words;
   if (element !== 'element') return undefined;
@@ -11,7 +11,7 @@ export function pcsCib({ words }: PcsWords): PcsMeaning | undefined {
   return { edit: (draft) => draft.replace(described(draft, id, text)) };
 }
 
-/** @throws HoldfastError NO_SUCH_OBJECT also for what has no description */
+/** Sets a description. @throws HoldfastError NO_SUCH_OBJECT if the object is missing or cannot have one */
 function described(draft: ConfigurationDraft, id: string, text: string): Statement {
   const found = draft.find(id);
   const change = <T extends { readonly description?: string }>({ description: _, ...others }: T): T =>

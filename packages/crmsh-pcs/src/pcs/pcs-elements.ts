@@ -1,7 +1,7 @@
 import type { RawElement } from '@holdfast/model';
 import type { Pair } from './pcs-pairs.ts';
 
-/** An element with some attributes changed; null removes one. */
+/** Returns a copy of the element with the given XML attributes set. A null value removes one. */
 export function withAttributes(element: RawElement, pairs: readonly Pair[]): RawElement {
   const attributes = { ...element.attributes };
   for (const [name, value] of pairs)
@@ -10,7 +10,7 @@ export function withAttributes(element: RawElement, pairs: readonly Pair[]): Raw
   return { ...element, attributes };
 }
 
-/** An element with names in one of its sets changed, as everywhere: a set that becomes empty stays. */
+/** Returns a copy of the element with nvpairs set or removed in one set. An emptied set is kept. */
 export function withPairs(
   element: RawElement,
   set: 'meta_attributes' | 'instance_attributes',

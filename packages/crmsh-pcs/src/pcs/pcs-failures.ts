@@ -2,16 +2,16 @@ import { formatScore, type NodeState, parseDurationMs, parseScore } from '@holdf
 import { refuseOthers, valuesOf } from './pcs-pairs.ts';
 import { misused } from './pcs-words.ts';
 
-/** Failures that are asked about; what is left out may be any. */
+/** Selects the fail counts to show. An absent field matches everything. */
 interface FailureFilter {
   readonly resource?: string | undefined;
   readonly node?: string;
   readonly operation?: string;
-  /** As it was written. */
+  /** The interval as typed, for display. */
   readonly interval?: string;
 }
 
-/** How often an operation has failed on a node. */
+/** The fail count of one operation on one node. */
 interface Failures {
   readonly resource: string;
   readonly node: string;
@@ -21,7 +21,8 @@ interface Failures {
 }
 
 /**
- * `failcount show [ID] [node=NODE] [operation=NAME [interval=TIME]] [--full]`: lines from what nodes keep.
+ * Returns the formatter for `failcount show [ID] [node=NODE] [operation=NAME [interval=TIME]] [--full]`, which reads
+ * the transient node attributes.
  * @throws HoldfastError USAGE
  */
 export function failuresView(
@@ -65,7 +66,7 @@ function isAsked(failures: Failures, { resource, node, operation, interval }: Fa
   );
 }
 
-/** ` for operation 'monitor' with interval '10' of resource 'web' on node 'n1'` */
+/** Describes a filter: ` for operation 'monitor' with interval '10' of resource 'web' on node 'n1'`. */
 function aboutText({ resource, node, operation, interval }: FailureFilter): string {
   return [
     operation === undefined ? '' : ` for operation '${operation}'`,

@@ -3,24 +3,24 @@ import { type FencingLevel, HoldfastError } from '@holdfast/model';
 import { isFenceDevice } from './pcs-objects.ts';
 import { misused, type PcsMeaning, type PcsWords } from './pcs-words.ts';
 
-/** Key of the only object that holds levels. */
+/** Key of the single configuration object that holds all fencing levels. */
 const TOPOLOGY = 'fencing_topology';
 const KEYWORDS = ['target', 'stonith'];
 
 type Target = Partial<Pick<FencingLevel, 'target' | 'targetPattern' | 'targetAttribute' | 'targetValue'>>;
 
-/** Levels that are meant: without a part any. */
+/** Selects fencing levels. An absent field matches everything. */
 interface Selection {
   readonly index?: string;
   readonly target?: Target;
   readonly devices?: string;
-  /** There need not be any, as in the old way to clear them. */
+  /** Whether it is acceptable that no level matches, as in the legacy syntax of `clear`. */
   readonly isLoose?: boolean;
 }
 
 /**
- * `stonith level [config]`, `add LEVEL TARGET DEVICE...`, `remove LEVEL [target TARGET] [stonith DEVICE...]`,
- * `clear [target TARGET | stonith DEVICE...]`. Undefined: there is no such command here.
+ * Translates `stonith level [config]`, `add LEVEL TARGET DEVICE...`, `remove LEVEL [target TARGET] [stonith DEVICE...]`
+ * and `clear [target TARGET | stonith DEVICE...]`. Returns undefined for an unknown subcommand.
  */
 export function pcsLevel(
   [command = 'config', ...args]: readonly string[],
@@ -66,7 +66,7 @@ function addLevel(
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'fence device', id: stranger });
   const added = { index, devices: devices.join(','), ...targetFrom(target) };
   const levels = levelsOf(draft);
-  // Two entries of one index would be one level of both in Pacemaker, and two attempts here.
+  // Pacemaker would merge two entries with one index into one level, but Holdfast would try them separately.
   if (levels.some((each) => isMeant(each, { index, target: added })))
     throw new HoldfastError('CONFIG_EXISTS', { id: `level ${index} of ${target}` });
   const id = `fl-${target.replace(/^\w+%|=.*$/g, '').replace(/[^\w.-]/g, '')}-${index}`;
@@ -87,7 +87,7 @@ function levelsOf(draft: ConfigurationDraft): readonly FencingLevel[] {
   return found?.kind === 'fencing-topology' ? found.levels : [];
 }
 
-/** `[target TARGET] [stonith DEVICE...]`, or without the keywords `[TARGET] [DEVICE...]`. */
+/** Parses `[target TARGET] [stonith DEVICE...]`, or the legacy form `[TARGET] [DEVICE...]`. */
 function selectionOf(draft: ConfigurationDraft, words: readonly string[]): Selection {
   if (words.length === 0) return {};
   if (!words.some((each) => KEYWORDS.includes(each))) {
@@ -116,7 +116,7 @@ function devicesOf(words: readonly string[]): string[] {
   return words.flatMap((each) => each.split(',')).filter((each) => each !== '');
 }
 
-/** A node, `regexp%PATTERN`, or `attrib%NAME=VALUE`. */
+/** Parses a target: a node name, `regexp%PATTERN` or `attrib%NAME=VALUE`. */
 function targetFrom(text: string): Target {
   const [, kind, rest = ''] = /^([a-z]+)%(.*)$/s.exec(text) ?? [];
   if (kind === 'regexp') return { targetPattern: rest };

@@ -10,7 +10,7 @@ import { misused, type PcsEdit } from './pcs-words.ts';
 
 const RULE_OPTIONS = ['id', 'role', 'score', 'score-attribute'];
 
-/** `location RESOURCE rule [NAME=VALUE]... CONDITION`. */
+/** Translates `location RESOURCE rule [NAME=VALUE]... CONDITION`. */
 export function ruleOfLocation(subject: LocationSubject, words: readonly string[], force: boolean): PcsEdit {
   const { options, conditions } = split(words);
   refuseOthers('the constraint', Object.keys(options), [
@@ -36,7 +36,7 @@ export function ruleOfLocation(subject: LocationSubject, words: readonly string[
   };
 }
 
-/** True for a location with the same conditions, whatever its score is. */
+/** Whether a location constraint has the same subject and rules, ignoring ids and scores. */
 function saysTheSame(
   constraint: Constraint,
   { resource, pattern }: LocationSubject,
@@ -55,7 +55,7 @@ function saysTheSame(
   return isAbout && meaning(constraint.rules) === meaning(rules);
 }
 
-/** `rule add CONSTRAINT-ID [NAME=VALUE]... CONDITION`. Undefined: there is no such command. */
+/** Translates `rule add CONSTRAINT-ID [NAME=VALUE]... CONDITION`. Undefined for other subcommands. */
 export function addRule(command: string, [id = '', ...words]: readonly string[]): PcsEdit | undefined {
   if (command !== 'add') return undefined;
   const { options, conditions } = split(words);
@@ -65,7 +65,7 @@ export function addRule(command: string, [id = '', ...words]: readonly string[])
       const found = draft.find(id);
       if (found?.kind !== 'constraint' || found.constraint.kind !== 'location')
         throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'location constraint', id });
-      // A constraint is about a node or has rules: those take its place.
+      // A constraint has either a node or rules, so the rule replaces the node and its score.
       const { node: _, score: __, ...constraint } = found.constraint;
       const rules = [...constraint.rules, ruleOf(options, conditions)];
       draft.replace({ ...found, constraint: { ...constraint, rules } });
@@ -73,7 +73,7 @@ export function addRule(command: string, [id = '', ...words]: readonly string[])
   };
 }
 
-/** Options stand before the first word that is none. */
+/** Splits the arguments into the leading `NAME=VALUE` options and the rule's condition. */
 function split(words: readonly string[]): {
   readonly options: Readonly<Record<string, string>>;
   readonly conditions: readonly string[];

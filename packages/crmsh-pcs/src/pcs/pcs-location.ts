@@ -6,7 +6,7 @@ import { refuseOthers, valuesOf } from './pcs-pairs.ts';
 import { idPart, type LocationSubject, subjectOf } from './pcs-subject.ts';
 import { misused, type PcsEdit, refuseMalformed } from './pcs-words.ts';
 
-/** `RESOURCE prefers|avoids NODE[=SCORE]...`, `RESOURCE rule ...`, or `add ID RESOURCE NODE SCORE`. */
+/** Translates `RESOURCE prefers|avoids NODE[=SCORE]...`, `RESOURCE rule ...` and `add ID RESOURCE ...`. */
 export function pcsLocation(words: readonly string[], force: boolean): PcsEdit {
   if (words[0] === 'add') return addLocation(words.slice(1), force);
   const [written = '', how, ...rest] = words;
@@ -19,12 +19,12 @@ export function pcsLocation(words: readonly string[], force: boolean): PcsEdit {
     const score = how === 'prefers' ? given : given.startsWith('-') ? given.slice(1) : `-${given}`;
     return locationAt(`location-${idPart(subject)}-${node}-${score}`, subject, node, score);
   });
-  // Of several about one node the last counts.
+  // If a node is named more than once, the last score wins.
   const last = new Map(added.map((each) => [each.node, each]));
   return { edit: (draft) => putLocations(draft, subject, [...last.values()], force) };
 }
 
-/** `add ID RESOURCE NODE SCORE [NAME=VALUE]...`; the score may be one of those, too. */
+/** Translates `add ID RESOURCE NODE SCORE [NAME=VALUE]...`. The score may also be given as `score=`. */
 function addLocation(words: readonly string[], force: boolean): PcsEdit {
   const [id = '', written = '', node = '', ...rest] = words;
   if (rest.length === 0) throw misused('constraint location add ID RESOURCE NODE SCORE [NAME=VALUE]...');
@@ -46,7 +46,7 @@ function locationAt(id: string, subject: LocationSubject, node: string, score: s
   return { kind: 'location', id, ...subject, node, score, sets: [], rules: [] };
 }
 
-/** A resource has one constraint on each node: a new one takes the place of the old, or of the one with its id. */
+/** Adds location constraints, replacing any with the same id or the same resource and node. */
 function putLocations(
   draft: ConfigurationDraft,
   { resource, pattern }: LocationSubject,

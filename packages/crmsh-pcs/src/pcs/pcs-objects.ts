@@ -4,10 +4,10 @@ import { misused } from './pcs-words.ts';
 
 type PrimitiveStatement = Extract<Statement, { kind: 'primitive' }>;
 
-/** A statement about a resource. */
+/** A configuration statement that defines a resource. */
 export type ResourceStatement = Extract<Statement, { kind: 'primitive' | 'group' | 'clone' | 'bundle' }>;
 
-/** The resource with an id. @throws HoldfastError NO_SUCH_OBJECT */
+/** Returns the resource with the given id. @throws HoldfastError NO_SUCH_OBJECT */
 export function resourceOf(draft: ConfigurationDraft, id: string): ResourceStatement {
   const found = draft.find(id);
   switch (found?.kind) {
@@ -21,7 +21,7 @@ export function resourceOf(draft: ConfigurationDraft, id: string): ResourceState
   }
 }
 
-/** The primitive with an id. @throws HoldfastError NO_SUCH_OBJECT, USAGE for what holds others */
+/** Returns the primitive with the given id. @throws HoldfastError NO_SUCH_OBJECT, USAGE for other kinds */
 export function primitiveOf(draft: ConfigurationDraft, id: string): PrimitiveStatement {
   const found = resourceOf(draft, id);
   if (found.kind !== 'primitive') throw misused(`${id} is a ${found.kind}: name a resource in it`);
@@ -29,8 +29,8 @@ export function primitiveOf(draft: ConfigurationDraft, id: string): PrimitiveSta
 }
 
 /**
- * Refuses a resource that constraints are not about: what a clone or bundle has in it is placed with that.
- * @throws HoldfastError NO_SUCH_OBJECT, USAGE unless it is forced
+ * Rejects a constraint on a resource inside a clone or bundle, because it is placed with its parent.
+ * @throws HoldfastError NO_SUCH_OBJECT, or USAGE unless forced
  */
 export function refuseInner(draft: ConfigurationDraft, id: string, force: boolean): void {
   resourceOf(draft, id);
@@ -43,28 +43,28 @@ export function isFenceDevice(statement: Statement | undefined): boolean {
   return statement?.kind === 'primitive' && statement.primitive.class === 'stonith';
 }
 
-/** Ids of what is directly in a resource. */
+/** Returns the ids of a resource's direct children. */
 export function childrenOf(statement: Statement): readonly string[] {
   if (statement.kind === 'group') return statement.group.members;
   if (statement.kind === 'clone') return [statement.clone.child];
   return statement.kind === 'bundle' && statement.bundle.child !== undefined ? [statement.bundle.child] : [];
 }
 
-/** Ids of the primitives in a resource, or its own. */
+/** Returns the ids of all primitives in a resource, or its own id if it is a primitive. */
 export function primitivesIn(draft: ConfigurationDraft, id: string): string[] {
   const statement = resourceOf(draft, id);
   if (statement.kind === 'primitive') return [id];
   return childrenOf(statement).flatMap((each) => primitivesIn(draft, each));
 }
 
-/** Ids of everything that a resource is in, from the inside. */
+/** Returns the ids of a resource's ancestors, innermost first. */
 export function parentsOf(draft: ConfigurationDraft, id: string): string[] {
   const parent = draft.parentOf(id);
   const own = parent && idOf(parent);
   return own === undefined ? [] : [own, ...parentsOf(draft, own)];
 }
 
-/** The resources of a tag in place of its name. */
+/** Replaces each tag id with the ids of the tag's members. */
 export function withoutTags(draft: ConfigurationDraft, ids: readonly string[]): string[] {
   return ids.flatMap((id) => {
     const found = draft.find(id);
@@ -95,7 +95,7 @@ export function changeMeta(
   }
 }
 
-/** @throws HoldfastError as `primitiveOf` */
+/** Applies a change to a primitive. @throws HoldfastError as `primitiveOf` does */
 export function changePrimitive(
   draft: ConfigurationDraft,
   id: string,

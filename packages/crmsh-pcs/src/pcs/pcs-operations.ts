@@ -11,7 +11,7 @@ import { changePrimitive } from './pcs-objects.ts';
 import { type Pair, pairsOf } from './pcs-pairs.ts';
 import { misused } from './pcs-words.ts';
 
-/** Values that an attribute of an operation may have; undefined: any. */
+/** The valid operation attributes, each with its validator. Undefined accepts any value. */
 const ATTRIBUTES: Readonly<Record<string, ((value: string) => boolean) | undefined>> = {
   description: undefined,
   enabled: (value) => parseBoolean(value) !== undefined,
@@ -26,7 +26,7 @@ const ATTRIBUTES: Readonly<Record<string, ((value: string) => boolean) | undefin
   'start-delay': isDuration,
   timeout: isDuration,
 };
-/** Names that operations have besides those that their agent tells. */
+/** Operation names that are valid even if the agent's metadata does not list them. */
 const KNOWN = [
   'demote',
   'meta-data',
@@ -42,17 +42,17 @@ const KNOWN = [
   'stop',
   'validate-all',
 ];
-/** Actions of an agent that the cluster never runs by itself. */
+/** Agent actions that the cluster never schedules, and that get no default operation. */
 const NOT_RUN = ['meta-data', 'status', 'validate-all'];
 
 function isDuration(value: string): boolean {
   return parseDurationMs(value) !== undefined;
 }
 
-/** One operation as written: its name and its options. */
+/** An operation from the command line: its name and its options. */
 export type WrittenOperation = readonly [name: string, options: readonly Pair[]];
 
-/** Splits `monitor interval=30s start timeout=5s`. @throws HoldfastError USAGE */
+/** Splits `monitor interval=30s start timeout=5s` into operations. @throws HoldfastError USAGE */
 export function writtenOperations(words: readonly string[]): WrittenOperation[] {
   const found: [string, string[]][] = [];
   for (const word of words) {
@@ -64,7 +64,7 @@ export function writtenOperations(words: readonly string[]): WrittenOperation[] 
   return found.map(([name, options]) => [name, pairsOf(options)]);
 }
 
-/** An operation of a resource. @throws HoldfastError USAGE for what it cannot have */
+/** Builds an operation definition. @throws HoldfastError USAGE for an invalid name, option or value */
 function operationOf(
   resource: string,
   [name, options]: WrittenOperation,
@@ -90,22 +90,22 @@ function operationOf(
   };
 }
 
-/** The present name of a role, in its usual letters. */
+/** Returns the canonical, capitalized name of a role. For example, `master` becomes `Promoted`. */
 export function roleOf(written: string): string {
   const lower = written.toLowerCase();
   const current = { master: 'promoted', slave: 'unpromoted' }[lower] ?? lower;
   return current.charAt(0).toUpperCase() + current.slice(1);
 }
 
-/** How the operations of a new resource are completed. */
+/** Options for building the operations of a new resource. */
 export interface OperationOptions {
-  /** Its monitors alone are taken from the advice. */
+  /** Whether only monitors are taken from the agent's suggested operations. */
   readonly onlyMonitor: boolean;
-  /** Operations of any name are taken. */
+  /** Whether unknown operation names are accepted. */
   readonly force: boolean;
 }
 
-/** Operations of a new resource: what was written, and what its agent advises for the others. */
+/** Returns a new resource's operations: the given ones, completed with those that its agent suggests. */
 export function newOperations(
   resource: string,
   written: readonly WrittenOperation[],
@@ -124,7 +124,7 @@ export function newOperations(
   return all.sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : a.name === b.name ? 0 : 1));
 }
 
-/** An agent may advise the same interval for monitors of several roles or depths: later ones run a second later. */
+/** Makes intervals unique by adding seconds, as an agent may suggest one for several roles or depths. */
 function withoutTwins(advised: readonly OperationDefinition[]): OperationDefinition[] {
   const found: OperationDefinition[] = [];
   for (const each of advised) {
@@ -151,7 +151,7 @@ function isSame(a: OperationDefinition, b: OperationDefinition): boolean {
   return a.name === b.name && interval(a) === interval(b);
 }
 
-/** `op add ID NAME [NAME=VALUE]...`. @throws HoldfastError USAGE where the resource has the same one */
+/** Applies `op add ID NAME [NAME=VALUE]...`. @throws HoldfastError USAGE for a duplicate operation */
 export function addOperation(
   draft: ConfigurationDraft,
   id: string,
@@ -175,12 +175,12 @@ export function addOperation(
   });
 }
 
-/** How closely a monitor looks. */
+/** Returns the check level of a monitor. */
 function depthOf({ params }: OperationDefinition): string | undefined {
   return findInBlocks(params, 'OCF_CHECK_LEVEL');
 }
 
-/** `update ID op NAME NAME=VALUE...`: the first of that name and role becomes what is written. */
+/** Applies `update ID op NAME NAME=VALUE...`, replacing the first operation with that name and role. */
 export function updateOperation(draft: ConfigurationDraft, id: string, written: WrittenOperation): void {
   if (written[1].length === 0) return;
   const next = operationOf(id, written);
@@ -198,7 +198,8 @@ export function updateOperation(draft: ConfigurationDraft, id: string, written: 
 }
 
 /**
- * `op remove OPERATION-ID`, or `op remove ID NAME [NAME=VALUE]...`: all of that name, or the one with just these options.
+ * Applies `op remove OPERATION-ID` or `op remove ID NAME [NAME=VALUE]...`. The latter removes all operations of that
+ * name, or only the one with exactly these options.
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export function removeOperation(draft: ConfigurationDraft, words: readonly string[]): void {

@@ -19,18 +19,18 @@ import {
   sections,
 } from './pcs-words.ts';
 
-/** Sets of options, by the keyword of their statement: their kind, and the id that pcs gives the first. */
+/** For each statement keyword, the kind of option set and the id that pcs gives the first one. */
 const SETS = {
   property: { kind: 'options', id: 'cib-bootstrap-options' },
   rsc_defaults: { kind: 'resource-defaults', id: 'rsc_defaults-meta_attributes' },
   op_defaults: { kind: 'operation-defaults', id: 'op_defaults-meta_attributes' },
 } as const;
-/** Properties that say what is so, and are not for people. */
+/** Read-only properties that the cluster maintains itself. */
 const OWN: readonly string[] = ['cluster-infrastructure', 'dc-version', 'have-watchdog', 'last-lrm-refresh'];
 type Keyword = keyof typeof SETS;
 type SetStatement = Extract<Statement, { readonly block: AttributeBlock }>;
 
-/** `property ...`. Undefined, here and below: there is no such command. */
+/** Translates `pcs property`. Returns undefined for an unknown subcommand. */
 export function pcsProperty({ words, options }: PcsWords): PcsMeaning | undefined {
   const [command = '', ...args] = words;
   if (SHOWS.includes(command)) return { id: 'configure:show', argv: ['type:property'] };
@@ -42,7 +42,7 @@ export function pcsProperty({ words, options }: PcsWords): PcsMeaning | undefine
   return { edit: (draft) => setProperties(draft, pairs, options.has('force')) };
 }
 
-/** Sets options of the cluster, and removes those without a value. */
+/** Sets cluster properties, and removes those given without a value. */
 export function setProperties(draft: ConfigurationDraft, pairs: readonly Pair[], force: boolean): void {
   const [first] = setsOf(draft, 'property');
   const missing = pairs.find(([name, value]) => value === null && !has(first, name));
@@ -57,7 +57,7 @@ export function setProperties(draft: ConfigurationDraft, pairs: readonly Pair[],
   if (objection) throw misused(`${objection.problem}; --force sets it all the same`);
 }
 
-/** `resource defaults ...` and `resource op defaults ...`. */
+/** Translates `resource defaults` and `resource op defaults`. Undefined for an unknown subcommand. */
 export function pcsDefaults(
   keyword: 'rsc_defaults' | 'op_defaults',
   words: readonly string[],
@@ -90,7 +90,7 @@ function updateOnlySet(draft: ConfigurationDraft, keyword: Keyword, pairs: reado
   putPairs(draft, keyword, pairs);
 }
 
-/** `set create [id=ID] [score=SCORE] [meta NAME=VALUE...] [rule CONDITION]`. */
+/** Translates `set create [id=ID] [score=SCORE] [meta NAME=VALUE...] [rule CONDITION]`. */
 function createSet(keyword: Keyword, words: readonly string[]): PcsEdit {
   const { first, parts } = sections(words, ['meta', 'rule']);
   const { id, score, ...others } = valuesOf(first);
@@ -114,7 +114,7 @@ function createSet(keyword: Keyword, words: readonly string[]): PcsEdit {
 type Conditions = Pick<Rule, 'expressions'>;
 
 /**
- * Defaults of resources hold whatever is done with them, and wherever; those of operations may be about nodes.
+ * Checks the rule of a defaults set. Only operation defaults may depend on the operation or on node attributes.
  * @throws HoldfastError USAGE
  */
 function refuseElsewhere(keyword: Keyword, rule: Conditions, hasValues: boolean): void {
@@ -140,7 +140,7 @@ function updateSet(keyword: Keyword, [id = '', ...words]: readonly string[]): Pc
   };
 }
 
-/** In the first set there is, as pcs does; a new one gets the id that pcs gives it. */
+/** Sets values in the first set, as pcs does, or creates a set with the id that pcs would use. */
 function putPairs(draft: ConfigurationDraft, keyword: Keyword, pairs: readonly Pair[]): void {
   const { kind, id } = SETS[keyword];
   const [first = { id, rules: [], pairs: [] }] = setsOf(draft, keyword);

@@ -11,7 +11,7 @@ const ROLES = ['started', 'stopped', 'master', 'slave', 'promoted', 'unpromoted'
 const KINDS = ['Optional', 'Mandatory', 'Serialize'];
 const POLICIES = ['demote', 'fence', 'freeze', 'stop'];
 
-/** `[ACTION] FIRST then [ACTION] THEN [NAME=VALUE]...`, or `set ...`. */
+/** Translates `order [ACTION] FIRST then [ACTION] THEN [NAME=VALUE]...` and `order set ...`. */
 export function addOrder(words: readonly string[], force: boolean): PcsEdit {
   if (words[0] === 'set') return orderOfSets(words, force);
   const at = words.indexOf('then');
@@ -45,7 +45,7 @@ export function addOrder(words: readonly string[], force: boolean): PcsEdit {
   };
 }
 
-/** Members of a group start in its order. @throws HoldfastError USAGE */
+/** Rejects ordering members of one group, which defines their order itself. @throws HoldfastError USAGE */
 function refuseOneGroup(draft: ConfigurationDraft, ids: readonly string[]): void {
   for (const id of ids) {
     const parent = draft.parentOf(id);
@@ -70,7 +70,7 @@ function orderOfSets(words: readonly string[], force: boolean): PcsEdit {
   };
 }
 
-/** A score is an old way to say the kind: all but 0 are mandatory. */
+/** Validates the options of an ordering. A legacy score of 0 means Optional, any other Mandatory. */
 function orderOptions(given: Readonly<Record<string, string>>): {
   orderKind?: string;
   symmetrical?: string;
@@ -92,7 +92,7 @@ function orderOptions(given: Readonly<Record<string, string>>): {
   };
 }
 
-/** `add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE]...`, or `set ...`. */
+/** Translates `colocation add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE]...` and `set ...`. */
 export function addColocation(words: readonly string[], force: boolean): PcsEdit {
   if (words[0] === 'set') return colocationOfSets(words, force);
   const rest = words[0] === 'add' ? words.slice(1) : words;
@@ -146,7 +146,7 @@ function scoreOf(written = 'INFINITY'): string {
   return written;
 }
 
-/** `add TICKET [ROLE] RESOURCE [NAME=VALUE]...`, or `set ... setoptions ticket=TICKET`. Undefined: no such command. */
+/** Translates `ticket add TICKET [ROLE] RESOURCE [NAME=VALUE]...` and `ticket set ...`, else undefined. */
 export function addTicket([command, ...words]: readonly string[], force: boolean): PcsEdit | undefined {
   if (command === 'set') return ticketOfSets([command, ...words], force);
   if (command !== 'add') return undefined;
@@ -201,7 +201,7 @@ function lossPolicy({ 'loss-policy': lossPolicy }: Readonly<Record<string, strin
   return { lossPolicy };
 }
 
-/** `[WORD] RESOURCE`; undefined where that is not what the words are. */
+/** Parses `[KEYWORD] RESOURCE`, where the keyword is one of `known`. Returns undefined on a mismatch. */
 function withWord(
   words: readonly string[],
   known: readonly string[],
@@ -212,7 +212,7 @@ function withWord(
   return known.includes(first.toLowerCase()) ? { id: second, word: first.toLowerCase() } : undefined;
 }
 
-/** @param constraint its id is the one to take where none is given */
+/** Adds a constraint unless `isSame` finds a duplicate. Its id is the default if `given` has none. */
 function putConstraint(
   draft: ConfigurationDraft,
   constraint: Constraint,

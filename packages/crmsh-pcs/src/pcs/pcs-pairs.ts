@@ -1,10 +1,10 @@
 import { type AttributeBlock, isSecretName, type NameValue } from '@holdfast/model';
 import { misused } from './pcs-words.ts';
 
-/** A name with its value; null: the name is to be removed. */
+/** A name and its value. A null value means that the name is to be removed. */
 export type Pair = readonly [string, string | null];
 
-/** Pairs of `NAME=VALUE`, in their order. @throws HoldfastError USAGE */
+/** Parses `NAME=VALUE` arguments, keeping their order. @throws HoldfastError USAGE */
 export function pairsOf(words: readonly string[]): Pair[] {
   const pairs = new Map<string, string | null>();
   for (const word of words) {
@@ -20,32 +20,32 @@ export function pairsOf(words: readonly string[]): Pair[] {
   return [...pairs];
 }
 
-/** By name, as pcs writes most new sets. */
+/** Sorts pairs by name, as pcs does in most new sets. */
 export function byName(pairs: readonly Pair[]): readonly Pair[] {
   return pairs.toSorted(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** The pairs that have a value. @throws HoldfastError as `pairsOf` */
+/** Parses `NAME=VALUE` arguments into a record, without empty values. @throws HoldfastError USAGE */
 export function valuesOf(words: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     pairsOf(words).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
   );
 }
 
-/** Refuses names that are none of some. @throws HoldfastError USAGE */
+/** Rejects any option name that is not in `known`. @throws HoldfastError USAGE */
 export function refuseOthers(what: string, names: Iterable<string>, known: readonly string[]): void {
   for (const name of names)
     if (!known.includes(name)) throw misused(`${what} has no option "${name}" (it has ${known.join(', ')})`);
 }
 
-/** A set of names as it is written first. */
+/** Creates an attribute set from the pairs, or none if no pair has a value. */
 export function newBlock(pairs: readonly Pair[]): AttributeBlock[] {
   return assignPairs([], pairs);
 }
 
 /**
- * Sets and removes names as pcs does: in the first set there is, which stays when it becomes empty; none is made for
- * what is only removed.
+ * Sets and removes nvpairs in the first set, as pcs does. A set that becomes empty is kept, and none is created for
+ * removals alone.
  */
 export function assignPairs(blocks: readonly AttributeBlock[], pairs: readonly Pair[]): AttributeBlock[] {
   const given = pairs.flatMap(([name, value]): NameValue[] => (value === null ? [] : [{ name, value }]));
@@ -61,14 +61,14 @@ export function assignPairs(blocks: readonly AttributeBlock[], pairs: readonly P
   return [{ ...first, pairs: [...kept, ...added] }, ...others];
 }
 
-/** Refuses names without a value where there is nothing yet to be removed. @throws HoldfastError USAGE */
+/** Rejects empty values in a new object, which has nothing to remove. @throws HoldfastError USAGE */
 export function refuseEmpty(pairs: readonly Pair[]): readonly Pair[] {
   const empty = pairs.find(([, value]) => value === null);
   if (empty) throw misused(`${empty[0]} has no value`);
   return pairs;
 }
 
-/** Capacities are whole numbers. @throws HoldfastError USAGE */
+/** Rejects utilization values that are not integers. @throws HoldfastError USAGE */
 export function refuseOtherThanNumbers(pairs: readonly Pair[]): void {
   const wrong = pairs.find(([, value]) => value !== null && !/^-?\d+$/.test(value));
   if (wrong) throw misused(`${wrong[0]} is a whole number, not "${wrong[1]}"`);

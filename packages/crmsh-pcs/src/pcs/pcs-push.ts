@@ -11,8 +11,8 @@ import { HoldfastError } from '@holdfast/model';
 import type { PcsEdit } from './pcs-words.ts';
 
 /**
- * `cluster cib-push FILE diff-against=ORIGINAL`: only objects in which the two files differ are changed, so that what
- * others have changed meanwhile stays.
+ * Translates `cluster cib-push FILE diff-against=ORIGINAL`. Only the objects that differ between the two files are
+ * changed, so concurrent changes to others are preserved.
  */
 export function pushDifference(file: string, original: string): PcsEdit {
   return {
@@ -31,7 +31,7 @@ export function pushDifference(file: string, original: string): PcsEdit {
   };
 }
 
-/** @throws HoldfastError FILE_UNREADABLE, and what is wrong in the text */
+/** Reads the statements of a file. @throws HoldfastError FILE_UNREADABLE, or a syntax error */
 function statementsIn(path: string): readonly ParsedStatement[] {
   if (!existsSync(path)) throw new HoldfastError('FILE_UNREADABLE', { path });
   return readStatements(readTextFile(path), { source: path });

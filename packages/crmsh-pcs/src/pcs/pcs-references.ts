@@ -5,7 +5,7 @@ export function constraintsOf(draft: ConfigurationDraft): Constraint[] {
   return draft.objects().flatMap((each) => (each.kind === 'constraint' ? [each.constraint] : []));
 }
 
-/** Resources that a constraint names. */
+/** Returns the ids of the resources that a constraint refers to. */
 export function namedIn(constraint: Constraint): string[] {
   const members = constraint.sets.flatMap((each) => each.members);
   const { kind } = constraint;
@@ -16,7 +16,7 @@ export function namedIn(constraint: Constraint): string[] {
   return [...own, ...members].flatMap((each) => each ?? []);
 }
 
-/** Sets lose the resources, and go when nothing is left of them; a constraint of a pair goes whole. */
+/** Removes resources from a constraint's sets. A constraint left without any set is deleted. */
 export function withoutResources(
   draft: ConfigurationDraft,
   constraint: Constraint,
@@ -29,7 +29,7 @@ export function withoutResources(
   else draft.replace({ kind: 'constraint', constraint: { ...constraint, sets } });
 }
 
-/** Removes objects and what was said about them; what they hold stays, if it is not among them. */
+/** Deletes objects and the constraints' references to them. Children that are not listed are kept. */
 export function dissolve(draft: ConfigurationDraft, ids: readonly string[]): void {
   for (const each of constraintsOf(draft))
     if (namedIn(each).some((id) => ids.includes(id))) withoutResources(draft, each, ids);

@@ -1,6 +1,6 @@
 const SETUP = 'run "holdfast cluster init" on the first machine, and the line it prints on the others';
 
-/** Ways to get the same where no command of ours is the counterpart, by the first words of the command of pcs. */
+/** Alternatives to suggest for unsupported pcs commands, keyed by their first one or two arguments. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
   booth: '"holdfast ticket grant NAME" grants one to this site; nothing here elects the site that has it',
   client: 'members know each other since they joined; no password is needed',
@@ -29,7 +29,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   'stonith sbd': 'a watchdog is set in /etc/holdfast/holdfast.json; "holdfast cluster check" tests it',
 };
 
-/** Names what replaces a command line of pcs; undefined: nothing is known. */
+/** Returns the alternative to suggest for an unsupported pcs command, if there is one. */
 export function pcsReplacement([level = '', command = '']: readonly string[]): string | undefined {
   return REPLACEMENTS[`${level} ${command}`] ?? REPLACEMENTS[level];
 }

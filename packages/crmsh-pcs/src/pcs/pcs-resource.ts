@@ -10,8 +10,8 @@ const PARTS = ['op', 'meta', 'clone', 'promotable', 'group', 'bundle'];
 const PLACES = ['clone', 'promotable', 'group', 'bundle'];
 
 /**
- * `resource create ID AGENT [NAME=VALUE]... [op ...]... [meta ...] [clone|promotable ...] [group ID] [bundle ID]`, and
- * the same of `stonith`, whose agents are named without their class.
+ * Translates `resource create ID AGENT [NAME=VALUE]... [op ...]... [meta ...] [clone|promotable ...] [group ID] [bundle
+ * ID]`, and also `stonith create`, whose agents are named without a class.
  */
 export function createResource({ words, options }: PcsWords, agentClass = ''): PcsEdit {
   const { first, parts } = sections(words, PARTS, options.has('future'));
@@ -25,7 +25,7 @@ export function createResource({ words, options }: PcsWords, agentClass = ''): P
   const pairs = refuseEmpty(byName(pairsOf(params)));
   const isCloned = place?.[0] === 'clone' || place?.[0] === 'promotable';
   const stopped: Pair[] = options.has('disabled') ? [['target-role', 'Stopped']] : [];
-  // A clone is stopped as a whole.
+  // For a clone, `target-role` is set on the clone instead of the primitive.
   const disabled = isCloned ? [] : stopped;
   const meta = [...pairsOf(ofPart('meta')).filter(([name]) => name !== disabled[0]?.[0]), ...disabled];
   const tellsProvided = meta.some(([name]) => name === PROVIDES[0]);
@@ -62,22 +62,22 @@ export function createResource({ words, options }: PcsWords, agentClass = ''): P
   };
 }
 
-/** Said by a device that must let a node in. */
+/** The meta attribute of a fence device that supports unfencing. */
 const PROVIDES = ['provides', 'unfencing'] as const;
 
-/** The cluster says what a device is to do. @throws HoldfastError USAGE */
+/** Rejects the `action` parameter, because the cluster chooses the action. @throws HoldfastError USAGE */
 function refuseAction(pairs: readonly Pair[]): void {
   if (pairs.some(([name, value]) => name === 'action' && value !== null))
     throw misused('use pcmk_off_action or pcmk_reboot_action in place of action; --force sets it');
 }
 
-/** There are no remote nodes. @throws HoldfastError USAGE */
+/** Rejects remote and guest nodes, which are not supported. @throws HoldfastError USAGE */
 function refuseRemote({ provider, type }: Primitive, meta: readonly Pair[]): void {
   if ((provider === 'pacemaker' && type === 'remote') || meta.some(([name]) => name === 'remote-node'))
     throw misused(`remote nodes and guest nodes are not supported; ${REMOTE_ALTERNATIVE}`);
 }
 
-/** Refuses a resource that could not work. @throws HoldfastError USAGE */
+/** Rejects parameters that the agent does not take or that must be unique. @throws HoldfastError USAGE */
 function refuseUseless(
   draft: ConfigurationDraft,
   { id, class: agentClass, provider, type, params }: Primitive,
@@ -98,7 +98,7 @@ function refuseUseless(
   }
 }
 
-/** `CLASS:TYPE` or `CLASS:PROVIDER:TYPE`. */
+/** Splits `CLASS:TYPE` or `CLASS:PROVIDER:TYPE`. */
 function partsOf(agent: string): Pick<Primitive, 'class' | 'provider' | 'type'> {
   const [agentClass = '', ...rest] = agent.split(':');
   const [provider = '', ...type] = rest;
@@ -107,7 +107,7 @@ function partsOf(agent: string): Pick<Primitive, 'class' | 'provider' | 'type'> 
     : { class: agentClass, type: rest.join(':') };
 }
 
-/** The words about where the resource goes. @throws HoldfastError USAGE for several places */
+/** Returns the clone, promotable, group or bundle clause. @throws HoldfastError USAGE if there are several */
 function placeOf(
   parts: readonly (readonly string[])[],
   options: PcsWords['options'],
@@ -164,8 +164,8 @@ function putInBundle(draft: ConfigurationDraft, id: string, bundleId: string, fo
 }
 
 /**
- * `resource update ID [NAME=VALUE]... [op ...]... [meta ...]`; a name without a value is removed. Of a clone all names
- * are meta attributes.
+ * Translates `resource update ID [NAME=VALUE]... [op ...]... [meta ...]`. An empty value removes the name. For a clone,
+ * all names are meta attributes.
  */
 export function updateResource({ words, options }: PcsWords, kind: 'resource' | 'stonith'): PcsEdit {
   const { first, parts } = sections(words, ['op', 'meta']);

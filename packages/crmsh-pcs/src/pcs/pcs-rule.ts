@@ -21,7 +21,7 @@ const PERIODS = [
 
 type Conditions = Pick<Rule, 'booleanOp' | 'expressions'>;
 
-/** Values that a period has in a calendar. */
+/** Valid ranges of the fields of a `date-spec`. */
 const SPANS: Readonly<Record<string, readonly [least: number, most: number]>> = {
   hours: [0, 23],
   monthdays: [1, 31],
@@ -34,11 +34,12 @@ const SPANS: Readonly<Record<string, readonly [least: number, most: number]>> = 
 };
 
 /**
- * Conditions of a rule in the words of pcs, which joins them from left to right: `a or b and c` is `(a or b) and c`.
+ * Parses a rule in pcs syntax. Operators associate from left to right without precedence: `a or b and c` is `(a or b)
+ * and c`.
  * @throws HoldfastError USAGE
  */
 export function readConditions(words: readonly string[]): Conditions {
-  // Parentheses may touch their neighbours. A whole condition may be one word of the shell, and so may a value.
+  // A single argument is a whole quoted rule. Otherwise arguments are kept intact, as values may contain spaces.
   const parts = words.length === 1 ? (words[0] ?? '').split(/\s+/) : words;
   const reader = new ConditionReader(parts.flatMap((each) => each.match(/[()]|[^()]+/g) ?? []));
   const found = reader.conditions();
@@ -59,7 +60,7 @@ class ConditionReader {
     for (let word = this.#operator(); word; word = this.#operator()) {
       this.#at++;
       const next = groupOf(this.#condition());
-      // What is joined by the same word needs no parentheses.
+      // Operands joined by the same operator are flattened instead of nested.
       const parts = [found, next].flatMap((each) =>
         each.expressions.length === 1 || each.booleanOp === word ? each.expressions : [nested(each)],
       );
@@ -136,12 +137,12 @@ class ConditionReader {
 
   #moment(): string {
     const text = this.#take('a date');
-    // As `2026-01-31`, `2026-01-31T12:00` or `20260131T120000Z`.
+    // Valid dates include `2026-01-31`, `2026-01-31T12:00` and `20260131T120000Z`.
     if (!/^\d{4}-?(\d\d|W\d\d|\d{3})/.test(text)) throw misused(`"${text}" is no date (2026-01-31)`);
     return text;
   }
 
-  /** @param isSpec parts of a date, and no length of time */
+  /** Parses fields such as `hours=9-16`. @param isSpec whether they form a `date-spec`, not a duration */
   #periods(isSpec = false): Readonly<Record<string, string>> {
     const found: Record<string, string> = {};
     for (let next = this.#next(); next?.includes('='); next = this.#next()) {

@@ -13,8 +13,8 @@ import { assignPairs, type Pair } from './pcs-pairs.ts';
 import { misused, type PcsEdit, type PcsWords } from './pcs-words.ts';
 
 /**
- * `disable ID...`: the resources themselves are asked to stop, whatever is in them.
- * @param isSafe as `safe-disable`, or with `--safe`: only if no other one is affected
+ * Translates `disable ID...`, which sets `target-role=Stopped` on the named resources only.
+ * @param isSafe whether to refuse if other resources are affected, as with `safe-disable` or `--safe`
  */
 export function disable({ words, options }: PcsWords, isSafe = options.has('safe')): PcsEdit {
   const stop = ofResources(words, (draft, id) => setMeta(draft, [id], ['target-role', 'Stopped']));
@@ -27,7 +27,7 @@ export function disable({ words, options }: PcsWords, isSafe = options.has('safe
   };
 }
 
-/** Runs an edit that must leave a fence device where there is one. @throws HoldfastError USAGE */
+/** Runs an edit, unless it removes or disables the last fence device. @throws HoldfastError USAGE */
 export function keepingFencing(
   draft: ConfigurationDraft,
   options: PcsWords['options'],
@@ -52,7 +52,7 @@ function devicesInUse(draft: ConfigurationDraft): number {
     ).length;
 }
 
-/** `enable ID...`: nothing that the resource is in or has in it may ask for the opposite. */
+/** Translates `enable ID...`, which also clears `target-role` on related resources that would override it. */
 export function enable({ words }: PcsWords): PcsEdit {
   return {
     done: `${words.join(' ')}: asked to start`,
@@ -61,12 +61,12 @@ export function enable({ words }: PcsWords): PcsEdit {
   };
 }
 
-/** `unmanage [--monitor] ID...`: the cluster neither starts nor stops what is in the resources. */
+/** Translates `unmanage [--monitor] ID...`, which sets `is-managed=false` on the contained primitives. */
 export function unmanage({ words, options }: PcsWords): PcsEdit {
   return {
     edit: ofResources(words, (draft, id) => {
       const primitives = primitivesIn(draft, id);
-      // A bundle has more in it than what is configured.
+      // A bundle itself is unmanaged too, because it has implicit resources.
       const bundle = resourceOf(draft, id).kind === 'bundle' ? [id] : [];
       setMeta(draft, [...bundle, ...primitives], ['is-managed', 'false']);
       if (options.has('monitor')) for (const each of primitives) switchMonitors(draft, each, false);
@@ -74,7 +74,7 @@ export function unmanage({ words, options }: PcsWords): PcsEdit {
   };
 }
 
-/** `manage [--monitor] ID...`. */
+/** Translates `manage [--monitor] ID...`. */
 export function manage({ words, options }: PcsWords): PcsEdit {
   return {
     edit: ofResources(words, (draft, id) => {
@@ -96,7 +96,7 @@ function ofResources(
   };
 }
 
-/** The resource, what is in it, and a clone or bundle around it; a group goes on with its other members. */
+/** Returns a resource with the clone or bundle around it and its children, but never crosses a group. */
 function relatives(draft: ConfigurationDraft, id: string): string[] {
   const inside = (of: string): string[] => {
     const found = resourceOf(draft, of);

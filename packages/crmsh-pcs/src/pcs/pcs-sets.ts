@@ -9,7 +9,7 @@ import { misused, sections } from './pcs-words.ts';
 const SET_OPTIONS = ['action', 'require-all', 'role', 'sequential'];
 const ACTIONS = ['start', 'stop', 'promote', 'demote'];
 
-/** Sets and options of `set A B [NAME=VALUE]... [set C]... [setoptions NAME=VALUE...]`. */
+/** The parsed arguments `set A B [NAME=VALUE]... [set C]... [setoptions NAME=VALUE...]`. */
 export interface WrittenSets {
   readonly sets: readonly {
     readonly members: readonly string[];
@@ -18,7 +18,7 @@ export interface WrittenSets {
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** @param known names of options of the constraint. @throws HoldfastError USAGE */
+/** Parses resource sets. @param known valid constraint options @throws HoldfastError USAGE */
 export function readSets(words: readonly string[], known: readonly string[]): WrittenSets {
   const { parts } = sections(words, ['set', 'setoptions']);
   const sets = parts.flatMap(([key, ...rest]) => (key === 'set' ? [readSet(rest)] : []));
@@ -42,7 +42,7 @@ function readSet(words: readonly string[]): WrittenSets['sets'][number] {
   return { members, attributes: role === undefined ? attributes : { ...attributes, role: roleOf(role) } };
 }
 
-/** The sets with their ids, and the id that pcs gives the constraint. */
+/** Validates the sets and gives them and the constraint the ids that pcs would generate. */
 export function placeSets(
   draft: ConfigurationDraft,
   kind: Constraint['kind'],
@@ -71,12 +71,12 @@ function isTicket(constraint: Constraint, ticket: string | undefined): boolean {
   return constraint.kind !== 'ticket' || constraint.ticket === ticket;
 }
 
-/** Members set by set, as a text that is equal for equal ones; whatever else is said of the sets. */
+/** Returns a comparison key for the members of the sets, ignoring the sets' options. */
 function membersIn({ sets }: { readonly sets: readonly Pick<ResourceSet, 'members'>[] }): string {
   return JSON.stringify(sets.map(({ members }) => members));
 }
 
-/** The id, with a number where it is taken. */
+/** Returns the wanted id, with a numeric suffix if it is already in use. */
 export function freeId(draft: ConfigurationDraft, wanted: string): string {
   for (let number = 0; ; number++) {
     const id = number === 0 ? wanted : `${wanted}-${number}`;

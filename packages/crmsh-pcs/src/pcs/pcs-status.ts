@@ -1,6 +1,6 @@
 import { misused, type PcsMeaning, type PcsWords } from './pcs-words.ts';
 
-/** `resource status`, `stonith status` and `status resources`, each `[ID] [node=NODE] [--hide-inactive]`. */
+/** Translates `resource status`, `stonith status` and `status resources`, each `[ID] [node=NODE]`. */
 export function shownResources(
   words: readonly string[],
   kind: 'resource' | 'stonith',

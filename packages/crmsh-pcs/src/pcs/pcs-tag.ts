@@ -3,7 +3,7 @@ import { HoldfastError } from '@holdfast/model';
 import { resourceOf } from './pcs-objects.ts';
 import { freshId, misused, type PcsMeaning, type PcsWords, SHOWS, sections } from './pcs-words.ts';
 
-/** `tag ...`. Undefined: there is no such command. */
+/** Translates `pcs tag`. Returns undefined for an unknown subcommand. */
 export function pcsTag({ words, options }: PcsWords): PcsMeaning | undefined {
   const [command = '', ...args] = words;
   const [id = '', ...members] = args;
@@ -33,7 +33,7 @@ export function pcsTag({ words, options }: PcsWords): PcsMeaning | undefined {
   }
 }
 
-/** `update TAG [add ID... [--before ID | --after ID]] [remove ID...]`. */
+/** Applies `update TAG [add ID... [--before ID | --after ID]] [remove ID...]`. */
 function updateTag(
   draft: ConfigurationDraft,
   [id = '', ...words]: readonly string[],

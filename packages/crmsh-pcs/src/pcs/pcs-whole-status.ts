@@ -5,8 +5,8 @@ import type { PcsQuestion, PcsWords } from './pcs-words.ts';
 import { pairsIn, sectionOf } from './views/view-parts.ts';
 
 /**
- * `status [--full] [--hide-inactive]`: the name of the cluster, warnings, and the text of the monitor. Ours, which has
- * reasons, is for people at a terminal.
+ * Translates `status [--full] [--hide-inactive]` to the cluster name, warnings and `crm_mon`'s output. On a terminal
+ * without options it becomes `holdfast status`, which also gives reasons.
  */
 export function wholeStatus(options: PcsWords['options']): PcsQuestion {
   if (process.stdout.isTTY && options.size === 0) return STATUS;
@@ -18,7 +18,7 @@ export function wholeStatus(options: PcsWords['options']): PcsQuestion {
   return { ...STATUS, call: { program: 'crm_mon', args, before: headOf } };
 }
 
-/** `status cluster`: without what runs. */
+/** Translates `status cluster`, which shows the summary and the nodes but no resources. */
 export function clusterStatus(): PcsQuestion {
   const args = ['--one-shot', '--exclude', 'all', '--include', 'summary,nodes', '--exclude', 'options'];
   return { ...STATUS, call: { program: 'crm_mon', args, below: 'Cluster Status:' } };

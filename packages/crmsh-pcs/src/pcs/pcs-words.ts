@@ -3,7 +3,7 @@ import type { AdvisedAction, ConfigurationDraft, XmlElement } from '@holdfast/fo
 import { HoldfastError, type NodeState } from '@holdfast/model';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 
-/** First words of pcs that have a meaning here. */
+/** The supported top-level commands of pcs. */
 export const PCS_LEVELS = [
   'status',
   'resource',
@@ -20,80 +20,80 @@ export const PCS_LEVELS = [
   'cib',
 ] as const;
 
-/** Words that ask for what is configured. */
+/** Subcommands that show the configuration. */
 export const SHOWS = ['', 'config', 'show', 'list'];
 
-/** Facts about the agent that an edit names. */
+/** The metadata of the agent that an edit refers to. */
 export interface NamedAgent {
-  /** With its class and provider. */
+  /** Fully qualified name, with class and provider. */
   readonly name: string;
   readonly advice: readonly AdvisedAction[];
-  /** True for fence devices that must let a node in before it runs anything. */
+  /** Whether the agent is a fence agent that must unfence a node before it runs resources. */
   readonly unfences: boolean;
-  /** Parameters whose values must differ between resources; undefined: the agent takes no parameters. */
+  /** Parameters whose values must be unique among resources. Undefined if the agent takes no parameters. */
   readonly unique: readonly string[] | undefined;
 }
 
-/** A change of the configuration that no single command of ours makes. */
+/** A configuration change that has no single equivalent Holdfast command. */
 export interface PcsEdit {
   readonly edit: (draft: ConfigurationDraft, agent: NamedAgent, nodes: readonly string[]) => void;
-  /** The agent as it was written, if the edit names one. */
+  /** The agent name as typed, if the edit needs an agent's metadata. */
   readonly agent?: string;
-  /** Printed when it is applied. @default done */
+  /** Message printed when the edit is applied. @default done */
   readonly done?: string;
-  /** Conditions that `--wait` waits for, in the words of `status --wait`. */
+  /** Conditions for `--wait`, in the syntax of `status --wait`. */
   readonly waitFor?: readonly string[];
-  /** Nodes that have to be known; the edit gets their names. */
+  /** Nodes that must exist. Their names are passed to `edit`. */
   readonly nodes?: readonly string[] | 'all';
-  /** Resources that the line is there to stop. */
+  /** The resources that the command is intended to stop. */
   readonly stops?: readonly string[];
-  /** Nothing is changed if others than those would move (`all`), or stop. @default others are not looked at */
+  /** Refuses the edit if it would affect (`all`) or stop (`running`) other resources. @default no check */
   readonly spares?: 'all' | 'running';
 }
 
-/** Lines about the `configuration` element of a CIB, and the state of its cluster. */
+/** Formats pcs output from the `configuration` element of a CIB and the cluster status. */
 export type PcsView = (configuration: XmlElement, status: StatusReport) => string[];
 
-/** A question: a command of ours, for which pcs has a text of its own. */
+/** A read-only Holdfast command, optionally with output in the format of pcs. */
 export interface PcsQuestion extends TranslatedCommand {
   readonly view?: PcsView;
-  /** The text about failures, from what nodes keep. */
+  /** Formats the fail counts from the node states. */
   readonly counts?: (nodes: readonly NodeState[]) => string[];
-  /** The text is that of another program. */
+  /** The Pacemaker tool that produces the output. */
   readonly call?: PcsCall;
 }
 
-/** A call of one of Pacemaker's commands, as pcs makes it. */
+/** An invocation of a Pacemaker tool, as pcs would make it. */
 export interface PcsCall {
   readonly program: string;
   readonly args: readonly string[];
-  /** Resources are listed without a title. */
+  /** If set, only the resource list is printed, without its title. */
   readonly list?: {
     /** Printed instead of an empty list. If it is absent, an empty list is an error. */
     readonly empty?: string;
     /** Fencing levels are printed below the list. */
     readonly hasLevels: boolean;
   };
-  /** Lines above the text. */
+  /** Produces the lines printed before the tool's output. */
   readonly before?: PcsView;
-  /** A title, with the text indented below it. */
+  /** A title under which the tool's output is indented. */
   readonly below?: string;
 }
 
-/** The meaning of a command line of pcs. */
+/** The translation of a pcs command line. */
 export type PcsMeaning = PcsQuestion | PcsEdit | PcsCall;
 
-/** Words behind the name of a command, and its options, which pcs takes anywhere. */
+/** A pcs command line, split into positional arguments and options, which may appear anywhere. */
 export interface PcsWords {
   readonly words: readonly string[];
-  /** `--wait=5` is `wait` with `5`; one without a value has an empty text. */
+  /** Option values by name, such as `wait` to `5` for `--wait=5`. A flag maps to an empty string. */
   readonly options: ReadonlyMap<string, string>;
 }
 
-/** Options whose value may be the next word. */
+/** Options whose value may be the next argument. */
 const WITH_VALUE = ['group', 'before', 'after', 'name', 'output-format', 'request-timeout'];
 
-/** Options that ask for what is always so here, or for more to be printed. */
+/** Accepted options that request Holdfast's default behaviour or affect only the output. */
 const WITHOUT_EFFECT = [
   'agent-validation',
   'autodelete',
@@ -130,7 +130,7 @@ const KNOWN = [
   'wait',
 ];
 
-/** Takes the options out of a command line. @throws HoldfastError USAGE for one that is not known */
+/** Splits a command line into positionals and options. @throws HoldfastError USAGE for an unknown option */
 export function readPcsWords(argv: readonly string[]): PcsWords {
   const words: string[] = [];
   const options = new Map<string, string>();
@@ -149,8 +149,8 @@ export function readPcsWords(argv: readonly string[]): PcsWords {
 }
 
 /**
- * The part of the words before the first of some keywords, and each part that begins with one. Meta attributes behind
- * `clone` are those of the resource; with `--future` they are those of the clone.
+ * Splits arguments into the leading ones and one part per keyword. A `meta` after `clone` belongs to the resource, or
+ * with `--future` (`ofClone`) to the clone.
  */
 export function sections(
   words: readonly string[],
@@ -167,20 +167,20 @@ export function sections(
   return { first, parts };
 }
 
-/** An id that is well-formed and free. @throws HoldfastError USAGE, CONFIG_EXISTS */
+/** Checks that an id is valid and unused, and returns it. @throws HoldfastError USAGE, CONFIG_EXISTS */
 export function freshId(draft: ConfigurationDraft, id: string): string {
   refuseMalformed(id);
   if (draft.find(id)) throw new HoldfastError('CONFIG_EXISTS', { id });
   return id;
 }
 
-/** @throws HoldfastError USAGE for what no element of a CIB can be called */
+/** Rejects an id that is not valid in a CIB. @throws HoldfastError USAGE */
 export function refuseMalformed(id: string): void {
   const [wrong] = /^[^A-Za-z_]|[^\w.-]/.exec(id) ?? (id === '' ? [''] : []);
   if (wrong !== undefined) throw misused(`"${id}" is no id: it has "${wrong}" in it`);
 }
 
-/** Wrong use of a command. */
+/** Creates a usage error. */
 export function misused(problem: string): HoldfastError {
   return new HoldfastError('USAGE', { problem });
 }

@@ -45,7 +45,7 @@ const LEVELS: Readonly<Record<(typeof PCS_LEVELS)[number], Level>> = {
   cib: pcsCib,
 };
 
-/** Commands that an option changes, by their beginning. Elsewhere it would say nothing, unlike what was meant. */
+/** The commands that accept each option. Elsewhere it is rejected instead of being silently ignored. */
 const TAKEN_BY: Readonly<Record<string, RegExp>> = {
   after: /^(resource create|resource group add|stonith create|tag update)/,
   before: /^(resource create|resource group add|stonith create|tag update)/,
@@ -60,7 +60,7 @@ const TAKEN_BY: Readonly<Record<string, RegExp>> = {
   simulate: /^resource (safe-)?disable/,
 };
 
-/** Turns a command line of pcs into one of ours, or into an edit. @throws HoldfastError USAGE */
+/** Translates a pcs command line to a Holdfast command, tool call or edit. @throws HoldfastError USAGE */
 export function translatePcs(argv: readonly string[]): PcsMeaning {
   const { words, options } = readPcsWords(argv);
   const [level = 'status', ...rest] = words;
@@ -75,7 +75,7 @@ export function translatePcs(argv: readonly string[]): PcsMeaning {
   throw misused(`there is no counterpart of "pcs ${asked}"${instead ? `; instead: ${instead}` : ''}`);
 }
 
-/** `--output-format=text|json|cmd`. */
+/** Applies `--output-format=text|json|cmd` to a query. */
 function inFormat(command: PcsQuestion, given: PcsWords): PcsMeaning {
   const format = given.options.get('output-format');
   if (format === 'json') return { id: command.id, argv: [...command.argv, '--json'] };
@@ -84,7 +84,7 @@ function inFormat(command: PcsQuestion, given: PcsWords): PcsMeaning {
     const view = ['configure:show', 'node:list'].includes(command.id) ? viewOf(given) : undefined;
     return view ? { ...command, view } : command;
   }
-  // Statements are the commands that make the same again.
+  // The crm statements serve as the commands that recreate the configuration.
   if (format === 'cmd' && command.id === 'configure:show') return command;
   throw misused(`"${format}" is no format here (text, json)`);
 }
@@ -168,7 +168,7 @@ function utilization([id = '', ...words]: readonly string[]): PcsMeaning {
   };
 }
 
-/** Commands that resources and fence devices have in common. */
+/** Translates the subcommands that `pcs resource` and `pcs stonith` share. */
 function common({ words, options }: PcsWords, kind: 'resource' | 'stonith'): PcsMeaning | undefined {
   const [command = 'status', ...args] = words;
   const given = { words: args, options };

@@ -25,7 +25,7 @@ import type { SystemUsers } from '../control/system-users.ts';
 import type { AccessThread } from './access-thread.ts';
 
 export interface AccessControlOptions {
-  /** Configuration as this member holds it now; undefined before it runs. */
+  /** Returns this node's current configuration; undefined before the node has started. */
   readonly configuration: () => RevisionedConfiguration | undefined;
   readonly users: SystemUsers;
   readonly thread: AccessThread;
@@ -34,10 +34,10 @@ export interface AccessControlOptions {
 type Ask = (request: ApiRequest) => Promise<ApiResponse>;
 
 /**
- * Access rules of the configuration (`enable-acl`, roles, targets), for everything that comes through the control
- * socket. They bind whom the kernel names as its other end; whoever it does not name has the rights of nobody. Root,
- * hacluster and the daemon's own user are free. What is no part of a CIB (fencing, tokens, stopping members) takes the
- * right to write all of it.
+ * Enforces the configuration's ACLs (`enable-acl`, roles, targets) on all requests from the control socket. They apply
+ * to the peer user that the kernel reports; an unidentified peer has no permissions. Root, hacluster and the daemon's
+ * own user are exempt. Operations outside the CIB (fencing, tokens, stopping nodes) require write access to the whole
+ * CIB.
  */
 export class AccessControl {
   readonly #options: AccessControlOptions;
@@ -46,7 +46,7 @@ export class AccessControl {
     this.#options = options;
   }
 
-  /** Puts a request to the member as far as its author may, and takes from the answer what it may not see. */
+  /** Authorizes a request, forwards it to the node, and removes from the response what the user may not see. */
   async request(request: ApiRequest, peer: PeerIdentity | null, ask: Ask): Promise<ApiResponse> {
     refuseUnreadableRules(operationsOf(request));
     const bound = await this.#boundUser(peer);
@@ -88,13 +88,13 @@ export class AccessControl {
     }
   }
 
-  /** For what is no request to the cluster's state. @throws HoldfastError ACCESS_DENIED */
+  /** Requires write access to the whole CIB, for operations outside it. @throws HoldfastError ACCESS_DENIED */
   async demandEverything(peer: PeerIdentity | null, what: string): Promise<void> {
     const bound = await this.#boundUser(peer);
     if (bound) await this.#judge(bound, { kind: 'all', right: 'write' }, what);
   }
 
-  /** Refuses a user who may not follow everything that happens. @throws HoldfastError ACCESS_DENIED */
+  /** Requires permission to watch all cluster events. @throws HoldfastError ACCESS_DENIED */
   async demandSight(peer: PeerIdentity | null): Promise<void> {
     const bound = await this.#boundUser(peer);
     if (bound)
@@ -105,7 +105,7 @@ export class AccessControl {
       );
   }
 
-  /** Refuses who may not read everything, for what has values from anywhere. @throws HoldfastError ACCESS_DENIED */
+  /** Requires read access to the whole CIB, for data from any part. @throws HoldfastError ACCESS_DENIED */
   async demandRecords(
     peer: PeerIdentity | null,
     what = 'see who changed what, values included',
@@ -115,8 +115,8 @@ export class AccessControl {
   }
 
   /**
-   * The same for the past, which is on the disk, and with other members, before this one has the rules that say who may
-   * read it. @throws HoldfastError ACCESS_DENIED, NO_LEADER
+   * Requires full read access for the history. The history is available before this node has received the ACLs, so
+   * until then only exempt users may read it. @throws HoldfastError ACCESS_DENIED, NO_LEADER
    */
   async demandPast(peer: PeerIdentity | null): Promise<void> {
     if (!this.#options.configuration()?.counter && !(await this.#isFree(peer)))
@@ -138,7 +138,7 @@ export class AccessControl {
     return { user: user.name, permissions: permissionsOf(configuration, { ...user, user: user.name }) };
   }
 
-  /** True for those whom no rule binds. */
+  /** Returns whether a peer is exempt from the ACLs. */
   async #isFree(peer: PeerIdentity | null): Promise<boolean> {
     if (peer === null) return false;
     if (peer.visitor) return peer.visitor.roles.includes(PAGE_ROLES.operator);
@@ -147,7 +147,7 @@ export class AccessControl {
     return user !== null && FREE_USERS.includes(user.name);
   }
 
-  /** @param what the user wants, in words. @throws HoldfastError ACCESS_DENIED, or why there is no answer */
+  /** Runs an ACL check; `what` names the action in errors. @throws HoldfastError ACCESS_DENIED and others */
   async #judge(
     bound: BoundUser,
     question: AccessQuestion,
@@ -173,7 +173,7 @@ export class AccessControl {
     return text === null ? answer : { ok: true, value: new TextReading(answer.value.state, text) };
   }
 
-  /** Change as the user means it, for the state it was checked with: each entity has to have the revision looked at. */
+  /** Authorizes a change and returns it with the checked revisions, so that it fails if they have changed. */
   async #permitted(
     bound: BoundUser,
     ask: Ask,

@@ -3,7 +3,7 @@ import type { AccessQuestion, AccessVerdict, BoundUser } from '@holdfast/access'
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { ConfigurationSender, type SentLists } from '../policy/configuration-transfer.ts';
 
-/** One question on its way to the thread. */
+/** An ACL check as sent to the worker thread. */
 export interface AccessTask {
   readonly id: number;
   readonly bound: BoundUser;
@@ -26,13 +26,13 @@ interface Waiting {
 
 const MAX_WAITING = 64;
 const ANSWER_TIMEOUT_MS = 20_000;
-/** A thread that nobody asks anything for this long is ended, for the sake of its memory. */
+/** Idle time after which the worker thread is terminated to free its memory. */
 const IDLE_MS = 60_000;
 const MEMORY_MB = 512;
 
 /**
- * Answers questions about access rules off the main loop, which must not wait while those of thousands of resources are
- * looked at. Started by the first question: where no rules bind anybody it never runs.
+ * Evaluates ACLs in a worker thread, so that checking thousands of resources does not block the event loop. The thread
+ * is started on demand and never runs if no user is subject to ACLs.
  */
 export class AccessThread {
   readonly #entry: URL;
@@ -43,12 +43,12 @@ export class AccessThread {
   #timer: NodeJS.Timeout | undefined;
   #lastId = 0;
 
-  /** @param entry file the thread runs */
+  /** @param entry the worker's script */
   constructor(entry: URL) {
     this.#entry = entry;
   }
 
-  /** @throws HoldfastError TOO_MANY_REQUESTS, or TIMEOUT when there is no answer */
+  /** Queues an ACL check. @throws HoldfastError TOO_MANY_REQUESTS, or TIMEOUT if there is no result */
   ask(configuration: Configuration, bound: BoundUser, question: AccessQuestion): Promise<AccessVerdict> {
     if (this.#waiting.length >= MAX_WAITING) {
       return Promise.reject(new HoldfastError('TOO_MANY_REQUESTS', { limit: MAX_WAITING }));
@@ -103,7 +103,7 @@ export class AccessThread {
     return worker;
   }
 
-  /** Gives up the thread and what it was asked; the next question gets a new one. */
+  /** Terminates the worker and fails its current check. The next check starts a new worker. */
   #fail(problem: string): void {
     const worker = this.#worker;
     this.#worker = undefined;

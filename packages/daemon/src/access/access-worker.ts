@@ -1,4 +1,4 @@
-// Entry of the access thread: one question per message, one answer per question.
+// Entry point of the ACL worker thread. It replies to each message with the result of one check.
 import { parentPort } from 'node:worker_threads';
 import { answerQuestion } from '@holdfast/access';
 import { giveUpPriority } from '@holdfast/executor';

@@ -6,9 +6,9 @@ import { type CommandAnswer, EXIT, runProgram } from '@holdfast/pacemaker-tools'
 import { answerCaller, type Caller, findCaller } from './caller.ts';
 import { CALLS, closedForCalls, openForCalls, prepareCommandFolder } from './command-folder.ts';
 
-/** Calls that are answered at a time; more wait in the pipe. */
+/** Maximum number of concurrent calls; further calls wait in the FIFO. */
 const MOST_CALLS = 64;
-/** As much as a pipe holds. */
+/** The capacity of a pipe. */
 const PIPE_BYTES = 65_536;
 
 const ENDED: CommandAnswer = {
@@ -22,7 +22,7 @@ const UNKNOWN: CommandAnswer = {
   stderr: 'It cannot be told which command this is: call it by its name or path alone\n',
 };
 
-/** Answers the cluster commands that agents of this machine call. */
+/** Serves the Pacemaker commands, such as `crm_attribute`, that agents on this host call. */
 export class CallPort {
   readonly #folder: string;
   readonly #socket: string;
@@ -31,7 +31,7 @@ export class CallPort {
   #pipe: Socket | undefined;
   #fd = -1;
   #rest = '';
-  /** After a fatal error nothing else is stopped. */
+  /** Exit hook, needed because a fatal error skips the normal shutdown. */
   readonly #atExit = () => this.stop();
 
   constructor(options: { readonly folder: string; readonly socket: string; readonly cluster: Cluster }) {
@@ -40,10 +40,10 @@ export class CallPort {
     this.#cluster = options.cluster;
   }
 
-  /** @throws Error when the folder cannot be made */
+  /** Starts serving calls. @throws Error if the command directory cannot be created */
   start(): void {
     prepareCommandFolder(this.#folder, this.#socket);
-    // For both directions, so that it does not end with the last caller.
+    // Open the FIFO read-write so that it does not reach EOF when the last caller closes it.
     this.#fd = openSync(join(this.#folder, CALLS), constants.O_RDWR | constants.O_NONBLOCK);
     this.#pipe = new Socket({ fd: this.#fd, readable: true, writable: false });
     this.#pipe.on('data', (bytes: Buffer) => this.#heard(bytes.toString('latin1')));
@@ -52,7 +52,7 @@ export class CallPort {
     process.once('exit', this.#atExit);
   }
 
-  /** Whoever still waits is told that the daemon has ended: nobody else would ever answer. */
+  /** Stops serving and sends an error to all waiting callers, which would otherwise block forever. */
   stop(): void {
     const pipe = this.#pipe;
     if (!pipe) return;
@@ -65,15 +65,15 @@ export class CallPort {
     pipe.destroy();
   }
 
-  /** Calls that wait in the pipe since there were too many. */
+  /** Reads the calls that were still queued in the FIFO because of the concurrency limit. */
   #hearRest(pipe: Socket): void {
-    // Bytes that the socket has taken already come as its data.
+    // This emits the bytes that the socket has already buffered as a `data` event.
     pipe.read();
     const bytes = Buffer.alloc(PIPE_BYTES);
     try {
       this.#heard(bytes.toString('latin1', 0, readSync(this.#fd, bytes)));
     } catch {
-      // It is empty.
+      // The FIFO is empty.
     }
   }
 
@@ -93,7 +93,7 @@ export class CallPort {
     this.#open.add(caller);
     if (this.#open.size >= MOST_CALLS) this.#pipe.pause();
     const answer = await runProgram(caller.call, this.#cluster);
-    // Else it has been answered by the end of this port.
+    // If the caller is no longer in the set, `stop` has already replied to it.
     if (!this.#open.delete(caller)) return;
     answerCaller(caller, answer);
     if (this.#open.size < MOST_CALLS) this.#pipe?.resume();

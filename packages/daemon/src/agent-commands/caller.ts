@@ -14,20 +14,20 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { CommandAnswer, CommandCall } from '@holdfast/pacemaker-tools';
 import { ANSWER_DESCRIPTOR, APART, CALLS, CALLS_DESCRIPTOR, CLIENT } from './command-folder.ts';
 
-/** A pipe takes so many bytes at once, whoever reads it. */
+/** The number of bytes that can be written to an empty pipe without blocking (PIPE_BUF). */
 const AT_ONCE_BYTES = 4096;
-/** Variables of their caller's environment that commands look at. */
+/** The caller's environment variables that commands use. */
 const VARIABLES = ['OCF_RESOURCE_INSTANCE', 'OCF_RESKEY_CRM_meta_on_node', 'TZ'] as const;
 
-/** A process that has called a command and waits for the answer. */
+/** A process that has invoked a command and is waiting for the reply. */
 export interface Caller {
-  /** Undefined: it cannot be told what it asks for. */
+  /** The command and its arguments; undefined if they could not be determined. */
   readonly call: CommandCall | undefined;
-  /** Open until the answer is written. */
+  /** File descriptor of the reply pipe, open until the reply is written. */
   readonly answerTo: number;
 }
 
-/** Finds out what a process asks for. Undefined: it has ended, or does not wait for an answer from this folder. */
+/** Reads a caller's command from /proc. Returns undefined if it has exited or is not one of our callers. */
 export function findCaller(pid: string, folder: string, procFolder = '/proc'): Caller | undefined {
   if (!/^\d+$/.test(pid)) return undefined;
   const process = join(procFolder, pid);
@@ -35,7 +35,7 @@ export function findCaller(pid: string, folder: string, procFolder = '/proc'): C
   return answerTo === undefined ? undefined : { call: readCall(process, folder), answerTo };
 }
 
-/** Only who has the pipe of calls open waits: another process may have got the number of one that was killed. */
+/** Opens a caller's reply pipe. It must have the call FIFO open, as its PID may have been reused. */
 function openAnswer(process: string, folder: string): number | undefined {
   try {
     const calls = statSync(join(folder, CALLS));
@@ -46,7 +46,7 @@ function openAnswer(process: string, folder: string): number | undefined {
     if (fstatSync(answerTo).isFIFO()) return answerTo;
     closeSync(answerTo);
   } catch {
-    // It was killed meanwhile: nobody waits any more.
+    // The caller was killed in the meantime.
   }
   return undefined;
 }
@@ -62,7 +62,7 @@ function readCall(process: string, folder: string): CommandCall | undefined {
   }
 }
 
-/** Also by a link from elsewhere, as for agents that name a command with its whole path. */
+/** Returns whether a script is one of our commands, or a symlink to one for agents that use absolute paths. */
 function isCommand(script: string, folder: string): boolean {
   return dirname(script) === folder || realpathSync(script) === join(realpathSync(folder), CLIENT);
 }
@@ -76,7 +76,7 @@ function readEnvironment(text: string): CommandCall['environment'] {
   return environment;
 }
 
-/** Gives a caller its answer and lets go of it. */
+/** Writes the reply to a caller and closes its pipe. */
 export function answerCaller({ answerTo }: Caller, answer: CommandAnswer): void {
   const { code, stdout, stderr, report, apart } = answer;
   const lines = (text: string) => text.split('\n').length - 1;
@@ -98,7 +98,7 @@ export function answerCaller({ answerTo }: Caller, answer: CommandAnswer): void 
   try {
     writeSync(answerTo, text);
   } catch {
-    // The same: it has ended.
+    // The caller has exited.
   }
   closeSync(answerTo);
 }

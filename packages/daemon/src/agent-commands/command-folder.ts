@@ -5,30 +5,30 @@ import { fileURLToPath } from 'node:url';
 import { shellWord } from '@holdfast/model';
 import { PROGRAMS, STANDALONE } from '@holdfast/pacemaker-tools';
 
-/** The pipe on which callers say their process id. */
+/** Name of the FIFO to which callers write their PID. */
 export const CALLS = 'calls';
-/** The descriptor through which a caller gets its answer. */
+/** The file descriptor on which a caller reads its reply. */
 export const ANSWER_DESCRIPTOR = 3;
-/** The descriptor by which a caller has the pipe open while it waits. */
+/** The file descriptor on which a caller holds the FIFO open while it waits. */
 export const CALLS_DESCRIPTOR = 4;
 
-/** A program of its own, which starts Node: agents call it when their cloud announces an event, and not in monitors. */
+/** A separate Node program. Agents call it only when their cloud announces an event, not in monitors. */
 const SIMULATOR = fileURLToPath(new URL('../../../cli/dist/bundle/crm_simulate', import.meta.url));
-/** The command line, which answers in a process of its own what the daemon does not. */
+/** The CLI, which runs the commands that the daemon does not serve in a separate process. */
 const COMMAND_LINE = fileURLToPath(new URL('../../../cli/dist/bundle/holdfast', import.meta.url));
 
-/** Stands in the place of the exit code where the caller is to answer itself, by the command line. */
+/** Sent instead of an exit code to make the caller run the command through the CLI. */
 export const APART = 'apart';
 
-/** Names the daemon that answers, as long as there is one. */
+/** Name of the file that holds the daemon's PID while it is serving calls. */
 const DAEMON = 'daemon';
-/** The script behind all of them. */
+/** Name of the script to which all commands are symlinked. */
 export const CLIENT = 'client';
 
 /**
- * Script behind each command: a shell that says its process id and reads the answer from a pipe of its own, which the
- * daemon opens through /proc. Nothing else is started, so that a call costs a millisecond. Shells that keep a here
- * document in a file (bash before 5.1) make the pipe by its name.
+ * The shell script behind every command. It writes its PID to the FIFO and reads the reply from its own pipe, which the
+ * daemon opens through /proc. It spawns no other process, so a call takes about a millisecond. Shells that keep here
+ * documents in a file (bash before 5.1) use a named pipe instead.
  */
 const SCRIPT = `#!/bin/sh
 # Asks the daemon of this machine, which reads the arguments from /proc and answers through descriptor 3.
@@ -102,15 +102,15 @@ exit "$code"
 `;
 
 /**
- * Makes the folder in which agents find their commands. Only root, or the user the daemon runs as, gets in: whoever
- * calls them may change the cluster.
- * @param socket of the daemon's control API
+ * Creates the directory of commands for agents. Only root and the daemon's user may access it, because the commands can
+ * modify the cluster.
+ * @param socket path of the daemon's control socket
  */
 export function prepareCommandFolder(folder: string, socket: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   chmodSync(folder, 0o700);
   const client = join(folder, CLIENT);
-  // A new file, since a shell may be reading the old one.
+  // Replace the file rather than overwrite it, since a shell may be reading the old one.
   rmSync(client, { force: true });
   writeFileSync(
     client,
@@ -131,16 +131,16 @@ export function prepareCommandFolder(folder: string, socket: string): void {
   execFileSync('mkfifo', ['-m', '600', calls], { timeout: 5000 });
 }
 
-/** Says that calls are answered from now on. */
+/** Signals to callers that the daemon is serving calls. */
 export function openForCalls(folder: string, pid: number): void {
   writeFileSync(join(folder, DAEMON), `${pid}\n`, { mode: 0o600 });
 }
 
-/** Says that they are not any more. */
+/** Signals to callers that the daemon has stopped serving calls. */
 export function closedForCalls(folder: string): void {
   try {
     rmSync(join(folder, DAEMON), { force: true });
   } catch {
-    // On a disk that takes no writes the process id in it says the same: nobody has it any more.
+    // On a read-only disk the file remains, but callers will find that its PID no longer exists.
   }
 }

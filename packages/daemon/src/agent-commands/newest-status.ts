@@ -1,13 +1,14 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ApiRequest, ApiResponse, StatusReport } from '@holdfast/protocol';
 
-/** A leader that does not answer by then is on its way out. Milliseconds. */
+/** Timeout for the leader's response; a slower leader is probably about to be replaced. Milliseconds. */
 const PATIENCE_MS = 1000;
 
 /**
- * Status for agents. Notifications of a promotion reach the other copies before the next status does, and agents look
- * there who was promoted: so the leader is asked. Without its word the newest status that this member knows counts.
- * @throws Error when this member does not run
+ * Returns the status for agents, from the leader if possible. Promote notifications reach other instances before the
+ * next status update does, and agents then look up which instance was promoted. Falls back to this node's latest
+ * status.
+ * @throws Error if this node is not running
  */
 export async function newestStatus(
   request: (asked: ApiRequest) => Promise<ApiResponse>,

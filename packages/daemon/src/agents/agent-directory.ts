@@ -1,17 +1,17 @@
 import type { AgentDescription, AgentsReport, AgentsRequest } from '@holdfast/protocol';
 
 export interface AgentDirectoryOptions {
-  /** Name of this member. */
+  /** This node's name. */
   readonly node: string;
-  /** Those of some agents that this machine does not have. */
+  /** Returns those of the given agents that are not installed on this host. */
   readonly missing: (agents: readonly string[]) => readonly string[];
-  /** Metadata of the agents of this machine. */
+  /** Returns the metadata of agents installed on this host. */
   readonly describe: (agents: readonly string[]) => Promise<readonly AgentDescription[]>;
-  /** Names of the agents of this machine. */
+  /** Returns the names of all agents installed on this host. */
   readonly installed: () => readonly string[];
-  /** The other members. */
+  /** Returns the names of the other nodes. */
   readonly others: () => readonly string[];
-  /** Asks another member; rejects when it does not answer. */
+  /** Queries another node. Rejects if it does not respond. */
   readonly ask: (member: string, request: AgentsRequest) => Promise<AgentsReport>;
 }
 
@@ -20,12 +20,10 @@ interface Kept {
   readonly untilMs: number;
 }
 
-/**
- * Time that the word of another machine about its agents is kept: it is told when one of its own files changes only.
- */
+/** How long metadata from other nodes is cached. It must expire, as only local changes can be detected. */
 const KEEP_MS = 10 * 60_000;
 
-/** Metadata of agents: those of this machine, and those of others where this one has none. */
+/** Looks up agent metadata on this host, and on other nodes for agents that are not installed here. */
 export class AgentDirectory {
   readonly #options: AgentDirectoryOptions;
   readonly #elsewhere = new Map<string, Kept>();
@@ -34,14 +32,14 @@ export class AgentDirectory {
     this.#options = options;
   }
 
-  /** About this machine alone. */
+  /** Reports on the agents of this host only. */
   async ofThisMachine({ agents, describe = false }: AgentsRequest): Promise<AgentsReport> {
     const { node, missing } = this.#options;
     const report = { node, missing: missing(agents) };
     return describe ? { ...report, descriptions: await this.#options.describe(agents) } : report;
   }
 
-  /** About this machine, and where agents are described that it does not have, about any member that has them. */
+  /** Reports on this host's agents and, with `describe`, fetches missing metadata from other nodes. */
   async ofCluster(request: AgentsRequest): Promise<AgentsReport> {
     const own = await this.ofThisMachine(request);
     if (!request.describe) return own;
@@ -62,7 +60,7 @@ export class AgentDirectory {
     return kept !== undefined && kept.untilMs > performance.now() ? kept.description : undefined;
   }
 
-  /** Adds to `found`; returns who did not answer. */
+  /** Queries the other nodes and adds the results to `found`. Returns the nodes that did not respond. */
   async #askOthers(agents: readonly string[], found: Map<string, AgentDescription>): Promise<string[]> {
     if (agents.length === 0) return [];
     const { others, ask } = this.#options;

@@ -3,7 +3,7 @@ import { isTexts, malformed, readPeerObject } from '../member/peer-object.ts';
 
 const MOST_AGENTS = 1000;
 
-/** Reads what a member asks over the agents protocol. @throws HoldfastError FRAME_MALFORMED */
+/** Decodes a peer's request on the agents protocol. @throws HoldfastError FRAME_MALFORMED */
 export function decodeAgentsRequest(bytes: Uint8Array): AgentsRequest {
   const { agents, describe } = readPeerObject(bytes);
   if (!isTexts(agents) || agents.length > MOST_AGENTS) throw malformed('the agents are no list of names');
@@ -11,7 +11,7 @@ export function decodeAgentsRequest(bytes: Uint8Array): AgentsRequest {
 }
 
 /**
- * Reads the answer of a member. One of an earlier version refuses: then nothing is known of it.
+ * Decodes a peer's response. An older version rejects the request, so its agents remain unknown.
  * @throws HoldfastError FRAME_MALFORMED
  */
 export function decodeAgentsReport(bytes: Uint8Array): AgentsReport {

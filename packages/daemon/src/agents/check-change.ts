@@ -3,16 +3,16 @@ import { type Configuration, type Finding, HoldfastError, namedAgents } from '@h
 import type { AgentsReport, AgentsRequest, ApiRequest, ApiResponse, PreviewAnswer } from '@holdfast/protocol';
 import { errorResponse } from '@holdfast/protocol';
 
-/** Surroundings of the check. */
+/** The node operations that the agent check needs. */
 export interface ChangeCheckHost {
   request(request: ApiRequest): Promise<ApiResponse>;
   agents(request: AgentsRequest): Promise<AgentsReport>;
 }
 
 /**
- * The answer to the dry run of a change that can be made: refused if agents say that it cannot work, as the commands
- * refuse it, else with their warnings.
- * @param answer what the leader says to the change itself
+ * Adds agent validation to the response of a successful dry run. Like the CLI, it fails if the agents' metadata shows
+ * that the change cannot work, and otherwise adds their warnings.
+ * @param answer the leader's response to the dry run
  */
 export async function withAgentCheck(
   host: ChangeCheckHost,
@@ -21,7 +21,7 @@ export async function withAgentCheck(
 ): Promise<ApiResponse> {
   if (!answer.ok) return answer;
   const preview = await host.request({ kind: 'preview', change });
-  // A leader of an earlier version cannot tell.
+  // A leader of an older version does not support previews.
   if (!preview.ok) return answer;
   const { now, after } = preview.value as PreviewAnswer;
   const before: Configuration = now.configuration;

@@ -6,70 +6,70 @@ import type { ListenAddress } from '@holdfast/observe';
 import type { LogLevel } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
 
-/** Port of a link when the configuration names only a host. */
+/** The default port of a cluster link. */
 export const DEFAULT_PORT = 7420;
-/** Port of metrics when the configuration names only an address: that of ha_cluster_exporter. */
+/** The default metrics port, the same as ha_cluster_exporter's. */
 const METRICS_PORT = 9664;
-/** Port of answers to load balancers when the configuration names only an address: that of Patroni. */
+/** The default port for load balancer health checks, the same as Patroni's. */
 const BALANCERS_PORT = 8008;
-/** Port of the page when the configuration names only an address. */
+/** The default dashboard port. */
 const DASHBOARD_PORT = 7430;
-/** Path at which a packaged daemon looks for its configuration. */
+/** The configuration file of a packaged daemon. */
 export const DEFAULT_CONFIGURATION_PATH = '/etc/holdfast/holdfast.json';
 
-/** One network of the cluster; its index in `links` is the link number, the same on every member. */
+/** One cluster network. Its index in `links` is the link number, which is the same on every node. */
 export interface LinkSettings {
   /** `host:port` to listen on; the host is an IP address. */
   readonly listen: string;
-  /** `host:port` others connect to. @default `listen` */
+  /** The `host:port` that other nodes connect to. @default `listen` */
   readonly advertise: string;
 }
 
-/** The page on the network. */
+/** Settings for serving the dashboard over the network. */
 export interface DashboardSettings {
   readonly listen: ListenAddress;
-  /** `host:port` under which browsers find it. @default `listen` */
+  /** The `host:port` at which browsers reach the dashboard. @default `listen` */
   readonly address: string;
-  /** Paths of a certificate with its chain, and of its key, both PEM; null: the member makes one for itself. */
+  /** Paths of the PEM certificate chain and key; if null, the node generates its own certificate. */
   readonly certificate: { readonly certificate: string; readonly key: string } | null;
 }
 
 /** Switches for development and tests; absent in production. */
 export interface DevelopmentSettings {
-  /** Opens POST /v1/development, through which frames of chosen members are dropped. */
+  /** Whether to enable POST /v1/development, which drops the frames of selected nodes. */
   readonly control: boolean;
-  /** Value of HOLDFAST_DEV_NODE in every process this daemon starts; lets fence_dev find them. */
+  /** Value of HOLDFAST_DEV_NODE in every process that this daemon starts, by which fence_dev finds them. */
   readonly marker: string | null;
 }
 
-/** Settings of one machine: everything else is in the cluster's configuration. */
+/** The settings of one host. All other settings are in the cluster configuration. */
 export interface LocalConfiguration {
   readonly name: string;
   readonly stateDir: string;
   readonly socket: string;
   readonly links: readonly LinkSettings[];
   readonly logLevel: LogLevel;
-  /** Path of the log; null: standard output. */
+  /** Path of the log file; null for standard output. */
   readonly logFile: string | null;
   /** OCF_ROOT: agents are in `ocfRoot`/resource.d/PROVIDER/TYPE. */
   readonly ocfRoot: string;
-  /** Folders with PROVIDER/TYPE searched before OCF_ROOT: the agents Holdfast ships. */
+  /** Directories of Holdfast's own agents (PROVIDER/TYPE), searched before OCF_ROOT. */
   readonly agentDirs: readonly string[];
-  /** Folders searched for fence agents, in order. */
+  /** Directories searched for fence agents, in order. */
   readonly fenceAgentDirs: readonly string[];
-  /** Path of the watchdog device; null: none. */
+  /** Path of the watchdog device; null if there is none. */
   readonly watchdog: string | null;
-  /** Share of time between heartbeats; see docs/operations.md for the trade-off. */
+  /** Time between heartbeats; see docs/operations.md for the trade-off. */
   readonly heartbeatIntervalMs: number;
-  /** Silence on every link after which a member counts as lost. At least 3 heartbeats. */
+  /** How long a node must be silent on all links to be declared lost. At least 3 heartbeat intervals. */
   readonly detectionTimeoutMs: number;
-  /** Time that a stop signal waits for resources to move away before the daemon ends without them. */
+  /** How long the daemon waits after a stop signal for resources to move away before it exits anyway. */
   readonly stopTimeoutMs: number;
-  /** Address on which metrics are told to everybody who asks; null: only on the control socket. */
+  /** Listen address of the unauthenticated metrics endpoint; if null, only the control socket has metrics. */
   readonly metrics: ListenAddress | null;
-  /** Address on which load balancers ask what runs here; null: none. */
+  /** Listen address for load balancer health checks; null to disable them. */
   readonly balancers: ListenAddress | null;
-  /** Where people with a token get the page over TLS; null: nowhere. */
+  /** Settings of the dashboard (TLS, token authentication); null to disable it. */
   readonly dashboard: DashboardSettings | null;
   readonly development: DevelopmentSettings;
 }
@@ -86,7 +86,7 @@ const DEFAULTS = {
   stopTimeoutMs: 60_000,
 } as const;
 
-/** The timing that a machine must be given to join this one; undefined where it is the default. */
+/** Returns the timing that a joining node must adopt, or undefined if it is the default. */
 export function timingToShare(configuration: MemberTiming): MemberTiming | undefined {
   const { heartbeatIntervalMs, detectionTimeoutMs } = configuration;
   const isDefault =
@@ -96,7 +96,7 @@ export function timingToShare(configuration: MemberTiming): MemberTiming | undef
 }
 
 const LEVELS: readonly string[] = ['debug', 'info', 'warn', 'error', 'fatal'];
-/** Every setting of the file. */
+/** The names of all settings in the file. */
 export const SETTINGS: readonly string[] = [
   'name',
   'stateDir',
@@ -120,7 +120,7 @@ const DASHBOARD_SETTINGS: readonly string[] = ['listen', 'address', 'certificate
 /** Linux limits the path of a Unix socket to 107 bytes. */
 const SOCKET_PATH_LIMIT = 107;
 
-/** Reads and checks the file. @throws HoldfastError LOCAL_CONFIG_INVALID, naming the setting. */
+/** Reads and validates the file. @throws HoldfastError LOCAL_CONFIG_INVALID, naming the setting */
 export function loadLocalConfiguration(path: string): LocalConfiguration {
   let text: string;
   try {
@@ -132,7 +132,7 @@ export function loadLocalConfiguration(path: string): LocalConfiguration {
   return parseLocalConfiguration(text, path);
 }
 
-/** Checks the text of a local configuration; `path` is only named in errors. @throws HoldfastError LOCAL_CONFIG_INVALID */
+/** Parses a local configuration; `path` is used only in errors. @throws HoldfastError LOCAL_CONFIG_INVALID */
 export function parseLocalConfiguration(text: string, path: string): LocalConfiguration {
   const fields = new FieldReader(parseObject(text, path), path);
   for (const key of fields.keys()) {
@@ -242,12 +242,12 @@ function withPort(address: string, standard = DEFAULT_PORT): string {
   return /:\d+$/.test(address) ? address : `${address}:${standard}`;
 }
 
-/** The host of `host:port`, an IPv6 address without its brackets. */
+/** Returns the host part of `host:port`, without the brackets of an IPv6 address. */
 export function hostOf(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
 }
 
-/** True for `host:port`, with IPv6 addresses in brackets, and nothing around it. */
+/** Returns whether a value is exactly `host:port`, with an IPv6 address in brackets. */
 export function isHostAndPort(value: unknown): value is string {
   return typeof value === 'string' && /^(?:\[[0-9a-f:.]+\]|[\w.-]{1,253}):\d{1,5}$/i.test(value);
 }
@@ -271,7 +271,7 @@ function parseObject(text: string, path: string): Readonly<Record<string, unknow
   return value;
 }
 
-/** Reads single settings and names them in errors. */
+/** Reads individual settings and names them in errors. */
 class FieldReader {
   readonly #record: Readonly<Record<string, unknown>>;
   readonly #path: string;
@@ -281,7 +281,7 @@ class FieldReader {
     this.#path = path;
   }
 
-  /** Reads an object within the file. */
+  /** Returns a reader for a nested object. */
   inside(record: Readonly<Record<string, unknown>>): FieldReader {
     return new FieldReader(record, this.#path);
   }

@@ -1,11 +1,11 @@
-/** Whose members may use the control socket; made by systemd-sysusers. */
+/** The group whose members may use the control socket; created by systemd-sysusers. */
 const OPERATORS_GROUP = 'haclient';
 
 /**
- * Keeps the operators' group for the control socket alone: a daemon of root goes on with root's group, which all that it
- * starts inherits. A service that gave up only its user could otherwise change the configuration, and so act as root.
- * Returns the group of the socket: the one this process was started with, as units of before and of administrators
- * say it, else `haclient`; null where the socket stays with the process's own.
+ * Switches a root daemon to root's group, so that its child processes do not inherit the operators' group. Otherwise a
+ * service that drops only its user id could change the configuration and so act as root. Returns the group for the
+ * control socket: the one that the process was started with (as set by older or custom units), else `haclient`; null if
+ * the socket keeps the process's own group.
  */
 export function keepGroupForSocket(): number | null {
   if (process.getuid?.() !== 0) return null;
@@ -16,7 +16,7 @@ export function keepGroupForSocket(): number | null {
   return group;
 }
 
-/** The system's word for a group, from wherever it keeps them; it is asked by taking the group on for a moment. */
+/** Resolves a group name through the system's name service, by briefly making it the effective group. */
 function groupNamed(name: string): number | null {
   try {
     process.setegid!(name);

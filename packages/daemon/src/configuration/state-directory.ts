@@ -3,17 +3,17 @@ import { dirname, join } from 'node:path';
 import { useSetting } from './usable-setting.ts';
 
 /**
- * Folder that one daemon keeps on disk:
+ * The paths in a daemon's state directory:
  *
  *     STATE_DIR/            0751
  *       identity.key        private Ed25519 key, 0600
- *       dashboard.pem       certificate that the member has made for the page, with its key, 0600
+ *       dashboard.pem       generated dashboard certificate and its key, 0600
  *       store/              LevelDB: term, vote, log, snapshots, node-owned records
  *       agents/             HA_RSCTMP of the agents, 0755
  *       commands/           cluster commands that agents call, 0700
- *       history/            what happened, and versions of the configuration, 0700
+ *       history/            event history and configuration versions, 0700
  *
- * and beside the control socket, while it runs, `holdfastd.pid`.
+ * While the daemon runs, `holdfastd.pid` is next to the control socket.
  */
 export interface StatePaths {
   readonly root: string;
@@ -27,7 +27,7 @@ export interface StatePaths {
   readonly pidFile: string;
 }
 
-/** Paths of the daemon with this state directory and control socket. */
+/** Returns the paths for a given state directory and control socket. */
 export function statePaths(stateDir: string, socket: string): StatePaths {
   return {
     root: stateDir,
@@ -43,8 +43,8 @@ export function statePaths(stateDir: string, socket: string): StatePaths {
 }
 
 /**
- * Creates the folders of the state directory and of the control socket.
- * @param socketGroup who has to reach the socket through a folder made for it; null: the process's own group
+ * Creates the state directory and the control socket's directory.
+ * @param socketGroup the group given access to newly created socket directories; null for the process's own
  * @throws HoldfastError SETTING_UNUSABLE, naming the setting
  */
 export function prepareDirectories(paths: StatePaths, socket: string, socketGroup: number | null): void {
@@ -52,7 +52,7 @@ export function prepareDirectories(paths: StatePaths, socket: string, socketGrou
     mkdirSync(paths.root, { recursive: true });
     chmodSync(paths.root, 0o751);
     mkdirSync(paths.agents, { recursive: true });
-    // Agents write there what their services read as users of their own, as in /run/resource-agents.
+    // Agents write files here that their services read as other users, as in /run/resource-agents.
     chmodSync(paths.agents, 0o755);
   });
   useSetting('socket', socket, () => {
@@ -64,13 +64,13 @@ export function prepareDirectories(paths: StatePaths, socket: string, socketGrou
   });
 }
 
-/** Written after the store's lock is held, so it always names the daemon that owns the state directory. */
+/** Writes the PID file. Call it with the store's lock held, so that it names the state directory's owner. */
 export function writePidFile(paths: StatePaths, pid: number): void {
   useSetting('socket', paths.pidFile, () => {
     try {
       writeFileSync(paths.pidFile, `${pid}\n`, { mode: 0o644 });
     } catch (error) {
-      // It is for people and their scripts: a full /run keeps no member out.
+      // The PID file is only for operators and scripts, so a full /run must not prevent the node from starting.
       if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
       rmSync(paths.pidFile, { force: true });
     }
@@ -82,6 +82,6 @@ export function removePidFile(paths: StatePaths, pid: number): void {
   try {
     if (readFileSync(paths.pidFile, 'utf8').trim() === String(pid)) rmSync(paths.pidFile);
   } catch {
-    // Nothing to remove: an operator or an emptied state directory was faster.
+    // The file has already been removed.
   }
 }

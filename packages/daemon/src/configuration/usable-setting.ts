@@ -1,8 +1,8 @@
 import { HoldfastError } from '@holdfast/model';
 
 /**
- * Does something with a setting of the local configuration.
- * @throws HoldfastError SETTING_UNUSABLE when the system refuses
+ * Runs an operation that depends on a local setting, and attributes system errors to that setting.
+ * @throws HoldfastError SETTING_UNUSABLE if a system call fails
  */
 export function useSetting<T>(setting: string, value: string, use: () => T): T {
   try {
@@ -12,7 +12,7 @@ export function useSetting<T>(setting: string, value: string, use: () => T): T {
   }
 }
 
-/** The system's word against a setting, as an error that names it; other errors as they are. */
+/** Converts a system error to SETTING_UNUSABLE, naming the setting. Other errors are returned unchanged. */
 export function unusable(setting: string, value: string, error: unknown): unknown {
   const { code, message } = error as NodeJS.ErrnoException;
   return typeof code === 'string' && !(error instanceof HoldfastError)

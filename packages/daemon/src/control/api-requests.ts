@@ -6,10 +6,10 @@ import type { RequestFields } from './request-fields.ts';
 type Reader = (fields: RequestFields) => ApiRequest;
 
 const MAX_WAIT_MS = 3_600_000;
-/** Each has at least one operation. */
+/** Maximum number of parts of a staged change, given that each has at least one operation. */
 const MAX_PARTS = LIMITS.operationsPerChange;
 
-/** Routes that are put to the node as they are, and how their body (or query) is read. */
+/** The routes that are forwarded directly to the node, each with a parser for its body or query. */
 export const API_REQUESTS: Readonly<Record<string, Reader>> = {
   [CONTROL_PATHS.status]: () => ({ kind: 'status' }),
   [CONTROL_PATHS.configuration]: () => ({ kind: 'configuration' }),
@@ -51,7 +51,7 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
   [CONTROL_PATHS.claim]: (fields) => ({
     kind: 'claim',
     name: fields.text('name'),
-    // Empty for a person, who is no copy.
+    // The instance is empty if the caller is an operator rather than an agent.
     copy: fields.value('copy') ? fields.text('copy') : '',
     ...(fields.value('value') === null ? { value: null } : fields.optionalText('value')),
     origin: fields.text('origin'),
@@ -104,7 +104,7 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
   [CONTROL_PATHS.transition]: (fields) => ({ kind: 'transition', ...fields.optionalText('id') }),
 };
 
-/** `host:port`; an IPv6 host in brackets. @throws HoldfastError REQUEST_INVALID */
+/** Validates `host:port`, with an IPv6 host in brackets. @throws HoldfastError REQUEST_INVALID */
 function readAddress(text: string): string {
   const port = /^(?:\[[0-9a-f:.]+\]|[^:[\]/\s]+):(\d{1,5})$/i.exec(text)?.[1];
   if (Number(port) > 0 && Number(port) <= 65_535) return text;

@@ -4,37 +4,37 @@ import type { PlaceHolder } from './client-places.ts';
 import { JsonSize } from './json-size.ts';
 
 /**
- * Largest request body; its length is refused before anything is read. What comes in one request is parsed in one
- * piece, so the number of its values is limited as well. Our own client sends larger changes in parts of 128 KiB.
+ * Maximum request body size; a larger Content-Length is rejected before reading. A body is parsed in one step, so its
+ * number of values is limited too. The Holdfast client sends larger changes in parts of 128 KiB.
  */
 export const BODY_LIMIT_BYTES = 4 * 1024 * 1024;
-/** All bodies of one user being read at one time; bounds memory whatever the number of clients. */
+/** Maximum bytes buffered per user across all uploads, which bounds memory for any number of clients. */
 const USER_LIMIT_BYTES = 4 * BODY_LIMIT_BYTES;
 
-/** Most values in a body, as `JsonSize` counts them. */
+/** Maximum number of values in a body, as counted by `JsonSize`. */
 const MAX_VALUES = 250_000;
-/** Most values in a body from a user whom access rules restrict; a part of 128 KiB has about half as many. */
+/** Maximum number of values in a body from a user restricted by ACLs; about twice a 128 KiB part. */
 const MAX_RESTRICTED_VALUES = 30_000;
-/** Deepest nesting of a body; far more than `LIMITS.nesting` rules need. */
+/** Maximum nesting depth of a body; far more than rules within `LIMITS.nesting` need. */
 const MAX_DEPTH = 200;
 
-/** One body that has not come whole. */
+/** A partially received request body. */
 interface Upload {
   heldBytes: number;
   readonly giveUp: () => void;
 }
 
 /**
- * Reads request bodies within a budget for all those of a user. When it is used up, the body that has not grown for
- * longest is given up: clients that stopped in the middle keep nobody from sending.
+ * Reads request bodies within a per-user memory budget. When the budget is exhausted, the upload that has been idle
+ * longest is aborted, so that stalled clients cannot block others.
  */
 export class BodyReader {
-  /** By user; in each the one that has not grown for longest is the first. */
+  /** Uploads by user, least recently active first. */
   readonly #uploads = new Map<PlaceHolder, Set<Upload>>();
 
   /**
    * @param mayBeLarge called before a body with many values is parsed; throws if the user may not send one
-   * @throws HoldfastError REQUEST_TOO_LARGE, TOO_MANY_REQUESTS, REQUEST_INVALID (not JSON, or cut off)
+   * @throws HoldfastError REQUEST_TOO_LARGE, TOO_MANY_REQUESTS, REQUEST_INVALID (not JSON, or truncated)
    */
   async readJson(
     request: IncomingMessage,
@@ -61,7 +61,7 @@ export class BodyReader {
     }
   }
 
-  /** By events: a stream read by iteration costs several promises for each request. */
+  /** Reads the body using events, because async iteration costs several promises per request. */
   #read(request: IncomingMessage, user: PlaceHolder, size: JsonSize): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       const chunks: Buffer[] = [];

@@ -1,22 +1,22 @@
 import type { Socket } from 'node:net';
 
 export interface ClientPlacesOptions {
-  /** Connections one user may have at a time. */
+  /** Maximum concurrent connections per user. */
   readonly perUser: number;
-  /** Connections of all users together. */
+  /** Maximum concurrent connections in total. */
   readonly total: number;
 }
 
-/** User that a connection is counted for; null: nobody knows. */
+/** The uid that a connection is counted against; null if it is unknown. */
 export type PlaceHolder = number | null;
 
 /**
- * The places for connections, kept per user. When a user has taken all of its places, its connection that has kept the
- * daemon waiting for longest makes room for the next; so clients that hang shut nobody out, not even their own user.
+ * Limits connections per user and in total. When a user is at the limit, that user's longest-idle connection is closed
+ * to admit the new one, so hung clients cannot lock out any user, including their own.
  */
 export class ClientPlaces {
   readonly #options: ClientPlacesOptions;
-  /** By user; in each the one that was served longest ago is the first. */
+  /** Connections by user, least recently served first. */
   readonly #users = new Map<PlaceHolder, Set<Socket>>();
   readonly #served = new Map<Socket, number>();
   #count = 0;
@@ -25,7 +25,7 @@ export class ClientPlaces {
     this.#options = options;
   }
 
-  /** Returns whether there is room. */
+  /** Registers a connection, evicting an idle one if necessary. Returns false if there is no room. */
   admit(socket: Socket, user: PlaceHolder): boolean {
     const { perUser, total } = this.#options;
     const own = this.#users.get(user) ?? new Set();
@@ -38,12 +38,12 @@ export class ClientPlaces {
     return true;
   }
 
-  /** From now on until `waits` the daemon works for this connection. */
+  /** Marks a connection as busy with a request, which protects it from eviction until `waits` is called. */
   works(socket: Socket): void {
     this.#served.set(socket, (this.#served.get(socket) ?? 0) + 1);
   }
 
-  /** One answer is given: the client has the next move. */
+  /** Records that a response was sent. The connection is idle if it has no other pending request. */
   waits(socket: Socket): void {
     const left = (this.#served.get(socket) ?? 1) - 1;
     if (left > 0) this.#served.set(socket, left);

@@ -19,50 +19,50 @@ import { ClientPlaces } from './client-places.ts';
 import { identifyPeer, type PeerIdentity, prepareToIdentify } from './peer-identity.ts';
 import type { WatchStreams } from './watch-streams.ts';
 
-/** Asker of a request, and the time until which it waits. */
+/** The client of a request, and a signal that aborts when it disconnects. */
 export interface ControlCall {
   readonly signal: AbortSignal;
   readonly peer: PeerIdentity | null;
 }
 
-/** Answers one route. Body: parsed JSON of POST, the query of GET. */
+/** Handles one route. `body` is the parsed JSON of a POST, or the query of a GET. */
 export type ControlHandler = (body: unknown, call: ControlCall) => Promise<ApiResponse>;
 
 export interface ControlServerOptions {
   readonly socketPath: string;
-  /** Route as in CONTROL_PATHS, e.g. `GET /v1/status`. */
+  /** Handlers by route, as in CONTROL_PATHS, e.g. `GET /v1/status`. */
   readonly handlers: Readonly<Record<string, ControlHandler>>;
   readonly watch: WatchStreams;
-  /** @throws HoldfastError when this one may not watch */
+  /** Authorizes a watch. @throws HoldfastError if the client may not watch */
   readonly mayWatch?: (peer: PeerIdentity | null) => Promise<void>;
-  /** @throws HoldfastError when this user may not send a body that is expensive to parse */
+  /** Authorizes a body that is expensive to parse. @throws HoldfastError if the client may not send one */
   readonly maySendLarge?: (peer: PeerIdentity | null) => Promise<void>;
-  /** Person whose token it is. @throws HoldfastError SIGN_IN_REFUSED */
+  /** Returns the dashboard user who owns a token. @throws HoldfastError SIGN_IN_REFUSED */
   readonly visitorOf?: (token: string) => PageVisitor;
   readonly logger: Logger;
-  /** Group that may open the socket. @default the process's own */
+  /** The group that may open the socket. @default the process's group */
   readonly socketGroup?: number | null;
-  /** Longest a request may wait for its answer. @default 120,000 */
+  /** Timeout for producing a response. @default 120,000 */
   readonly answerTimeoutMs?: number;
 }
 
-/** Connections: of one user, and of all together. */
+/** Maximum connections per user and in total. */
 const PLACES = { perUser: 128, total: 1024 };
-/** A client that sends its request more slowly than this is cut off. */
+/** A client that takes longer than this to send its request is disconnected. */
 const REQUEST_TIMEOUT_MS = 30_000;
-/** Time between two looks for clients that are too slow. */
+/** Interval between checks for slow clients. */
 const LATE_CHECK_MS = 2_000;
-/** A connection on which nothing moves is ended after this time and that of the longest answer. */
+/** An inactive connection is closed after this time plus the response timeout. */
 const STILL_MS = 30_000;
-/** Time that a client that is refused has to read why. */
+/** How long a rejected client has to read the error before its connection is destroyed. */
 const LAST_WORD_MS = 1_000;
-/** Time that the rest of a refused body is read and thrown away, so that the client gets to read why. */
+/** How long the rest of a rejected body is read and discarded, so that the client can read the error. */
 const DRAIN_TIMEOUT_MS = 10_000;
 
 /**
- * The control API: JSON over HTTP on a Unix socket of mode 0660; a connection may be used for many
- * requests. Who may open the socket may ask; whom the kernel names as its other end is
- * told to the handlers. Clients that hang take places from nobody: see ClientPlaces and BodyReader.
+ * Serves the control API: JSON over HTTP with keep-alive, on a Unix socket of mode 0660. Any user who can open the
+ * socket may send requests, and handlers receive the peer credentials from the kernel. `ClientPlaces` and `BodyReader`
+ * keep hung clients from starving others.
  */
 export class ControlServer {
   readonly #options: ControlServerOptions;
@@ -84,7 +84,7 @@ export class ControlServer {
     );
     paceRequests(this.#server);
     this.#server.setTimeout(this.#answerTimeoutMs + STILL_MS);
-    // A client that has said all it has to say still gets its answer.
+    // A client that has shut down its sending side must still get its response.
     Object.assign(this.#server, { httpAllowHalfOpen: true });
     this.#server.on('connection', (socket: Socket) => {
       const peer = identifyPeer(socket);
@@ -102,7 +102,7 @@ export class ControlServer {
     });
   }
 
-  /** The caller holds the lock of the state directory, so a socket left behind belongs to nobody. */
+  /** Starts listening. The caller holds the state directory's lock, so any existing socket file is stale. */
   async start(): Promise<void> {
     if (!prepareToIdentify()) {
       const message = 'clients cannot be identified here: access rules would bind everybody';
@@ -134,7 +134,7 @@ export class ControlServer {
     const [path = '/', query] = (request.url ?? '/').split('?', 2);
     const route = `${request.method} ${path}`;
     const ended = new AbortController();
-    // Only a client that did not wait: each abort makes an error with a stack.
+    // Abort only if the client disconnected early, since every abort creates an error with a stack trace.
     response.once('close', () => response.writableFinished || ended.abort());
     response.once('close', () => this.#places.waits(socketOf(request)));
     try {
@@ -164,7 +164,7 @@ export class ControlServer {
     }
   }
 
-  /** The user whom the kernel names, or the person whose token came along. @throws HoldfastError SIGN_IN_REFUSED */
+  /** Returns the peer's identity, with the dashboard user if given. @throws HoldfastError SIGN_IN_REFUSED */
   #askerOf(request: IncomingMessage): PeerIdentity | null {
     const peer = this.#peers.get(socketOf(request)) ?? null;
     const token = request.headers.authorization?.replace(/^Bearer /, '');
@@ -199,7 +199,7 @@ export class ControlServer {
   }
 }
 
-/** Says why, and ends the connection whether the other side listens or not: a client that hangs never closes it. */
+/** Sends an error and closes the connection, by force if necessary, since a hung client never closes it. */
 function dismiss(socket: Duplex, status: string, error: HoldfastError): void {
   const body = JSON.stringify(errorResponse(error));
   const head = `HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-type: application/json`;
@@ -215,7 +215,7 @@ function reply(response: ServerResponse, answer: ApiResponse): void {
   response.end(writeHead(response, answer));
 }
 
-/** Writes an answer that may be large piece by piece, as fast as the client reads; others come between. */
+/** Streams a large response in chunks, respecting backpressure and yielding to other work in between. */
 async function replyInPieces(
   response: ServerResponse,
   pieces: Iterable<string>,
@@ -226,7 +226,7 @@ async function replyInPieces(
   try {
     await pipeline(Readable.from(answerText(pieces)), response);
   } catch (error) {
-    // The client went away in the middle.
+    // Ignore the error if the client disconnected during the response.
     if (!ended.aborted) throw error;
   }
 }
@@ -241,8 +241,8 @@ async function* answerText(pieces: Iterable<string>): AsyncGenerator<string> {
 }
 
 /**
- * Answers a request whose body was not read. What is left of it is no next request, so the connection ends; but only
- * once the client has sent everything and may read: closed under its hands, it would get an error of the socket.
+ * Responds to a request whose body was not read, then closes the connection because the rest of the body is not a valid
+ * next request. The body is drained first, or the client would get a socket error instead of the response.
  */
 function replyBeforeRest(request: IncomingMessage, response: ServerResponse, answer: ApiResponse): void {
   if (response.destroyed || response.headersSent) return;
@@ -255,7 +255,7 @@ function replyBeforeRest(request: IncomingMessage, response: ServerResponse, ans
   request.resume();
 }
 
-/** Returns the body that belongs to the head. */
+/** Writes the response headers and returns the body. */
 function writeHead(response: ServerResponse, answer: ApiResponse): string {
   const text = JSON.stringify(answer);
   response.writeHead(answer.ok ? 200 : httpStatus(answer.error.code), {

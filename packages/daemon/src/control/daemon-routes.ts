@@ -28,7 +28,7 @@ import { RequestFields } from './request-fields.ts';
 import type { SystemUsers } from './system-users.ts';
 import { refuseUnwritableTexts } from './unwritable-texts.ts';
 
-/** Parts of the daemon that answer. */
+/** The daemon components that the control routes use. */
 export interface DaemonParts {
   readonly configuration: LocalConfiguration;
   readonly adapters: MemberAdapters;
@@ -37,16 +37,16 @@ export interface DaemonParts {
   readonly users: SystemUsers;
   readonly history: History;
   readonly metrics: DaemonMetrics;
-  /** Of development daemons only. */
+  /** The frame filter; defined only in development daemons. */
   readonly dropped: DroppedPeers | undefined;
   readonly report: () => DaemonReport;
   readonly request: (request: ApiRequest) => Promise<ApiResponse>;
 }
 
-/** Puts a request to the member, with the name of who asks. */
+/** Sends a request to the node on behalf of a client. */
 type Ask = (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
 
-/** Answers to every path of the control API. */
+/** Returns the handlers for all routes of the control API. */
 export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, ControlHandler>> {
   const { configuration, adapters, membership, access, history, metrics, report } = parts;
   const signedAnswer: Ask = async (request, peer) => parts.request(await signed(parts, request, peer));
@@ -120,7 +120,7 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
   return handlers;
 }
 
-/** A dry run is also put to the agents, unless `force` says that their word does not count. */
+/** Handles a configuration change. A dry run is also validated against the agents, unless `force` is set. */
 async function changeConfiguration(
   { access, membership }: DaemonParts,
   ask: Ask,
@@ -135,7 +135,7 @@ async function changeConfiguration(
   });
 }
 
-/** With the author that the audit record names; reads need none. @throws HoldfastError CONFIG_INVALID */
+/** Adds the author for the audit record to a write request. @throws HoldfastError CONFIG_INVALID */
 async function signed(
   parts: DaemonParts,
   request: ApiRequest,
@@ -165,7 +165,7 @@ function develop({ dropped }: DaemonParts, fields: RequestFields): ApiResponse {
   return { ok: true, value: null };
 }
 
-/** Agents are run by a member: without one it can only be told which are there. */
+/** Reports on agents. Without a running node, agents cannot be run, so only their presence is checked. */
 async function agentsReport(
   { membership, adapters, configuration }: DaemonParts,
   fields: RequestFields,

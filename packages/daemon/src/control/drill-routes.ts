@@ -6,7 +6,7 @@ import type { ControlHandler } from './control-server.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import { RequestFields } from './request-fields.ts';
 
-/** Routes of drills. Who may fence may disturb a service. */
+/** Returns the drill routes. Starting or stopping a drill requires the same permission as fencing. */
 export function drillRoutes(
   desk: () => DrillDesk,
   access: AccessControl,
@@ -24,7 +24,7 @@ export function drillRoutes(
       const request = { ...wish, ...fields.optionalText('when'), ...fields.optionalText('zone') };
       const by = await authorOf(peer, fields.text('origin'));
       const value = await desk().order(request, by);
-      // Somebody who has gone while it was prepared waits for nothing, and can end nothing.
+      // Cancel the drill if the client disconnected during its preparation, since it could no longer stop it.
       if (signal.aborted && 'id' in value) await desk().end(value.id, by);
       return { ok: true, value };
     },

@@ -2,11 +2,11 @@ const [QUOTE, BACKSLASH, COMMA] = [0x22, 0x5c, 0x2c];
 const [OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
 
 /**
- * Measures a JSON text as it arrives. The time to parse and check a body depends on the number of its values, and a
+ * Measures a JSON document as it arrives. The time to parse and validate a body depends on its number of values, and a
  * body of empty objects has twenty times as many as a configuration of the same length.
  */
 export class JsonSize {
-  /** Lists and objects, plus each entry after their first. */
+  /** The number of arrays and objects, plus one for each element after their first. */
   values = 0;
   /** Deepest nesting so far. */
   depth = 0;

@@ -2,11 +2,11 @@ import { createRequire } from 'node:module';
 import type { Socket } from 'node:net';
 import type { PageVisitor } from '@holdfast/protocol';
 
-/** User at the other end of a Unix socket, by the kernel's word; null where it gives none. */
+/** The process and user at the other end of a Unix socket, as reported by the kernel. */
 export interface PeerIdentity {
   readonly pid: number;
   readonly uid: number;
-  /** Person whose token came with the request: its rights count then, and not those of the user. */
+  /** The dashboard user whose token came with the request. Their permissions replace those of `uid`. */
   readonly visitor?: PageVisitor;
 }
 
@@ -24,8 +24,8 @@ const UCRED_BYTES = 12;
 let getsockopt: CFunction | null | undefined;
 
 /**
- * Reads SO_PEERCRED of a connection: who called connect(), which that process cannot choose or change. Node has no
- * such call, so the C library is asked through koffi. Null where that is not to be had, as on systems other than Linux.
+ * Reads a connection's SO_PEERCRED, which the connecting process cannot forge. Node has no API for it, so the C library
+ * is called through koffi. Returns null if it is unavailable, as on systems other than Linux.
  */
 export function identifyPeer(socket: Socket): PeerIdentity | null {
   getsockopt ??= loadGetsockopt();
@@ -38,7 +38,7 @@ export function identifyPeer(socket: Socket): PeerIdentity | null {
   return { pid: credentials.readInt32LE(0), uid: credentials.readUInt32LE(4) };
 }
 
-/** Loading takes some 50 ms, so it is done before the member runs. Returns whether peers can be identified. */
+/** Loads the C library, which takes about 50 ms, before the node starts. Returns whether that succeeded. */
 export function prepareToIdentify(): boolean {
   getsockopt ??= loadGetsockopt();
   return getsockopt !== null;

@@ -3,13 +3,13 @@ import type { Author } from '@holdfast/protocol';
 import type { PeerIdentity } from './peer-identity.ts';
 import type { SystemUsers } from './system-users.ts';
 
-/** The kernel's number for a process that nobody logged in for. */
+/** The value of /proc/PID/loginuid for a process without a login session. */
 const NOBODY_LOGGED_IN = 0xffff_ffff;
 const MAX_COMMAND_CHARS = 300;
 
 /**
- * The asker, for the audit record: the user whom the kernel names, and of those who became root the name they logged
- * in with. The client's own word is only what it says that it does.
+ * Returns a request's author for the audit record: the user reported by the kernel, plus the login user if that
+ * differs, as after `sudo`. Only the command is supplied by the client.
  */
 export async function authorOf(
   peer: PeerIdentity | null,

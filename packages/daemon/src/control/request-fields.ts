@@ -2,7 +2,7 @@ import { codec, HoldfastError } from '@holdfast/model';
 
 const { accepts, flag, lenient, list, number, oneOf, string, where } = codec;
 
-/** Reads fields of a request body and refuses what has not the documented shape (REQUEST_INVALID). */
+/** Reads the fields of a request body, and throws REQUEST_INVALID for any that is malformed. */
 export class RequestFields {
   readonly #record: Readonly<Record<string, unknown>>;
 
@@ -19,7 +19,7 @@ export class RequestFields {
     return this.#read(name, string(1, 4096), 'text');
   }
 
-  /** An object to spread: empty when the field is absent. */
+  /** Reads an optional string as an object to spread, which is empty if the field is absent. */
   optionalText<K extends string>(name: K): { readonly [P in K]?: string } {
     if (this.#record[name] === undefined || this.#record[name] === null) return {};
     return { [name]: this.text(name) } as { readonly [P in K]?: string };

@@ -1,9 +1,9 @@
 import { createRequire } from 'node:module';
 
-/** A user as the system knows it, local or from a directory service. */
+/** An operating system user, local or from a directory service. */
 export interface SystemUser {
   readonly name: string;
-  /** Groups that list the user; its primary group only if that lists it too. */
+  /** The groups that list the user as a member. The primary group is included only if it does so too. */
   readonly groups: readonly string[];
 }
 
@@ -15,14 +15,14 @@ interface Koffi {
   load(path: null): { func(declaration: string): AsyncFunction };
 }
 
-/** No group has this id; getgrouplist() returns what it is given as the first. */
+/** A placeholder gid for getgrouplist(), which always returns the group that it is given. */
 const NO_GROUP = 0xffff_ffff;
 const MAX_GROUPS = 1024;
 const BUFFER_BYTES = 65_536;
-/** A change of groups counts after this time at the latest. */
+/** How long a lookup is cached, and so the longest delay until a group change takes effect. */
 const KEPT_MS = 10_000;
 
-/** Asks the C library for users and groups, beside the main loop: a directory service may take its time. */
+/** Looks up users and groups through the C library, off the event loop as directory services can be slow. */
 export class SystemUsers {
   readonly #known = new Map<
     number,
@@ -30,7 +30,7 @@ export class SystemUsers {
   >();
   #library: Readonly<Record<'getpwuid_r' | 'getgrgid_r' | 'getgrouplist', AsyncFunction>> | undefined;
 
-  /** Null when nobody has this id, or the system cannot be asked. */
+  /** Returns the user with this uid, or null if there is none or the lookup fails. */
   find(uid: number): Promise<SystemUser | null> {
     const nowMs = performance.now();
     const known = this.#known.get(uid);

@@ -2,9 +2,9 @@ import { HoldfastError, unwritableInXml, visibleText } from '@holdfast/model';
 import type { ApiRequest } from '@holdfast/protocol';
 
 /**
- * Refuses texts with a character that XML cannot hold: one of them, and no copy of the configuration as XML can be
- * loaded again.
- * @throws HoldfastError CONFIG_INVALID, with the place
+ * Rejects strings with characters that XML cannot represent. A single one would make every XML export of the
+ * configuration unloadable.
+ * @throws HoldfastError CONFIG_INVALID, with the location of the character
  */
 export function refuseUnwritableTexts(request: ApiRequest): void {
   if (request.kind === 'change') refuseIn(request.change, []);
@@ -42,5 +42,5 @@ function refuseIn(value: unknown, path: string[]): void {
   if (label !== undefined) path.pop();
 }
 
-/** Parts of a change that say nothing to people. */
+/** Structural keys of a change, which are omitted from the location in error messages. */
 const WRAPPING = new Set(['operations', 'entity', 'value', 'pairs']);

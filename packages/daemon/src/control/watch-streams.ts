@@ -5,24 +5,24 @@ import type { ApiResponse, ClusterEvent, StatusReport } from '@holdfast/protocol
 export interface WatchStreamsOptions {
   readonly status: () => Promise<ApiResponse>;
   readonly wallMs: () => number;
-  /** Shortest time between two reports. @default 100 */
+  /** Minimum time between two status events. @default 100 */
   readonly intervalMs?: number;
 }
 
-/** One more takes the place of the one whose client is slowest. */
+/** Maximum number of streams. A further stream evicts the one with the slowest client. */
 const STREAM_LIMIT = 64;
-/** Bytes a slow reader may leave unread before it is cut off; it can come back and gets the newest status. */
+/** Unread bytes at which a slow client is disconnected. It can reconnect to get the latest status. */
 const BACKLOG_LIMIT_BYTES = 4 * 1024 * 1024;
-/** Time between two looks at the status without a sign of activity: links and ages change silently. */
+/** Interval at which the status is polled without any activity, since links and ages change silently. */
 const LOOK_INTERVAL_MS = 1_000;
-/** Without any change a stream gets the status this often, so that ages move and a dead reader is noticed. */
+/** An unchanged status is resent at this interval, to update ages and detect dead clients. */
 const KEEP_ALIVE_MS = 5_000;
-/** Looks after which a question counts as lost: the member that was asked may have ended, and begun its next life. */
+/** Number of polls after which a status request is abandoned, as the node may have restarted meanwhile. */
 const PATIENCE_LOOKS = 5;
 
 /**
- * Live status for GET /v1/watch as server-sent events: `status` with a whole report whenever it differs from the last
- * one, `event` for each log record of level info and above. Costs nothing while nobody watches.
+ * Serves GET /v1/watch as server-sent events: `status` with the full report whenever it changes, and `event` for each
+ * log record of level info or above. Does no work while there are no clients.
  */
 export class WatchStreams {
   readonly #options: WatchStreamsOptions;
@@ -32,7 +32,7 @@ export class WatchStreams {
   #keepAlive: NodeJS.Timeout | undefined;
   #looks = 0;
   #asking = false;
-  /** Number of the last question; what comes to one before it is old. */
+  /** The id of the latest status request. Responses to earlier ones are stale. */
   #question = 0;
   #unansweredLooks = 0;
   #stale = false;
@@ -52,7 +52,7 @@ export class WatchStreams {
     this.activity();
   }
 
-  /** Something happened; the status is read again soon, at most once per interval. */
+  /** Schedules a status refresh after some activity, at most once per interval. */
   activity(): void {
     if (this.#streams.size === 0) return;
     if (this.#asking) this.#stale = true;
@@ -107,7 +107,7 @@ export class WatchStreams {
     }
   }
 
-  /** The one with most that its client has not read; of those that have read all, the oldest. */
+  /** Returns the stream with the most unread data, or the oldest one among equals. */
   #slowest(): ServerResponse | undefined {
     const streams = [...this.#streams];
     const most = Math.max(...streams.map(({ writableLength }) => writableLength));
@@ -124,7 +124,7 @@ export class WatchStreams {
   }
 }
 
-/** Ages grow with every look; they alone are no change. */
+/** Strips the ages from a status, because they grow constantly and do not count as a change. */
 function withoutAges(status: StatusReport): unknown {
   return {
     ...status,

@@ -8,29 +8,29 @@ import type { DashboardSettings, LocalConfiguration } from '../configuration/loc
 
 export interface PageListenerOptions {
   readonly settings: DashboardSettings;
-  /** The control socket. */
+  /** Path of the control socket. */
   readonly socket: string;
-  /** Program that serves the page. @default the one of this installation */
+  /** The dashboard server program. @default the one in this installation */
   readonly program?: string;
-  /** File of the certificate that this member makes for itself. */
+  /** Path of the certificate that this node generates for itself. */
   readonly ownCertificate: string;
   readonly logger: Logger;
 }
 
-/** From here as far as from the daemon's bundle. */
+/** The dashboard server. The relative path is the same from this file and from the daemon's bundle. */
 const PROGRAM = fileURLToPath(new URL('../../../dashboard/dist/bundle/network.mjs', import.meta.url));
 
-/** Time in which the program starts and takes a connection. */
+/** Time allowed for the dashboard server to start and take over a connection. */
 const PASSED_MS = 20_000;
-/** Connections passed on in that time; one more is refused, so that a flood takes neither memory nor time. */
+/** Maximum connections handed over within `PASSED_MS`. More are refused, to limit the cost of a flood. */
 const MOST_PASSED = 1_000;
 
-/** Word of the program: nobody has been connected for a while, after so many connections in all. */
+/** The dashboard server's message that it is idle, with the total number of connections it has received. */
 interface IdleWord {
   readonly taken: number;
 }
 
-/** The listener for the page that a local configuration asks for; undefined: it asks for none. */
+/** Creates the dashboard listener, or returns undefined if the local configuration does not enable it. */
 export function pageListenerOf(
   { dashboard: settings, socket }: LocalConfiguration,
   ownCertificate: string,
@@ -40,9 +40,9 @@ export function pageListenerOf(
 }
 
 /**
- * Holds the address of the page, and starts the program that serves it with the first visitor. So nothing that comes
- * from the network is read in the daemon, clients that hang or are many keep no heartbeat waiting, and a page that
- * nobody looks at costs one open port.
+ * Listens on the dashboard's address and hands connections to a server process that starts on demand. The daemon thus
+ * never reads dashboard traffic, slow or numerous clients cannot delay a heartbeat, and an unused dashboard costs only
+ * an open port.
  */
 export class PageListener {
   readonly #options: PageListenerOptions;
@@ -78,7 +78,7 @@ export class PageListener {
     socket.on('error', () => undefined);
     if (this.#passed >= MOST_PASSED) return void socket.destroy();
     this.#passed += 1;
-    // What the program has by then is not touched by this; what it never took would stay open.
+    // Close the socket in case the server never took it over. A completed handover is not affected.
     setTimeout(() => {
       this.#passed -= 1;
       socket.destroy();
@@ -88,7 +88,7 @@ export class PageListener {
       this.#sent += 1;
       this.#program.send('connection', socket, {}, (error) => error && socket.destroy());
     } catch (error) {
-      // A machine without memory or files for one more process: the daemon has better things to do than to end.
+      // Spawning fails if the host is out of memory or file descriptors, which must not crash the daemon.
       this.#program = undefined;
       this.#log('error', 'dashboard-failed', `the page cannot be served: ${(error as Error).message}`);
       socket.destroy();
@@ -99,7 +99,7 @@ export class PageListener {
     const { program = PROGRAM, socket, settings, ownCertificate } = this.#options;
     const child = spawn(process.execPath, [program], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      // The daemon's session goes before others.
+      // Use a new session, because the daemon's session has a raised scheduling priority.
       detached: true,
     });
     if (child.pid !== undefined) {
@@ -111,7 +111,7 @@ export class PageListener {
       ?.setEncoding('utf8')
       .on('data', (text: string) => this.#log('warn', 'dashboard', text.trim()));
     child.on('message', ({ taken }: IdleWord) => {
-      // One that is on its way has to be served first.
+      // Keep the server if a connection is still being handed over to it.
       if (taken === this.#sent) this.#ended(child);
     });
     child.once('error', (error) => {
@@ -123,7 +123,7 @@ export class PageListener {
     return child;
   }
 
-  /** The program ends once it hears nothing from here any more. */
+  /** Closes the IPC channel, which makes the server process exit. */
   #ended(child: ChildProcess): void {
     if (child.connected) child.disconnect();
     if (this.#program === child) this.#program = undefined;

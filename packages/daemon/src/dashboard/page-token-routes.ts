@@ -20,16 +20,16 @@ export interface PageTokenRouteOptions {
   /** @throws HoldfastError NOT_A_MEMBER, MEMBER_STARTING */
   readonly member: () => Pick<Member, 'pageTokens' | 'pageAuthority' | 'configuration'>;
   readonly access: AccessControl;
-  /** Puts a request to the member, with the name of who asks. */
+  /** Sends a request to the node on behalf of a client. */
   readonly ask: (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
 }
 
 const TOKEN_BYTES = 32;
-/** So that it is known for what it is where somebody has left it. */
+/** The token prefix, which makes a leaked token recognizable. */
 const PREFIX = 'hfp_';
 const LONGEST_MS = 366 * 86_400_000;
 
-/** Routes by which operators give people leave to use the page, and take it back. */
+/** Returns the routes that manage dashboard tokens and the dashboard certificate authority. */
 export function pageTokenRoutes(options: PageTokenRouteOptions): Readonly<Record<string, ControlHandler>> {
   const { member, access, ask } = options;
   return {
@@ -62,7 +62,7 @@ export function pageTokenRoutes(options: PageTokenRouteOptions): Readonly<Record
     [CONTROL_PATHS.pageAuthority]: async (body, { peer }) => {
       const problem = 'have the key for the certificates of pages';
       await access.demandEverything(peer, problem);
-      // Somebody who signed in to the page has no business with it, whatever the role.
+      // Dashboard users never get the CA's private key, whatever their role.
       if (peer?.visitor) throw new HoldfastError('ACCESS_DENIED', { user: peer.visitor.name, problem });
       const { pageAuthority: known } = member();
       if (known && known.signsUntilMs > Date.now()) return { ok: true, value: known };
@@ -94,8 +94,8 @@ export function pageTokenRoutes(options: PageTokenRouteOptions): Readonly<Record
 }
 
 /**
- * The person whose token it is.
- * @throws HoldfastError SIGN_IN_REFUSED; NO_LEADER where the member may not have heard of a new token yet
+ * Returns the dashboard user who owns a token.
+ * @throws HoldfastError SIGN_IN_REFUSED, or NO_LEADER if this node may not have received a new token yet
  */
 export function visitorWith(
   token: string,
@@ -108,12 +108,12 @@ export function visitorWith(
   return { name: known.name, roles: known.roles };
 }
 
-/** A long random text needs no slow hash: nobody can try them all. */
+/** Hashes a token. It is long and random, so a slow password hash is not needed. */
 function hashOf(token: string): string {
   return createHash('sha256').update(token).digest('base64url');
 }
 
-/** @throws HoldfastError REQUEST_INVALID: it would open nothing, or something else than was meant */
+/** Validates a token's user and roles. @throws HoldfastError REQUEST_INVALID if unknown or ambiguous */
 export function refuseUnknown(configuration: Configuration | undefined, { name, roles }: PageVisitor): void {
   const refuse = (problem: string): never => {
     throw new HoldfastError('REQUEST_INVALID', { problem });

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { FrameFilter } from '../member/envelope-port.ts';
 
 /**
- * Peers whose frames a development daemon drops. Kept in a file, because a cut cable stays cut when the machine is
- * fenced and boots again.
+ * The peers whose frames a development daemon drops. They are stored in a file so that, like a cut cable, the fault
+ * persists after the node is fenced and reboots.
  */
 export class DroppedPeers implements FrameFilter {
   readonly #path: string;
@@ -25,7 +25,7 @@ export class DroppedPeers implements FrameFilter {
   }
 }
 
-/** A daemon in production drops nothing. */
+/** The filter used in production, which drops nothing. */
 export const NO_FILTER: FrameFilter = { drops: () => false };
 
 function readNames(path: string): string[] {

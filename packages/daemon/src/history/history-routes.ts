@@ -5,7 +5,7 @@ import type { AccessControl } from '../access/access-control.ts';
 import type { ControlHandler } from '../control/control-server.ts';
 import { RequestFields } from '../control/request-fields.ts';
 
-/** Routes that tell the past. It has values from anywhere, so they are for who may read everything. */
+/** Returns the history routes. They can expose any value, so they require full read access. */
 export function historyRoutes(
   history: History,
   access: AccessControl,

@@ -9,10 +9,10 @@ import { DAEMON_VERSION } from '../lifecycle/version.ts';
 import { readLog } from '../logging/log-reading.ts';
 
 const MEBIBYTE = 1024 * 1024;
-/** Lines that are cleaned in one piece. */
+/** Number of log lines redacted before yielding to the event loop. */
 const AT_ONCE = 500;
 
-/** Facts of this machine and the daemon's log, for a supporter. */
+/** Collects host information and the redacted daemon log for a support bundle. */
 export async function memberFacts(
   local: LocalConfiguration,
   configuration: Configuration | undefined,

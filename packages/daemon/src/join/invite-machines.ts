@@ -12,14 +12,14 @@ import type { Member } from '../lifecycle/member.ts';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
 import { encodeJoinToken } from './join-token.ts';
 
-/** The member that invites, and what its token needs beside the cluster's word. */
+/** The node that issues a join token, with the adapters and settings needed to build it. */
 export interface Inviter {
   readonly member: Pick<Member, 'request'>;
   readonly adapters: Pick<MemberAdapters, 'generateIdentity'>;
   readonly configuration: LocalConfiguration;
 }
 
-/** Invites machines: makes the line of text that they join with. @throws HoldfastError REQUEST_INVALID */
+/** Creates an invitation and returns its join token. @throws HoldfastError REQUEST_INVALID */
 export async function inviteMachines(
   { member, adapters, configuration }: Inviter,
   fields: RequestFields,
@@ -38,7 +38,7 @@ export async function inviteMachines(
   const answer = await member.request({ kind: 'token', ticketPeerId: invitation.peerId, ...wish });
   if (!answer.ok) return answer;
   const grant = answer.value as TokenGrant;
-  // Just founded: the founder itself is not in the member list yet.
+  // Right after the cluster is created, even its first node is not in the member list yet.
   if (grant.members.length === 0) return errorResponse(new HoldfastError('NO_LEADER'));
   const timing = timingToShare(configuration);
   const token = encodeJoinToken({

@@ -3,18 +3,18 @@ import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { joinCluster } from './join-cluster.ts';
 
-/** A machine that wants to join, and the word of a member that lets it. */
+/** The joining node's details and its join token. */
 export interface JoinAttempt {
   readonly token: JoinToken;
   readonly self: { readonly name: string; readonly peerId: string; readonly addresses: readonly string[] };
   readonly adapters: MemberAdapters;
   readonly logger: DaemonLogger;
   readonly signal: AbortSignal;
-  /** @default that of `joinCluster` */
+  /** @default the default of `joinCluster` */
   readonly timeoutMs?: number;
 }
 
-/** Asks the members that a token names, with its identity, to let this machine in. @throws HoldfastError */
+/** Joins the cluster named in a token, using the token's identity. @throws HoldfastError */
 export async function joinByToken(attempt: JoinAttempt): Promise<JoinGrant> {
   const { token, self, adapters, logger, signal, timeoutMs } = attempt;
   const identity = adapters.identityFromText(token.ticketKey);

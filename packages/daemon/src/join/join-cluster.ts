@@ -12,17 +12,17 @@ import { decodeJoinResponse, encodeJson } from './join-requests.ts';
 export interface JoinClusterOptions {
   readonly token: JoinToken;
   readonly request: JoinRequest;
-  /** A transport with the invitation's identity that listens nowhere; stopped by the caller. */
+  /** A non-listening transport with the invitation's identity. The caller stops it. */
   readonly transport: Transport;
-  /** @default 20,000: a few elections. */
+  /** @default 20,000, which allows for a few elections */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
 
-/** Pause between two rounds over the members. */
+/** Delay between two passes over the nodes. */
 const ROUND_PAUSE_MS = 200;
 const REQUEST_TIMEOUT_MS = 6_000;
-/** Answers after which another try cannot help. */
+/** Error codes that are not worth retrying. */
 const FINAL: readonly string[] = [
   'TOKEN_EXPIRED',
   'TOKEN_INVALID',
@@ -34,9 +34,9 @@ const FINAL: readonly string[] = [
 ];
 
 /**
- * Exchanges the invitation for membership: asks the members of the token one after the other, again and again, until
- * one lets this machine in. Asking twice is harmless: the same PeerId gets the same answer.
- * @throws HoldfastError JOIN_FAILED or TOKEN_EXPIRED when no member did within the time, or the cluster's own refusal
+ * Redeems the invitation by trying the token's nodes in turn until one admits this node. The request is idempotent: the
+ * same PeerId gets the same response.
+ * @throws HoldfastError JOIN_FAILED or TOKEN_EXPIRED if no node admits it in time, or the cluster's own error
  */
 export async function joinCluster(options: JoinClusterOptions): Promise<JoinGrant> {
   const { token, transport, request } = options;
@@ -67,7 +67,7 @@ export async function joinCluster(options: JoinClusterOptions): Promise<JoinGran
     }
     await pause(ROUND_PAUSE_MS, signal);
   }
-  // The members forget a line that is used up, and then say nothing about its time.
+  // The cluster forgets an invitation that is no longer valid, and then cannot report that it has expired.
   if (Date.now() > token.expiresAtMs)
     throw new HoldfastError('TOKEN_EXPIRED', { expiredAt: new Date(token.expiresAtMs).toISOString() });
   const addresses = token.members.flatMap((member) => member.addresses).join(', ');

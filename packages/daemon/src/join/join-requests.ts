@@ -1,10 +1,10 @@
 import { HoldfastError } from '@holdfast/model';
 import { type ApiResponse, errorResponse, isContact, type JoinRequest } from '@holdfast/protocol';
 
-/** Level of those that do not tell theirs. */
+/** The feature level assumed for a joiner that does not send one. */
 const UNTOLD_LEVEL = 2;
 
-/** Reads what a joiner sent over the join protocol. @throws HoldfastError FRAME_MALFORMED */
+/** Decodes a joiner's request. @throws HoldfastError FRAME_MALFORMED */
 function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   const value = parse(bytes);
   if (!isContact(value)) throw new HoldfastError('FRAME_MALFORMED', { problem: 'not a join request' });
@@ -13,7 +13,7 @@ function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   return { name, peerId, addresses, featureLevel: level };
 }
 
-/** Reads the answer of a member to a joiner. @throws HoldfastError FRAME_MALFORMED */
+/** Decodes the response to a join request. @throws HoldfastError FRAME_MALFORMED */
 export function decodeJoinResponse(bytes: Uint8Array): ApiResponse {
   const value = parse(bytes) as Partial<ApiResponse> | null;
   if (typeof value?.ok !== 'boolean')
@@ -21,12 +21,12 @@ export function decodeJoinResponse(bytes: Uint8Array): ApiResponse {
   return value as ApiResponse;
 }
 
-/** Bytes of a join request or its answer. */
+/** Encodes a request or response as UTF-8 JSON. */
 export function encodeJson(value: unknown): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value));
 }
 
-/** Answers a join request; whatever goes wrong becomes an answer the joiner can read. */
+/** Handles a join request. Catalogue errors are returned to the joiner as error responses. */
 export async function answerJoin(
   bytes: Uint8Array,
   admit: (request: JoinRequest) => Promise<ApiResponse>,

@@ -7,13 +7,16 @@ import {
   TOKEN_PREFIX,
 } from '@holdfast/protocol';
 
-/** `hf1.` + base64url JSON + `.` + the first 10 characters of its SHA-256, so that a cut paste is noticed. */
+/** Encodes `hf1.BODY.CHECKSUM`. The checksum, 10 characters of SHA-256, detects a truncated paste. */
 export function encodeJoinToken(token: JoinToken): string {
   const body = Buffer.from(JSON.stringify(token)).toString('base64url');
   return `${TOKEN_PREFIX}.${body}.${checksumOf(body)}`;
 }
 
-/** Its time is judged by the cluster: the clock of a new machine may be wrong. @throws HoldfastError TOKEN_INVALID */
+/**
+ * Decodes a token. Expiry is left to the cluster, since a new host's clock may be wrong. @throws HoldfastError
+ * TOKEN_INVALID
+ */
 export function decodeJoinToken(text: string): JoinToken {
   const { body, checksum } = splitJoinToken(text);
   if (checksum !== checksumOf(body)) throw invalidToken('its checksum does not match');

@@ -2,20 +2,20 @@ import { HoldfastError } from '@holdfast/model';
 import type { LinkState, TransportPeer } from '@holdfast/ports';
 import type { IdentityStanding } from '@holdfast/protocol';
 
-/** Asks the other members what this daemon's identity is to them. */
+/** Queries the other nodes for the status of this daemon's identity. */
 export type AskStanding = () => Promise<readonly IdentityStanding[]>;
 
-/** Between two questions. Longer than the pause between two heartbeats. Milliseconds. */
+/** Time between two queries; longer than the heartbeat interval. Milliseconds. */
 const ROUND_MS = 1000;
-/** In so many rounds something must have come from the other process. */
+/** Number of rounds in which another process must be seen using the identity to prove a duplicate. */
 const ROUNDS = 3;
 /**
- * A machine that has booted since was silent for at least so long. A shorter silence may be that of a busy original,
- * and its copy would be believed that nothing runs there. Milliseconds.
+ * Minimum silence of a host that has rebooted. A shorter silence may be a busy original, and if its clone started, the
+ * cluster would accept the clone's report that no resources are running. Milliseconds.
  */
 const BOOT_MS = 5000;
 
-/** The answer to a peer: its own standing. */
+/** Returns the status of a peer's identity, in response to its query. */
 export function standingOf(peer: TransportPeer | undefined, links: readonly LinkState[]): IdentityStanding {
   if (peer?.role === 'asker') return { kind: 'replaced', ...(peer.removal ? { removal: peer.removal } : {}) };
   const silences = links.flatMap((link) => (link.peer === peer?.name ? [link.silentMs] : []));
@@ -23,9 +23,9 @@ export function standingOf(peer: TransportPeer | undefined, links: readonly Link
 }
 
 /**
- * Refuses to start a member whose identity is in use: the machine is a copy, and who is in possession stays. One that
- * was killed a moment ago is silent from then on, and so is no copy's original.
- * @param hasBooted the store was last used on another boot, or on another machine
+ * Refuses to start if another process is using this node's identity. This host is then a clone, and the running
+ * original keeps the identity. A daemon that was just killed stays silent, so it is not mistaken for an original.
+ * @param hasBooted whether the store was last used during another boot or on another host
  * @throws HoldfastError MEMBER_COPIED, MEMBER_REPLACED
  */
 export async function refuseSecondLife(
@@ -46,7 +46,7 @@ export async function refuseSecondLife(
   throw new HoldfastError('MEMBER_COPIED', facts);
 }
 
-/** @throws HoldfastError MEMBER_REPLACED when a member says so */
+/** @throws HoldfastError MEMBER_REPLACED if any peer reports that this node was replaced or removed */
 function refuseReplaced(
   answers: readonly IdentityStanding[],
   facts: { readonly name: string; readonly stateDir: string },
@@ -60,11 +60,11 @@ function refuseReplaced(
   throw new HoldfastError('MEMBER_REPLACED', { ...facts, problem });
 }
 
-/** Without a leader for two rounds a member asks if it is one still; then at ever longer intervals. Milliseconds. */
+/** Initial and maximum interval between identity checks while there is no leader. Milliseconds. */
 const FIRST_DOUBT_MS = 5_000;
 const LAST_DOUBT_MS = 60_000;
 
-/** Surroundings of a member that may have been replaced. */
+/** Options of a `StandingWatch`. */
 export interface StandingWatchOptions {
   readonly name: string;
   readonly stateDir: string;
@@ -73,7 +73,7 @@ export interface StandingWatchOptions {
   readonly onReplaced: (error: HoldfastError) => void;
 }
 
-/** Asks now and then, while this member knows no leader, whether its name was given to another machine. */
+/** While this node has no leader, periodically checks whether it has been replaced or removed. */
 export class StandingWatch {
   readonly #options: StandingWatchOptions;
   #timer: NodeJS.Timeout | undefined;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** The kernel's name for the present boot of this machine; empty where there is none (other systems than Linux). */
+/** Returns the kernel's boot id, or an empty string on systems without one (other than Linux). */
 export function readBootId(path = '/proc/sys/kernel/random/boot_id'): string {
   try {
     return readFileSync(path, 'utf8').trim();

@@ -18,24 +18,24 @@ import type { LinkState, Store } from '@holdfast/ports';
 import { type AuditRecord, isOutdated, type StatusReport, type TypedEvent } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 
-/** The member that is asked, as far as numbers are made of it. */
+/** The parts of a running node from which metrics are computed. */
 export interface MeasuredMember {
   readonly seen: Cluster;
   readonly audits: readonly AuditRecord[];
   links(): readonly LinkState[];
-  /** Its early warnings. */
+  /** The node's early-warning metrics. */
   readonly early: { families(): readonly MetricFamily[] };
 }
 
-/** A disk with a cache that is safe answers in less than the first, and a dying one takes the last. Seconds. */
+/** Write latency buckets in seconds, from a disk with a protected write cache to a failing one. */
 const WRITE_BOUNDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5];
-/** Actions of the audit record that are changes of the configuration. */
+/** The audit actions that are configuration changes. */
 const CHANGES: ReadonlySet<string> = new Set(['configure', 'attribute']);
 
-/** Counts what happens from the start of the daemon on, and writes the text that Prometheus reads. */
+/** Collects metrics from the start of the daemon, and renders them in the Prometheus text format. */
 export class DaemonMetrics {
   readonly agents = new AgentMeter();
-  /** Events that people were to be told by this member, by alert and result. */
+  /** The number of events that this node was to deliver as alerts, by alert and result. */
   readonly alerts = new Counter();
   readonly #configuration: LocalConfiguration;
   readonly #version: string;
@@ -56,7 +56,7 @@ export class DaemonMetrics {
     if (event.event === 'leader-changed' && event.fields.leader !== null) this.#leaders.add({});
   }
 
-  /** A status that a leader tells, this member or another one. */
+  /** Updates the downtime metrics from a status published by the leader, which may be this node. */
   heard(topic: string, payload: unknown): void {
     const report = topic === STATUS_TOPIC ? reportIn(payload) : undefined;
     if (!report || (this.#newest && isOutdated(report, this.#newest))) return;
@@ -64,12 +64,12 @@ export class DaemonMetrics {
     this.#downtime.observe(report, performance.now());
   }
 
-  /** The store, with its writes measured. */
+  /** Wraps a store so that its write latency is measured. */
   ofStore(store: Store): Store {
     return measuredStore(store, (tookMs) => this.#writes.observe({}, tookMs / 1000));
   }
 
-  /** @param member undefined: this machine belongs to no cluster */
+  /** Renders all metrics. `member` is undefined if this host is not in a cluster. */
   async text(member: MeasuredMember | undefined): Promise<string> {
     const answer = await member?.seen.request({ kind: 'status' });
     const families: MetricFamily[] = [];
@@ -148,7 +148,7 @@ export class DaemonMetrics {
   }
 }
 
-/** The report in a payload. Words of other members are looked at before they are used. */
+/** Returns the status report in a gossip payload if it is well formed, since it comes from a peer. */
 function reportIn(payload: unknown): StatusReport | undefined {
   const report = payload as Partial<StatusReport> | null;
   const isReport =

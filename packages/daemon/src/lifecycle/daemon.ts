@@ -27,30 +27,30 @@ import type { MemberAdapters } from './member-adapters.ts';
 import { OwnMembership } from './own-membership.ts';
 import { DAEMON_VERSION } from './version.ts';
 
-/** Parts of a daemon, and the listener to its end. */
+/** The dependencies of a daemon and its exit callbacks. */
 export interface DaemonOptions {
   readonly configuration: LocalConfiguration;
   readonly adapters: MemberAdapters;
   readonly logger: DaemonLogger;
-  /** Time that a join has to ask the members of its token. @default 20,000 */
+  /** Timeout for contacting the nodes in a join token. @default 20,000 */
   readonly joinTimeoutMs?: number;
-  /** Group that may open the control socket. @default the process's own */
+  /** The group that may open the control socket. @default the process's group */
   readonly socketGroup?: number | null;
-  /** Told what the start waits for, for those who look at the service from outside. */
+  /** Reports to the service manager what startup is waiting for. */
   readonly tell?: (status: string) => void;
-  /** The daemon has stopped in order; the process may end with this exit code. */
+  /** Called after a clean shutdown, with the code with which the process should exit. */
   readonly onStopped: (exitCode: number) => void;
-  /** The process must end at once. */
+  /** Called when the process must exit immediately. */
   readonly onFatal: (error: unknown) => void;
 }
 
 /**
- * One `holdfastd`. Start: folders, store (its lock makes this the only daemon of the state directory), PID file, control
- * socket, then the member, if the store says that this machine is one. Without membership it waits for `init` or `join`.
- * Stop: the member leaves, then everything is closed in the reverse order.
+ * One `holdfastd`. It starts in this order: directories, store (whose lock excludes other daemons from the state
+ * directory), PID file, control socket, and the cluster node if the store belongs to one. Otherwise it waits for `init`
+ * or `join`. On shutdown the node leaves, then everything is closed in reverse order.
  */
 export class Daemon {
-  /** Events of the cluster, as this member tells them. */
+  /** The cluster events that this node logs. */
   readonly events: EventSource;
   readonly #options: DaemonOptions;
   readonly #paths: StatePaths;
@@ -177,7 +177,7 @@ export class Daemon {
     );
   }
 
-  /** First call: leaves cleanly. */
+  /** Starts a clean shutdown. Further calls are no-ops. */
   shutdown(): void {
     if (this.#stopping) return;
     this.#stopping = true;
@@ -188,7 +188,7 @@ export class Daemon {
     else void this.#closeUnlessMember();
   }
 
-  /** A member that is being started uses the store, and is shut down in order as soon as it exists. */
+  /** Closes the daemon unless a node is starting, which needs the store and is shut down once it exists. */
   async #closeUnlessMember(): Promise<void> {
     await Promise.allSettled([this.#started, this.#membership.memberStarted]);
     if (!this.#membership.member) await this.#close(0);
@@ -248,7 +248,7 @@ export class Daemon {
   #logAndWatch(record: LogRecord): void {
     this.#options.logger.log(record);
     this.events.take(record);
-    // A client that may follow events need not be allowed to read values.
+    // Strip the values from audit events, because a client that may watch events may not be allowed to read them.
     const isAudit = record.event === 'audit';
     const { difference: _, reason: __, ...fields } = record.fields as Readonly<Record<string, unknown>>;
     this.#watch.event(isAudit ? ({ ...record, fields } as LogRecord) : record);

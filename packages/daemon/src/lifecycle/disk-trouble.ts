@@ -3,8 +3,8 @@ import { HoldfastError } from '@holdfast/model';
 const REFUSALS: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EROFS']);
 
 /**
- * An error that ends the daemon, as the catalogue has it: a disk that is full or takes no writes needs room or repair,
- * whatever was to be written, and is no failed check that somebody should report. Others are given back as they are.
+ * Converts a disk-full or read-only error to STORE_WRITE_FAILED, whatever was being written, because it needs an
+ * operator's repair rather than a bug report. Other errors are returned unchanged.
  */
 export function asDiskTrouble(error: unknown): unknown {
   if (!(error instanceof Error) || !REFUSALS.has((error as NodeJS.ErrnoException).code)) return error;

@@ -2,16 +2,16 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { HoldfastError } from '@holdfast/model';
 
 /**
- * Longer texts are compressed: gossip takes no more than 1 MiB, and the status of some 4,000 resources is longer, but
- * says much the same of each. Characters.
+ * Payloads with more characters than this are compressed. Gossip is limited to 1 MiB, which the status of about 4,000
+ * resources exceeds, but that status is highly repetitive.
  */
 const PLAIN_CHARS = 64 * 1024;
-/** Bounds what a few bytes can make of themselves: the status of 100,000 resources. Bytes. */
+/** Limit on the decompressed size in bytes, enough for the status of 100,000 resources. */
 const MAX_INFLATED_BYTES = 32 * 1024 * 1024;
-/** First byte of what is compressed. No JSON begins with it. */
+/** The first byte of a compressed payload, which cannot start a JSON document. */
 const COMPRESSED = 0;
 
-/** A gossip payload as bytes. The cluster is named by the topic's members: only they are let in. */
+/** Encodes a gossip payload. It needs no cluster id, because only this cluster's nodes are admitted. */
 export function encodeGossip(payload: unknown): Uint8Array {
   const text = JSON.stringify(payload);
   if (text.length <= PLAIN_CHARS) return new TextEncoder().encode(text);

@@ -9,13 +9,13 @@ import type { EnvelopeCodec } from '../member/envelope-port.ts';
 import { decodeGossip, encodeGossip } from './gossip-codec.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 
-/** Programs that the daemon starts beside itself. */
+/** The helper programs and worker scripts that the daemon starts. */
 export interface ProgramFiles {
-  /** Script of the process that spawns agents; absent: the source's own. */
+  /** Script of the process that spawns agents. Default: the source file. */
   readonly spawner?: string;
   readonly policyWorker: URL;
   readonly accessWorker: URL;
-  /** Program behind alerts by webhook and mail; absent: the source's own. */
+  /** The program that delivers webhook and mail alerts. Default: the source file. */
   readonly alertProgram?: string;
 }
 
@@ -31,7 +31,7 @@ type HostAdapters = Pick<
   | 'alertProgram'
 >;
 
-/** Disk, processes and watchdog of this machine. */
+/** Returns the adapters for this host's disk, processes and watchdog. */
 export function hostAdapters(programs: ProgramFiles): HostAdapters {
   return {
     policyWorker: programs.policyWorker,
@@ -71,8 +71,8 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
 }
 
 /**
- * Agents find the daemon that runs them by its socket. Development daemons mark what they start, and keep the state of
- * agents apart that stands for a machine's: they share one.
+ * Returns the agents' environment, which points them to this daemon's socket. Development daemons share one host, so
+ * they also tag their processes and give their agents a separate run directory.
  */
 function agentEnvironment(
   configuration: LocalConfiguration,

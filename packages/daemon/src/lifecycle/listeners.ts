@@ -10,12 +10,12 @@ export interface ListenersOptions {
   readonly configuration: LocalConfiguration;
   readonly paths: StatePaths;
   readonly metrics: DaemonMetrics;
-  /** Undefined while this daemon is no member. */
+  /** Returns the running node, or undefined while the daemon is not in a cluster. */
   readonly member: () => Member | undefined;
   readonly logger: Logger;
 }
 
-/** Offers of a daemon on the network beside the links of the cluster, each where the local configuration says so. */
+/** The optional network listeners for metrics, load balancer health checks and the dashboard. */
 export class Listeners {
   readonly #all: readonly { start(): void; stop(): Promise<void> | void }[];
 

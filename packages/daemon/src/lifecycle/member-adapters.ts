@@ -15,37 +15,37 @@ import type { StatePaths } from '../configuration/state-directory.ts';
 import type { EnvelopeCodec } from '../member/envelope-port.ts';
 import type { NodeCore } from '../member/node-core.ts';
 
-/** Identity of this machine on the network: a key and what others know it by. */
+/** A node's network identity: a private key and its PeerId. */
 export interface DaemonIdentity {
   readonly peerId: string;
-  /** The private key as text, for a join token. */
+  /** Returns the private key as a string, for a join token. */
   toText(): string;
 }
 
-/** Purpose of a transport: a member, or a joiner with its invitation. */
+/** The parameters for creating the transport of a node or of a joiner. */
 export interface TransportRequest {
   readonly identity: DaemonIdentity;
-  /** Empty: takes no connections (a joiner with its invitation). */
+  /** The listen addresses; empty for a joiner, which accepts no connections. */
   readonly listen: readonly string[];
   readonly logger: Logger;
 }
 
 /**
- * Everything the daemon builds a member from. `productionAdapters` gives the real ones; there is one place to look for
- * what is started, and tests can start a daemon whose disk or network they control.
+ * Factories for everything that the daemon builds a node from. They keep all I/O dependencies in one place, and let
+ * tests start a daemon whose disk or network they control.
  */
 export interface MemberAdapters {
   openStore(path: string): Promise<Store>;
-  /** Reads the stored identity. @throws Error when there is none */
+  /** Reads the stored identity. @throws Error if there is none */
   loadIdentity(path: string): Promise<DaemonIdentity>;
-  /** Makes an identity and stores it, in place of one that was there. */
+  /** Generates and stores an identity, replacing any existing one. */
   createIdentity(path: string): Promise<DaemonIdentity>;
-  /** An identity that is kept nowhere: an invitation. */
+  /** Generates an identity without storing it, for an invitation. */
   generateIdentity(): Promise<DaemonIdentity>;
   /** @throws HoldfastError TOKEN_INVALID */
   identityFromText(text: string): DaemonIdentity;
   createTransport(request: TransportRequest): Promise<Transport>;
-  /** Asks other members about this identity. Gives the answers that come in time. */
+  /** Queries other nodes for the status of an identity. Returns the responses that arrive in time. */
   askStanding(
     identity: DaemonIdentity,
     members: readonly TransportPeer[],
@@ -54,20 +54,19 @@ export interface MemberAdapters {
     readonly agents: AgentRunner;
     readonly fences: FenceRunner;
     readonly alerts: AlertRunner;
-    /** Metadata of the agents of this machine; those that are not installed are left out. */
-    /** Names of all of them. */
+    /** Returns the names of all agents installed on this host. */
     installed(): readonly string[];
     describe(agents: readonly string[]): Promise<readonly AgentDescription[]>;
   };
-  /** Those of some agents that this machine does not have. */
+  /** Returns those of the given agents that are not installed on this host. */
   missingAgents(configuration: LocalConfiguration, agents: readonly string[]): readonly string[];
   createWatchdog(configuration: LocalConfiguration, logger: Logger): Watchdog;
   createCodec(first: FirstRecord): EnvelopeCodec;
   createCore(options: NodeOptions): NodeCore;
-  /** File of the thread that computes transitions. */
+  /** Script of the worker thread that computes transitions. */
   readonly policyWorker: URL;
-  /** File of the thread that looks at access rules. */
+  /** Script of the worker thread that evaluates ACLs. */
   readonly accessWorker: URL;
-  /** Program that tells people by webhook or mail. */
+  /** The program that delivers webhook and mail alerts. */
   readonly alertProgram: string;
 }

@@ -29,7 +29,7 @@ import { StoreTrials } from '../witness/store-trials.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 
 export interface MemberQuestionsOptions {
-  /** Name of this member. */
+  /** This node's name. */
   readonly self: string;
   readonly clusterUuid: string;
   readonly configuration: LocalConfiguration;
@@ -38,21 +38,21 @@ export interface MemberQuestionsOptions {
   readonly transport: Transport;
   readonly history: History;
   readonly drills: () => DrillDesk;
-  /** Everybody who may connect, joiners too. */
+  /** Returns all peers that may connect, including joiners. */
   readonly peers: () => readonly TransportPeer[];
-  /** Names of the other members. */
+  /** Returns the names of the other nodes. */
   readonly others: () => readonly string[];
   readonly voters: () => readonly string[];
-  /** Puts a request to this member. */
+  /** Sends a request to this node. */
   readonly request: (request: ApiRequest) => Promise<ApiResponse>;
 }
 
-/** Longest another member is asked for agents, or facts of it. A person waits for it, and does well without. */
+/** Timeout for a peer's agents or host information. A user is waiting and can do without the result. */
 const AGENTS_TIMEOUT_MS = 3_000;
-/** Longer than a member asks a store. */
+/** Longer than a peer's own timeout for the object store. */
 const STORE_TIMEOUT_MS = 8_000;
 
-/** Questions that daemons ask each other directly, past the node core: about agents, machines, drills and the past. */
+/** Direct requests between daemons that bypass the node core: agents, host information, drills, history. */
 export class MemberQuestions {
   readonly #options: MemberQuestionsOptions;
   readonly #agents: AgentDirectory;
@@ -88,22 +88,22 @@ export class MemberQuestions {
     });
   }
 
-  /** Metadata of agents, also from other members. */
+  /** Returns agent metadata, from other nodes if necessary. */
   agents(request: AgentsRequest): Promise<AgentsReport> {
     return this.#agents.ofCluster(request);
   }
 
-  /** Facts of every machine; which of these agents each does not have. */
+  /** Returns information about every host, including which of the given agents it lacks. */
   machines(agents: readonly string[]): Promise<MachinesReport> {
     return this.#machines.ofCluster(agents);
   }
 
-  /** Has each voter try a store for witness objects. */
+  /** Tests an object store for witness objects from every voter. */
   tryStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
     return this.#stores.ofVoters(request);
   }
 
-  /** Answers a question of another member. The transport lets joiners use the join protocol only. */
+  /** Handles a request from a peer. The transport restricts the protocols that joiners may use. */
   async answer(from: string, protocol: string, bytes: Uint8Array): Promise<Uint8Array> {
     const { peers, transport, drills, history, request } = this.#options;
     if (protocol === AGENTS_PROTOCOL)

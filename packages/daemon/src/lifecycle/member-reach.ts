@@ -1,7 +1,7 @@
 import type { LinkState, TransportPeer } from '@holdfast/ports';
 import type { MemberReach } from '@holdfast/protocol';
 
-/** Addresses of all members, this one first, and which of the links to them are up. */
+/** Returns the addresses of all nodes, this one first, and which links to them are up. */
 export function memberReach(
   self: Pick<TransportPeer, 'name' | 'addresses'>,
   others: readonly TransportPeer[],

@@ -62,17 +62,17 @@ export interface MemberOptions {
   readonly onExit: (exit: MemberExit) => void;
   readonly onFatal: (error: unknown) => void;
   readonly onActivity: () => void;
-  /** A forced recovery left this member behind; the cluster's identity now. */
+  /** Called with the cluster's new identity if a forced recovery has excluded this node. */
   readonly onLeftBehind: (cluster: string) => void;
 }
 
-/** A computation that takes longer has gone wrong; the slowest of Pacemaker's own test cases take a second. */
+/** A computation that takes longer has gone wrong; Pacemaker's slowest test cases take one second. */
 const POLICY_TIMEOUT_MS = 60_000;
 const POLICY_MEMORY_MB = 512;
 
-/** A running cluster member: the node core with everything around it, started and stopped in order. */
+/** A running cluster node: the node core and its adapters, started and stopped in order. */
 export class Member implements MeasuredMember {
-  /** The cluster as this member sees it, for agents' commands and numbers. */
+  /** This node's view of the cluster, for agent commands and metrics. */
   readonly seen: Cluster;
   readonly alerts: AlertDesk;
   readonly drills: DrillDesk;
@@ -227,7 +227,7 @@ export class Member implements MeasuredMember {
     this.#leaderless = new LeaderlessWatch({ seen: this.seen, tell: (facts) => this.alerts.tell(facts) });
   }
 
-  /** Starts everything; the node is the last, so that its first outputs find their adapters. */
+  /** Starts all components. The node core is last, so that the adapters are ready for its first outputs. */
   static async start(options: MemberOptions): Promise<Member> {
     const transport = await options.adapters.createTransport({
       identity: options.identity,
@@ -251,7 +251,7 @@ export class Member implements MeasuredMember {
     return { name: this.#options.first.clusterName, uuid: this.#options.first.clusterUuid };
   }
 
-  /** As far as this member has applied it; undefined before it runs. */
+  /** The configuration as applied by this node; undefined before it has started. */
   get configuration(): RevisionedConfiguration | undefined {
     return this.#core.configuration?.();
   }
@@ -260,7 +260,7 @@ export class Member implements MeasuredMember {
     return this.#core.audits?.() ?? [];
   }
 
-  /** The leader that this member hears; null: none. */
+  /** The leader known to this node, or null if there is none. */
   get leader(): string | null {
     return this.#core.inspect().leader;
   }
@@ -277,14 +277,14 @@ export class Member implements MeasuredMember {
     return this.#transport.links();
   }
 
-  /** Addresses of all members, and which links to them are up. */
+  /** Returns the addresses of all nodes, and which links to them are up. */
   reach(): readonly MemberReach[] {
     const { configuration, first } = this.#options;
     const addresses = configuration.links.map(({ advertise }) => advertise);
     return memberReach({ name: first.name, addresses }, this.#otherMembers(), this.links());
   }
 
-  /** Puts a request to the node; the number of requests that wait is bounded. */
+  /** Sends a request to the node core. Fails with TOO_MANY_REQUESTS if too many are pending. */
   async request(request: ApiRequest): Promise<ApiResponse> {
     if (this.#driver.pendingRequests >= PENDING_REQUEST_LIMIT) {
       return errorResponse(new HoldfastError('TOO_MANY_REQUESTS', { limit: PENDING_REQUEST_LIMIT }));
@@ -292,44 +292,44 @@ export class Member implements MeasuredMember {
     return this.#driver.request(request);
   }
 
-  /** Metadata of agents, also from other members. */
+  /** Returns agent metadata, from other nodes if necessary. */
   agents(request: AgentsRequest): Promise<AgentsReport> {
     return this.#questions.agents(request);
   }
 
-  /** Facts of every machine; which of these agents each does not have. */
+  /** Returns information about every host, including which of the given agents it lacks. */
   machines(agents: readonly string[]): Promise<MachinesReport> {
     return this.#questions.machines(agents);
   }
 
-  /** Has each voter try a store for witness objects. */
+  /** Tests an object store for witness objects from every voter. */
   tryStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
     return this.#questions.tryStore(request);
   }
 
-  /** Members with a vote. */
+  /** The names of the voters. */
   get voters(): readonly string[] {
     return this.#core.inspect().voters;
   }
 
-  /** All members but this one. */
+  /** The names of all other nodes. */
   get others(): readonly string[] {
     return this.#otherMembers().map(({ name }) => name);
   }
 
-  /** Puts a request to another member. Rejects at once when there is no link to it, else without an answer in time. */
+  /** Sends a request to another node. Rejects at once if it is not connected, and otherwise on timeout. */
   async ask(request: Parameters<Transport['request']>[0]): Promise<Uint8Array> {
     const isLinked = this.#transport.links().some(({ peer, connected }) => peer === request.to && connected);
     if (!isLinked) throw new Error(`${request.to} is not connected`);
     return this.#transport.request(request);
   }
 
-  /** Leaves cleanly; `onExit` follows. */
+  /** Leaves the cluster cleanly, then calls `onExit`. */
   shutdown(timeoutMs: number): void {
     this.#driver.shutdown(timeoutMs);
   }
 
-  /** Stops everything in the reverse order of the start. */
+  /** Stops all components in reverse start order. */
   async stop(): Promise<void> {
     const { logger } = this.#options;
     this.#calls.stop();

@@ -13,7 +13,7 @@ import {
 } from '@holdfast/transport';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 
-/** An identity of the transport as the daemon passes it around. */
+/** Wraps a transport identity as a `DaemonIdentity`. */
 class Libp2pIdentity implements DaemonIdentity {
   readonly identity: Identity;
 
@@ -28,7 +28,7 @@ class Libp2pIdentity implements DaemonIdentity {
   }
 }
 
-/** A start waits for it, where machines are off and do not even refuse. */
+/** Timeout of an identity query. Startup waits this long for powered-off hosts, which send no reset. */
 const ASK_TIMEOUT_MS = 1000;
 
 type NetworkAdapters = Pick<
@@ -41,7 +41,7 @@ type NetworkAdapters = Pick<
   | 'askStanding'
 >;
 
-/** Identities and links over libp2p. */
+/** Returns the adapters for identities and links, based on libp2p. */
 export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapters {
   return {
     loadIdentity: async (path) => new Libp2pIdentity(await loadIdentity(path)),
@@ -78,7 +78,7 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
   };
 }
 
-/** Members of version 0.1.0 answer something else: nothing is known then. */
+/** Decodes an identity status. Version 0.1.0 responds with something else, which is ignored. */
 function readStanding(bytes: Uint8Array): IdentityStanding[] {
   try {
     const { kind, silentMs, removal } = JSON.parse(new TextDecoder().decode(bytes));

@@ -5,7 +5,7 @@ import type { LocalConfiguration } from '../configuration/local-configuration.ts
 import { readBootId } from './boot-id.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 
-/** Facts with which the core of a member begins a life. */
+/** Builds the options with which the node core starts a new incarnation. */
 export function nodeOptions({
   configuration,
   first,

@@ -4,24 +4,24 @@ import { HoldfastError } from '@holdfast/model';
 import { hostOf, type LinkSettings } from '../configuration/local-configuration.ts';
 
 /**
- * Longest that a start waits for an address: a network card behind a slow switch, DHCP, a VPN. After that the daemon
- * ends, so that systemd counts it as failed, and is started again. Milliseconds.
+ * How long startup waits for an address, which a slow switch, DHCP or a VPN can delay. The daemon then exits, so that
+ * systemd counts it as failed and restarts it. Milliseconds.
  */
 const PATIENCE_MS = 120_000;
 const LOOK_MS = 500;
 
-/** Surroundings of a start that may have to wait. */
+/** The callbacks and timeout for `awaitAddress`. */
 export interface AddressWait {
-  /** Told once, with what is waited for. */
+  /** Called once when waiting starts, with the reason. */
   readonly onWait: (problem: string) => void;
   readonly isStopping: () => boolean;
-  /** @default 120,000 */
+  /** The timeout in milliseconds. @default 120,000 */
   readonly patienceMs?: number;
 }
 
 /**
- * Waits until this member can listen on one link at least; the addresses of others may come at any time later.
- * @throws HoldfastError SETTING_UNUSABLE when it cannot in time
+ * Waits until this node can listen on at least one link. The other addresses may appear later.
+ * @throws HoldfastError SETTING_UNUSABLE on timeout
  */
 export async function awaitAddress(links: readonly LinkSettings[], wait: AddressWait): Promise<void> {
   const { patienceMs = PATIENCE_MS } = wait;
@@ -35,7 +35,7 @@ export async function awaitAddress(links: readonly LinkSettings[], wait: Address
   }
 }
 
-/** @throws HoldfastError SETTING_UNUSABLE when this member could not listen now */
+/** Checks that this node can listen now. @throws HoldfastError SETTING_UNUSABLE if it cannot */
 export async function demandAddress(links: readonly LinkSettings[]): Promise<void> {
   const problem = await problemWith(links);
   if (problem !== undefined) throw unusableLinks(links, problem);
@@ -46,7 +46,7 @@ function unusableLinks(links: readonly LinkSettings[], problem: string): Holdfas
   return new HoldfastError('SETTING_UNUSABLE', { setting: 'links', value, problem });
 }
 
-/** One link is enough to begin with, unless another one is refused for more than a missing address. */
+/** Returns why the links are unusable. One usable link suffices if the others only lack their address. */
 async function problemWith(links: readonly LinkSettings[]): Promise<string | undefined> {
   const refusals = await Promise.all(links.map(({ listen }) => refusalOf(listen)));
   const problems = refusals.filter((each) => each !== undefined);
@@ -54,7 +54,7 @@ async function problemWith(links: readonly LinkSettings[]): Promise<string | und
   return (worse ?? (problems.length === links.length ? problems[0] : undefined))?.message;
 }
 
-/** The system says so itself: an address may belong here without being on an interface, like all of 127.0.0.0/8. */
+/** Tries to bind, since an address such as those in 127.0.0.0/8 can be local without being on an interface. */
 function refusalOf(listen: string): Promise<NodeJS.ErrnoException | undefined> {
   return new Promise((resolve) => {
     const server = createServer();

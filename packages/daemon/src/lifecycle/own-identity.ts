@@ -6,8 +6,8 @@ import { unusable } from '../configuration/usable-setting.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 
 /**
- * Reads the key with which this machine was made a member.
- * @throws HoldfastError STORE_CORRUPT when it is missing, damaged or another one; SETTING_UNUSABLE: the disk refuses
+ * Loads the key with which this node joined the cluster.
+ * @throws HoldfastError STORE_CORRUPT if it is missing, corrupt or a different key; SETTING_UNUSABLE on I/O errors
  */
 export async function loadOwnIdentity(
   adapters: Pick<MemberAdapters, 'loadIdentity'>,

@@ -19,50 +19,50 @@ export interface OwnMembershipOptions {
   readonly configuration: LocalConfiguration;
   readonly adapters: MemberAdapters;
   readonly paths: StatePaths;
-  /** Parts of the daemon that outlive a member. */
+  /** Daemon components that outlive an incarnation of the node. */
   readonly around: Pick<MemberOptions, 'filter' | 'history' | 'logger' | 'metrics' | 'events' | 'onActivity'>;
-  /** For a transport that is there before any member. */
+  /** Logger for the joiner's transport, which exists before the node does. */
   readonly logger: DaemonLogger;
-  /** @default that of `joinByToken` */
+  /** @default the default of `joinByToken` */
   readonly joinTimeoutMs?: number;
   readonly tell?: (status: string) => void;
   readonly log: (level: LogRecord['level'], event: string, message: string) => void;
-  /** The daemon has been told to stop. */
+  /** Returns whether a shutdown has been requested. */
   readonly isStopping: () => boolean;
-  /** The member has ended for good. */
+  /** Called when the node has stopped and will not restart in this process. */
   readonly onEnd: (end: { readonly clean: boolean; readonly reason: string }) => void;
-  /** The process must end at once. */
+  /** Called when the process must exit immediately. */
   readonly onFatal: (error: unknown) => void;
 }
 
 type MembershipFacts = Pick<FirstRecord, 'origin' | 'clusterUuid' | 'clusterName' | 'members'>;
 
 /**
- * The cluster that this machine belongs to, if any: read from the store, founded, joined, or recovered by force. It
- * keeps the store, and starts each life of the member on it.
+ * Manages this host's cluster membership: loads it from the store, or creates, joins or force-recovers a cluster. It
+ * owns the store and starts each incarnation of the node on it.
  */
 export class OwnMembership {
-  /** Settles once the member that is being started, if any, exists. */
+  /** Settles once any node that is being started has been created. */
   memberStarted: Promise<void> = Promise.resolve();
   readonly #options: OwnMembershipOptions;
   #store: Store | undefined;
   #member: Member | undefined;
   #identity: DaemonIdentity | undefined;
-  /** True while init, join or a forced recovery is under way. */
+  /** Whether an init, join or forced recovery is in progress. */
   #changing = false;
-  /** Cluster of a member that is being started, and what that waits for. */
+  /** While the node is starting: its cluster's name and what it is waiting for. */
   #starting: { readonly cluster: string; readonly problem: string } | undefined;
 
   constructor(options: OwnMembershipOptions) {
     this.#options = options;
   }
 
-  /** The member that runs, or the last one that did. */
+  /** The running node, or the last one that ran. */
   get member(): Member | undefined {
     return this.#member;
   }
 
-  /** @throws HoldfastError MEMBER_STARTING, NOT_A_MEMBER */
+  /** The running node. @throws HoldfastError MEMBER_STARTING, NOT_A_MEMBER */
   get running(): Member {
     if (this.#member) return this.#member;
     if (this.#starting) throw new HoldfastError('MEMBER_STARTING', this.#starting);
@@ -73,7 +73,7 @@ export class OwnMembership {
     return this.#starting !== undefined;
   }
 
-  /** Name of the cluster, also of one whose member is being started. */
+  /** The cluster's name, also while the node is still starting. */
   get clusterName(): string | undefined {
     return this.#member?.cluster.name ?? this.#starting?.cluster;
   }
@@ -82,7 +82,7 @@ export class OwnMembership {
     return this.#identity?.peerId;
   }
 
-  /** Opens the store, whose lock makes this the only daemon of the state directory, and reads it. */
+  /** Opens and reads the store, whose lock excludes other daemons from the state directory. */
   async openStore(): Promise<StoredState> {
     await this.#store?.close();
     this.#store = await this.#options.adapters.openStore(this.#options.paths.store);
@@ -94,7 +94,7 @@ export class OwnMembership {
   }
 
   /**
-   * The member that the store says this machine is; undefined: none.
+   * Loads this node's membership record and identity. Returns undefined if it is not in a cluster.
    * @throws HoldfastError MEMBER_BARRED, STORE_CORRUPT, SETTING_UNUSABLE
    */
   async recognise(stored: StoredState): Promise<FirstRecord | undefined> {
@@ -107,9 +107,9 @@ export class OwnMembership {
     return first;
   }
 
-  /** Starts the member that the store has, once its address is there. False: the daemon was told to stop meanwhile. */
+  /** Starts the stored node once its address is available. Returns false if a shutdown came while waiting. */
   async begin(first: FirstRecord, stored: StoredState): Promise<boolean> {
-    // With its address the member starts even for a shutdown: services of a crashed daemon may have to be stopped.
+    // If the address is available, start even during a shutdown, as a crashed daemon's resources may need stopping.
     const waited = await this.#awaitAddress(first.clusterName);
     if (waited && this.#options.isStopping()) return false;
     await this.#startMember(first, stored);
@@ -117,7 +117,7 @@ export class OwnMembership {
     return true;
   }
 
-  /** Founds a cluster. @throws HoldfastError ALREADY_A_MEMBER */
+  /** Creates a new cluster. @throws HoldfastError ALREADY_A_MEMBER */
   async init(fields: RequestFields): Promise<void> {
     const clusterName = fields.text('clusterName');
     await this.#becomeMember(async (self) => ({
@@ -128,7 +128,7 @@ export class OwnMembership {
     }));
   }
 
-  /** Joins the cluster that a token is for. @throws HoldfastError ALREADY_A_MEMBER, TOKEN_INVALID, ... */
+  /** Joins a cluster with a join token. @throws HoldfastError ALREADY_A_MEMBER, TOKEN_INVALID, ... */
   async join(fields: RequestFields, signal: AbortSignal): Promise<void> {
     const token = decodeJoinToken(fields.text('token'));
     const { adapters, logger, joinTimeoutMs } = this.#options;
@@ -140,8 +140,8 @@ export class OwnMembership {
   }
 
   /**
-   * Rule 10, on the machine that survives: the member stops, its store gets a new epoch in which it is the only voter,
-   * and it starts again with that. What it runs goes on, and is found by the new life's probes.
+   * Forces recovery on the surviving node (rule 10). The node stops, its store gets a new epoch in which it is the only
+   * voter, and it restarts. Its resources keep running and are found by the new incarnation's probes.
    * @throws HoldfastError RECOVERY_REFUSED, MEMBER_STARTING, NOT_A_MEMBER
    */
   async recover(fields: RequestFields, authorOf: () => Promise<Author>): Promise<void> {
@@ -166,7 +166,7 @@ export class OwnMembership {
       const text = `${decision.operator} recovered the cluster by force: ${decision.reason}`;
       this.#options.log('warn', 'cluster-recovered', text);
     } catch (error) {
-      // Half recovered is neither: the process ends, and what the store says decides.
+      // A partial recovery leaves an unknown state, so exit and let the next start go by the store.
       this.#options.onFatal(error);
       throw error;
     } finally {
@@ -174,7 +174,7 @@ export class OwnMembership {
     }
   }
 
-  /** Identity, then first record, then member: a crash between them leaves a machine that belongs to no cluster. */
+  /** Creates identity, first record and node in that order, so a crash midway leaves the host in no cluster. */
   async #becomeMember(
     obtain: (self: { name: string; peerId: string; addresses: string[] }) => Promise<MembershipFacts>,
   ): Promise<void> {
@@ -199,7 +199,7 @@ export class OwnMembership {
     }
   }
 
-  /** Returns whether the address was missing at first. */
+  /** Waits for a listen address. Returns whether it had to wait. */
   async #awaitAddress(cluster: string): Promise<boolean> {
     const { configuration, tell, isStopping, log } = this.#options;
     let waited = false;
@@ -239,11 +239,11 @@ export class OwnMembership {
       onFatal,
       onLeftBehind: (cluster) => void this.#endBarred(cluster),
     });
-    // A shutdown that was requested meanwhile could not reach this member.
+    // A shutdown requested during the start could not reach this node, so deliver it now.
     if (isStopping()) this.#member.shutdown(configuration.stopTimeoutMs);
   }
 
-  /** The first life of a machine that takes the place of another one finds out by the log how many that had. */
+  /** Restarts the node, as a replacement node must once the log shows its predecessor's incarnation number. */
   async #beginAgain(reason: string): Promise<void> {
     this.#options.log('info', 'member-again', `the next life begins: ${reason}`);
     try {
@@ -255,7 +255,7 @@ export class OwnMembership {
     }
   }
 
-  /** Rule 10: this member was left behind. That must outlast the process, or it would vote again. */
+  /** Records that a forced recovery excluded this node, so that it never votes again, and exits (rule 10). */
   async #endBarred(cluster: string): Promise<void> {
     const { onFatal } = this.#options;
     try {

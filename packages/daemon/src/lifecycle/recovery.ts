@@ -2,17 +2,17 @@ import { HoldfastError } from '@holdfast/model';
 import type { StoredState } from '@holdfast/ports';
 import type { ApiResponse, StatusReport } from '@holdfast/protocol';
 
-/** Record of a member that a forced recovery left behind: the cluster's identity now. */
+/** Store key that marks a node as excluded by a forced recovery. Its value is the new cluster identity. */
 export const BARRED_KEY = 'barred';
 
-/** @throws HoldfastError MEMBER_BARRED when the store is that of a member that was left behind (rule 10) */
+/** @throws HoldfastError MEMBER_BARRED if a forced recovery has excluded this store's node (rule 10) */
 export function refuseBarred(stored: StoredState, stateDir: string): void {
   const cluster = stored.records.get(BARRED_KEY);
   if (typeof cluster === 'string') throw new HoldfastError('MEMBER_BARRED', { cluster, stateDir });
 }
 
 /**
- * Rule 10: a forced recovery is for a member that is alone. One that hears others, or a leader, has another way.
+ * Allows a forced recovery only on a node that has no leader and can reach no other node (rule 10).
  *
  * @throws HoldfastError RECOVERY_REFUSED
  */

@@ -9,9 +9,9 @@ import type { MemberAdapters } from './member-adapters.ts';
 import { ServiceManager } from './service-manager.ts';
 
 /**
- * Runs the daemon in this process until it ends: configuration, log, signals, exit codes. SIGTERM and SIGINT leave
- * cleanly; a second one ends at once; SIGHUP opens the log file anew. Whatever nobody caught ends the process at once
- * with a fatal record: a member that is not sure of itself is better dead than wrong.
+ * Runs the daemon in this process, with configuration, logging, signals and exit codes. SIGTERM and SIGINT start a
+ * clean shutdown, and a second one exits at once. SIGHUP reopens the log file. Any uncaught error logs a fatal record
+ * and exits immediately, because a node in an unknown state must not keep running.
  */
 export async function runDaemon(configurationPath: string, adapters: MemberAdapters): Promise<void> {
   let logger: DaemonLogger | undefined;

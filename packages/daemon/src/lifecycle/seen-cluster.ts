@@ -9,7 +9,7 @@ import { newestStatus } from '../agent-commands/newest-status.ts';
 import { refuseUnwritableTexts } from '../control/unwritable-texts.ts';
 import type { NodeCore } from '../member/node-core.ts';
 
-/** Parts of a member that know the cluster. */
+/** The node components from which the cluster view is built. */
 export interface SeeingParts {
   readonly first: FirstRecord;
   readonly core: NodeCore;
@@ -19,7 +19,7 @@ export interface SeeingParts {
   readonly reach: () => readonly MemberReach[];
 }
 
-/** The cluster as a running member sees it, for agents' commands, alerts, drills and numbers. */
+/** Returns a running node's view of the cluster, for agent commands, alerts, drills and metrics. */
 export function seenCluster({ first, core, agents, fences, request, reach }: SeeingParts): Cluster {
   const ask = async (asked: ApiRequest) => {
     try {

@@ -1,9 +1,9 @@
 import type { Logger } from '@holdfast/ports';
 
-/** Longest a part may take to stop before the rest is stopped without it. */
+/** How long a component may take to stop before the shutdown continues without it. */
 const PART_STOP_TIMEOUT_MS = 5_000;
 
-/** Stops one part of a member, or goes on without it, with a word in the log. */
+/** Stops one component of a node. If that fails or times out, logs a warning and continues. */
 export async function stopPart(logger: Logger, name: string, stop: () => Promise<void>): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<string>((resolve) => {

@@ -1,2 +1,2 @@
-/** Version of this daemon, as in package.json; a structure test compares them. */
+/** The daemon's version. A structure test checks that it matches package.json. */
 export const DAEMON_VERSION = '0.10.0';

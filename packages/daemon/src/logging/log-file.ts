@@ -2,39 +2,39 @@ import { closeSync, mkdirSync, openSync, write, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { DestinationStream } from 'pino';
 
-/** Place of the records, and who hears of trouble with it. */
+/** The log's destination and its error callbacks. */
 export interface LogFileOptions {
-  /** Appended to; null: standard output. */
+  /** The file to append to; null for standard output. */
   readonly path: string | null;
-  /** Nothing can be written any more, for this reason. */
+  /** Called with the reason when writes start failing. */
   readonly onProblem: (problem: string) => void;
-  /** It can again; so many records were lost meanwhile. */
+  /** Called when writes succeed again, with the number of records that were lost. */
   readonly onRepaired: (lost: number) => void;
 }
 
-/** Kept while nothing can be written. What comes beyond that is lost. Characters. */
+/** Maximum characters buffered while writes fail; further records are dropped. */
 const KEPT_CHARS = 1024 * 1024;
-/** From a refused write to the next attempt. Milliseconds. */
+/** Delay before retrying a failed write. Milliseconds. */
 const RETRY_MS = 1000;
-/** The same where a reader is only slow. Milliseconds. */
+/** Delay before retrying after EAGAIN from a slow reader. Milliseconds. */
 const BUSY_MS = 100;
 const STANDARD_OUTPUT = 1;
 const NOTHING = Buffer.alloc(0);
 
 /**
- * The end of the log. A daemon goes on without one: what a full disk refuses is tried again, with the file opened anew,
- * as the one before may have been removed to make room. (The writer that comes with pino waits for such a disk for ever
- * once the process wants to end.)
+ * The log destination. The daemon keeps running if it fails: a write to a full disk is retried after reopening the
+ * file, which may have been deleted to free space. (Pino's own writer would block forever on such a disk when the
+ * process exits.)
  */
 export class LogFile implements DestinationStream {
   readonly #options: LogFileOptions;
   #descriptor: number | undefined;
   #lines: string[] = [];
   #chars = 0;
-  /** Given to the disk, and not taken by it yet. */
+  /** Data that was passed to a write but has not been written yet. */
   #rest = NOTHING;
   #isWriting = false;
-  /** The file is to be opened anew before the next write. */
+  /** Whether the file must be reopened before the next write. */
   #isStale = false;
   #turn: NodeJS.Immediate | undefined;
   #retry: NodeJS.Timeout | undefined;
@@ -45,12 +45,12 @@ export class LogFile implements DestinationStream {
     this.#options = options;
   }
 
-  /** Why nothing can be written now; undefined: it can. */
+  /** The reason that writes currently fail; undefined if they succeed. */
   get problem(): string | undefined {
     return this.#problem;
   }
 
-  /** Lines of one turn of the event loop are written together. */
+  /** Buffers a line. Lines from one turn of the event loop are written together. */
   write(line: string): void {
     if (this.#rest.length + this.#chars + line.length > KEPT_CHARS) {
       this.#lost++;
@@ -61,7 +61,7 @@ export class LogFile implements DestinationStream {
     this.#soon();
   }
 
-  /** The file was moved away: what follows goes to a new one of that name. */
+  /** Reopens the file by name, after log rotation. */
   reopen(): void {
     this.#isStale = true;
     clearTimeout(this.#retry);
@@ -69,15 +69,15 @@ export class LogFile implements DestinationStream {
     this.#soon();
   }
 
-  /** Writes what waits, in a process that is about to end. What is not taken at once is lost. */
+  /** Writes buffered lines synchronously before the process exits. Any that cannot be written are lost. */
   flush(): void {
-    // Lines that are being written would be there twice.
+    // Skip data that is already being written, or it would appear twice.
     let text = this.#isWriting ? Buffer.from(this.#lines.join('')) : this.#take();
     try {
       const descriptor = this.#open();
       while (text.length > 0) text = text.subarray(writeSync(descriptor, text));
     } catch {
-      // There is nobody left to tell.
+      // There is nowhere left to report the error.
     }
   }
 

@@ -6,35 +6,35 @@ import type { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { giveUpPriority } from '@holdfast/executor';
 
-/** Of a log file; what is before is not looked at. */
+/** Maximum bytes read from the end of a log file. */
 const MAX_READ_BYTES = 256 * 1024 * 1024;
-/** Kept of what was read: its newest part. More would hold up the main loop on its way. */
+/** Maximum characters returned, from the end of the log. Sending more would block the event loop. */
 const MAX_CHARS = 4 * 1024 * 1024;
 const CHUNK_BYTES = 256 * 1024;
 const JOURNAL_TIMEOUT_MS = 20_000;
-/** Of what a program says about its failure. */
+/** Maximum characters kept from a failed program's standard error. */
 const MAX_SAID_CHARS = 500;
 
-/** Lines of a log, and why they are not all, if so. */
+/** Log lines and, if they are incomplete, the reason. */
 export interface LogReading {
   readonly lines: readonly string[];
   readonly problem: string | null;
 }
 
-/** Epoch milliseconds, both included. */
+/** An inclusive time range in epoch milliseconds. */
 export interface TimeWindow {
   readonly sinceMs: number;
   readonly untilMs: number;
 }
 
-/** Part of a log that is wanted: of a time, and of that the newest so many characters. */
+/** The part of a log to read: a time range, limited to its last `mostChars` characters. */
 interface WantedLog extends TimeWindow {
   readonly mostChars: number;
 }
 
 /**
- * Reads what this daemon and its earlier lives have logged in a time: from the log file, or from the journal where the
- * system's service manager has it. Never rejects.
+ * Reads what this and earlier incarnations of the daemon logged in a time range, from the log file or else from the
+ * systemd journal. Never rejects.
  */
 export async function readLog(
   logFile: string | null,
@@ -50,12 +50,12 @@ export async function readLog(
   }
 }
 
-/** Lines that were found, and the time of the first record, whether it is wanted or not. Epoch milliseconds. */
+/** The matching lines, and the time of the log's first record in epoch milliseconds. */
 interface StreamReading extends LogReading {
   readonly firstMs: number | undefined;
 }
 
-/** Lines of that time, a piece at a time. Lines without a time belong to the one before them. */
+/** Reads the lines in a time range, chunk by chunk. A line without a timestamp belongs to the previous one. */
 async function newestLines(
   log: Readable,
   { sinceMs, untilMs, mostChars }: WantedLog,
@@ -92,7 +92,7 @@ async function newestLines(
   return { lines, problem: isCut ? 'it is long: only its newest part is here' : null, firstMs };
 }
 
-/** Returns how many characters are left. */
+/** Drops the oldest lines until the limit is met. Returns the number of characters left. */
 function dropOldest(lines: string[], chars: number, mostChars: number): number {
   let left = chars;
   let from = 0;
@@ -115,7 +115,7 @@ async function readLogFile(path: string, window: WantedLog): Promise<LogReading>
   return { lines, problem: problem ?? told };
 }
 
-/** True if older parts of a log are beside it, as logrotate leaves them: `NAME.1`, `NAME-20260301.gz`. */
+/** Returns whether rotated files such as `NAME.1` or `NAME-20260301.gz` exist next to the log. */
 async function isRotated(path: string): Promise<boolean> {
   const name = basename(path);
   const files = await readdir(dirname(path));
@@ -130,13 +130,13 @@ async function journalCommand({ sinceMs, untilMs }: TimeWindow): Promise<readonl
   return ['journalctl', `--unit=${unit}`, '--output=cat', '--no-pager', ...window];
 }
 
-/** Reads the log that a program prints. One that fails, or is ended for its time, has not told all. */
+/** Reads a log from a program's output. If the program fails or times out, the log is marked incomplete. */
 export async function readProgram(
   [program = '', ...words]: readonly string[],
   window: WantedLog,
   timeoutMs: number,
 ): Promise<LogReading> {
-  // Detached: the daemon's session goes before others.
+  // Use a new session, because the daemon's session has a raised scheduling priority.
   const child = spawn(program, words, {
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: timeoutMs,

@@ -3,26 +3,26 @@ import { pino } from 'pino';
 import { LogFile } from './log-file.ts';
 
 export interface DaemonLogger extends Logger {
-  /** Writes what is buffered, in a process that is about to end. */
+  /** Writes buffered records synchronously before the process exits. */
   flush(): void;
-  /** Opens the file anew, once it was moved away. */
+  /** Reopens the log file after rotation. */
   reopen(): void;
-  /** Why records are not written at the moment; undefined: they are. */
+  /** The reason that writes currently fail; undefined if they succeed. */
   readonly problem: string | undefined;
 }
 
 export interface DaemonLoggerOptions {
-  /** Least level that is written. */
+  /** The minimum level that is logged. */
   readonly level: string;
-  /** Path, appended to; null: standard output. */
+  /** The file to append to; null for standard output. */
   readonly file: string | null;
-  /** Fields of every record: node, pid. */
+  /** Fields added to every record: node and pid. */
   readonly base: Readonly<Record<string, unknown>>;
-  /** Hears what the log itself cannot say: that nothing can be written, and that it can again. */
+  /** Receives the messages that cannot go to the log itself: that writes are failing or have recovered. */
   readonly tell: (text: string) => void;
 }
 
-/** JSON logs, one record per line: level, time (epoch ms), event, msg and the record's fields. */
+/** Creates a logger that writes one JSON record per line: level, time (epoch ms), event, msg and fields. */
 export function createDaemonLogger({ level, file, base, tell }: DaemonLoggerOptions): DaemonLogger {
   const end = new LogFile({
     path: file,

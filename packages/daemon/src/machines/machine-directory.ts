@@ -4,17 +4,17 @@ import { encodeJson } from '../join/join-requests.ts';
 import { isTexts, malformed, readPeerObject } from '../member/peer-object.ts';
 
 export interface MachineDirectoryOptions {
-  /** Facts of this machine, and which of some agents it does not have. */
+  /** Returns information about this host, including which of the given agents it lacks. */
   readonly facts: (agents: readonly string[]) => MachineFacts;
-  /** The other members. */
+  /** Returns the names of the other nodes. */
   readonly others: () => readonly string[];
-  /** Asks another member; rejects when it does not answer. */
+  /** Queries another node. Rejects if it does not respond. */
   readonly ask: (member: string, bytes: Uint8Array) => Promise<Uint8Array>;
 }
 
 const MOST_AGENTS = 1000;
 
-/** Facts of the machines themselves, for who checks a cluster. */
+/** Collects host information from all nodes, for `holdfast cluster check`. */
 export class MachineDirectory {
   readonly #options: MachineDirectoryOptions;
 
@@ -22,14 +22,14 @@ export class MachineDirectory {
     this.#options = options;
   }
 
-  /** The answer to another member. @throws HoldfastError FRAME_MALFORMED */
+  /** Handles a peer's request for this host's information. @throws HoldfastError FRAME_MALFORMED */
   answer(bytes: Uint8Array): Uint8Array {
     const { agents } = readPeerObject(bytes);
     if (!isTexts(agents) || agents.length > MOST_AGENTS) throw malformed('the agents are no list of names');
     return encodeJson(this.#options.facts(agents));
   }
 
-  /** Every machine that answers in time. */
+  /** Returns information about every host that responds in time. */
   async ofCluster(agents: readonly string[]): Promise<MachinesReport> {
     const { facts, others } = this.#options;
     const unheard: string[] = [];
@@ -46,7 +46,7 @@ export class MachineDirectory {
     return { machines, unheard: unheard.sort() };
   }
 
-  /** Its clock is read when the question has arrived: half way, as far as anybody can tell. */
+  /** Queries a node and estimates its clock offset, assuming its clock was read halfway through the request. */
   async #ask(member: string, agents: readonly string[]): Promise<MachineReport> {
     const sentMs = Date.now();
     const facts = readFacts(await this.#options.ask(member, encodeJson({ agents })));
@@ -55,7 +55,7 @@ export class MachineDirectory {
   }
 }
 
-/** Members of version 0.2.0 and before answer something else. @throws HoldfastError FRAME_MALFORMED */
+/** Decodes host information. @throws HoldfastError FRAME_MALFORMED, also for versions up to 0.2.0 */
 function readFacts(bytes: Uint8Array): MachineFacts {
   const { node, version, wallMs, missing, watchdog, firewall, dashboard, timing } = readPeerObject(bytes);
   if (typeof node !== 'string' || typeof version !== 'string' || typeof wallMs !== 'number')
@@ -68,13 +68,13 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     missing: isTexts(missing) ? missing : [],
     watchdog: typeof device === 'string' ? { device, present: present === true } : null,
     firewall: firewall === 'firewalld' || firewall === 'ufw' ? firewall : null,
-    // It gets into the head of a page, so it must be nothing else.
+    // The address ends up in the head of a dashboard page, so it must be strictly `host:port`.
     ...(isHostAndPort(dashboard) ? { dashboard } : {}),
     ...timingIn(timing),
   };
 }
 
-/** Members of version 0.3.0 and before do not tell it. */
+/** Reads a node's timing, which versions up to 0.3.0 do not send. */
 function timingIn(value: unknown): Pick<MachineFacts, 'timing'> {
   const { heartbeatIntervalMs, detectionTimeoutMs } = (value ?? {}) as Partial<MemberTiming>;
   if (typeof heartbeatIntervalMs !== 'number' || typeof detectionTimeoutMs !== 'number') return {};

@@ -3,7 +3,7 @@ import type { MachineFacts } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
 
-/** Facts about this machine, as it is now. */
+/** Returns current information about this host. */
 export function machineFacts({
   name,
   watchdog,
@@ -22,7 +22,7 @@ export function machineFacts({
   };
 }
 
-/** By what the programs leave on disk: asking them takes a second and their own interpreters. */
+/** Detects the firewall manager from its files, since running it takes a second and starts an interpreter. */
 function firewallHere(): MachineFacts['firewall'] {
   if (existsSync('/run/firewalld.pid') || existsSync('/run/firewalld/firewalld.pid')) return 'firewalld';
   try {

@@ -3,7 +3,7 @@ import type { Logger, Transport, TransportPeer } from '@holdfast/ports';
 import type { EpochGuard } from './epoch-guard.ts';
 import type { DriverPorts } from './member-driver.ts';
 
-/** Turns messages of the node into bytes and back. Decoding refuses what a peer must not send. */
+/** Encodes and decodes the node's messages. Decoding rejects anything that a peer must not send. */
 export interface EnvelopeCodec {
   encode(message: unknown): Uint8Array;
   /** @throws HoldfastError FRAME_MALFORMED, FRAME_TOO_LARGE, WRONG_CLUSTER */
@@ -13,7 +13,7 @@ export interface EnvelopeCodec {
   decodeGossip(bytes: Uint8Array): unknown;
 }
 
-/** Drops frames of chosen peers; used by development daemons to play a cut cable. */
+/** Drops the frames of selected peers. Development daemons use it to simulate a network partition. */
 export interface FrameFilter {
   drops(peer: string): boolean;
 }
@@ -24,35 +24,35 @@ export interface EnvelopePortOptions {
   readonly filter: FrameFilter;
   readonly logger: Logger;
   readonly epochs: EpochGuard;
-  /** A member of a newer epoch says that this one was left behind; called once. */
+  /** Called once if a node of a newer epoch reports that a forced recovery has excluded this node. */
   readonly onLeftBehind: (cluster: string) => void;
   readonly onMessage: (from: string, link: number, message: unknown) => void;
   readonly onGossip: (from: string, topic: string, payload: unknown) => void;
-  /** Settles once this process may speak for its identity, which other members are asked for first. */
+  /** Resolves once the other nodes have been queried and this process may use its identity. */
   readonly mayTalk: (members: readonly TransportPeer[]) => Promise<void>;
 }
 
-/** Refusals are logged at most this often per peer, so that a broken peer cannot fill the disk. */
+/** Minimum interval between logged rejections per peer, so that a faulty peer cannot fill the disk. */
 const REFUSAL_LOG_INTERVAL_MS = 1000;
 
-/** A joiner asks again within a few hundred milliseconds; ten seconds cover an election between. */
+/** How long a used invitation may still connect. Joiners retry quickly; 10 s also covers an election. */
 const JOINER_GRACE_MS = 10_000;
 
-/** The node's peers over the transport: encodes what goes out, decodes and checks what comes in. */
+/** Connects the node core to the transport: encodes outgoing messages, and validates incoming ones. */
 export class EnvelopePort {
   readonly #options: EnvelopePortOptions;
   readonly #lastRefusalMs = new Map<string, number>();
   #peers: readonly TransportPeer[] = [];
   #graceTimer: NodeJS.Timeout | undefined;
   #leftBehind = false;
-  /** Permission of this process to speak for its identity: until `yes` others may only ask, and are asked. */
+  /** State of the identity check. Until it is `yes`, peers get no links and may only send identity queries. */
   #talks: 'not asked' | 'asked' | 'yes' = 'not asked';
 
   constructor(options: EnvelopePortOptions) {
     this.#options = options;
   }
 
-  /** Port that the driver needs. */
+  /** Returns the `peers` port for the `MemberDriver`. */
   asDriverPort(): DriverPorts['peers'] {
     return {
       send: (to, message, link) => this.#send(to, message, link),
@@ -63,12 +63,12 @@ export class EnvelopePort {
     };
   }
 
-  /** The admission list with the joiners that are still let in. */
+  /** The allow-list, including joiners that are in their grace period. */
   get peers(): readonly TransportPeer[] {
     return this.#peers;
   }
 
-  /** Stops what waits for a time. */
+  /** Cancels the grace period timer. */
   stop(): void {
     clearTimeout(this.#graceTimer);
   }
@@ -93,8 +93,8 @@ export class EnvelopePort {
   }
 
   /**
-   * A joiner leaves the node's list at the moment its invitation is used, but it still has to be told so, and may have
-   * to ask again: it stays admitted, to the join protocol only, for a while.
+   * Sets the allow-list. A joiner leaves the node's list as soon as its invitation is used, but still needs the
+   * response and may have to retry, so it remains admitted to the join protocol for a grace period.
    */
   #setPeers(listed: readonly TransportPeer[]): void {
     const gone = this.#peers.filter(
@@ -127,11 +127,11 @@ export class EnvelopePort {
 
   #send(to: string, message: unknown, link: number | undefined): void {
     if (this.#options.filter.drops(to)) return;
-    // A full or broken link drops the frame; the node repeats whatever matters.
+    // A full or broken link drops the frame; the node core retransmits whatever matters.
     this.#options.transport.send(to, this.#options.codec.encode(message), link);
   }
 
-  /** Bad bytes of an admitted peer are refused and logged; the daemon goes on. */
+  /** Decodes a peer's bytes. Malformed input is logged and dropped rather than crashing the daemon. */
   #decode(from: string, decode: () => unknown): unknown {
     try {
       return decode();

@@ -1,16 +1,16 @@
 import type { HoldfastError } from '@holdfast/model';
 import { type Envelope, encodeEnvelope, isBarredBy } from '@holdfast/protocol';
 
-/** Rule 10 between members of two epochs: who was left behind by a forced recovery is told so, and ends for good. */
+/** Enforces rule 10 across epochs: a node excluded by a forced recovery is notified and stops permanently. */
 export class EpochGuard {
   readonly #ours: string;
 
-  /** @param ours identity of the cluster this member belongs to */
+  /** @param ours the identity of this node's cluster */
   constructor(ours: string) {
     this.#ours = ours;
   }
 
-  /** The answer to a frame that was refused, if it came from a member that was left behind. */
+  /** Returns the notice to send for a rejected frame, if its sender was excluded by a forced recovery. */
   noticeFor(refusal: HoldfastError): Uint8Array | undefined {
     const { theirs } = refusal.details;
     if (refusal.code !== 'WRONG_CLUSTER' || typeof theirs !== 'string') return undefined;
@@ -23,7 +23,7 @@ export class EpochGuard {
     });
   }
 
-  /** The identity of the cluster that has gone on without this member, when a message says so. */
+  /** Returns the cluster's new identity if the message reports that this node has been excluded. */
   leftBehindBy(message: unknown): string | undefined {
     for (const part of (message as Envelope).parts ?? []) {
       if (part.kind === 'barred' && isBarredBy(this.#ours, part.cluster)) return part.cluster;

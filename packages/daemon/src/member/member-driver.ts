@@ -15,18 +15,18 @@ import type { DaemonClock } from './monotonic-clock.ts';
 import type { NodeCore } from './node-core.ts';
 import { PersistQueue } from './persist-queue.ts';
 
-/** Main-loop work or lateness above this is logged. */
+/** Event loop work or timer lateness above this threshold is logged. */
 const SLOW_LOOP_MS = 20;
-/** Inputs that wait longer than this in one turn go on in the next, so that sockets are read and written between. */
+/** Time budget for inputs per turn of the event loop. The rest wait, so that socket I/O can run. */
 const TURN_BUDGET_MS = 10;
-/** Node's timers fire at once when they are longer; a later deadline takes several. */
+/** The longest delay that Node's timers support; longer ones fire at once. Later deadlines need several. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
-/** Slowness is logged at most this often, so that an overloaded machine does not also fill its disk. */
+/** Minimum interval between slowness warnings, so that an overloaded host does not also fill its disk. */
 const SLOW_LOG_INTERVAL_MS = 5_000;
-/** Requests that wait for an answer of the node. */
+/** Maximum number of requests waiting for a response from the node core. */
 export const PENDING_REQUEST_LIMIT = 256;
 
-/** Inputs and outputs after which the status may look different; plain heartbeats are not among them. */
+/** The inputs and outputs that may change the status. Plain heartbeats do not. */
 const NOTEWORTHY: ReadonlySet<string> = new Set([
   'start',
   'agentResult',
@@ -42,18 +42,18 @@ const NOTEWORTHY: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Inputs that wait for the others of this turn of the event loop, so that what came together is written and sent
- * together: under load that saves most writes to sockets and disk, alone it costs some microseconds.
+ * Inputs that are batched until the end of the event loop turn, so that their effects are written and sent together.
+ * Under load this saves most socket and disk writes; when idle it costs a few microseconds.
  */
 const GATHERED: ReadonlySet<string> = new Set(['message', 'request', 'persisted']);
 
-/** The outside as the driver needs it. Sending must not block. */
+/** The I/O adapters that the driver uses. Sending must not block. */
 export interface DriverPorts {
   readonly store: Store;
   readonly agents: AgentRunner;
   readonly fences: FenceRunner;
   readonly watchdog: Watchdog;
-  /** Store of witness objects; always answers. */
+  /** The object store for witness objects. Its requests never reject. */
   readonly objects: { ask(question: ObjectQuestion): Promise<ObjectAnswer> };
   readonly policy: {
     compute(token: number, input: ClusterInformation): void;
@@ -70,27 +70,26 @@ export interface DriverPorts {
   readonly clock: DaemonClock;
 }
 
-/** The end of a member's life, as the node tells it. */
+/** The node core's report that its incarnation has finished. */
 export type MemberExit = Omit<Extract<NodeOutput, { kind: 'exit' }>, 'kind'>;
 
 export interface MemberDriverOptions {
   readonly core: NodeCore;
   readonly ports: DriverPorts;
-  /** The node wants the process to end. */
+  /** Called when the node core requests an exit. */
   readonly onExit: (exit: MemberExit) => void;
-  /** Nothing may go on: an assertion failed or a durable write did. The process must end at once. */
+  /** Called when an assertion or a durable write has failed. The process must exit immediately. */
   readonly onFatal: (error: unknown) => void;
-  /** Something that may have changed the status was carried out. */
+  /** Called after processing anything that may have changed the status. */
   readonly onActivity: () => void;
-  /** A change of the configuration was applied. */
+  /** Called when a configuration change has been applied. */
   readonly onConfigured: (change: CommittedChange) => void;
 }
 
 /**
- * Turns inputs into `step()` calls and outputs into adapter calls, one input at a time and in order. Inputs
- * that arrive while a step is carried out wait in line, and messages and requests for those that arrive
- * with them. A due tick always comes before any other input, so that a member that was paused notices
- * before it obeys what piled up meanwhile (rule 7).
+ * Feeds inputs to the node core's `step()` one at a time and in order, and executes its outputs through the adapters.
+ * Inputs that arrive during a step are queued, and messages and requests are batched. A due tick always precedes other
+ * inputs, so that a paused node notices the pause before it executes queued commands (rule 7).
  */
 export class MemberDriver {
   readonly #core: NodeCore;
@@ -134,7 +133,7 @@ export class MemberDriver {
     else this.#gathering ??= setImmediate(() => this.#drain());
   }
 
-  /** Puts an API request to the node. Resolves with its answer; the node answers every request, in bounded time. */
+  /** Sends an API request to the node core, which responds to every request in bounded time. */
   request(request: ApiRequest): Promise<ApiResponse> {
     assert(this.#answers.size < PENDING_REQUEST_LIMIT, 'too many requests wait');
     const requestId = this.#nextRequestId++;
@@ -153,7 +152,7 @@ export class MemberDriver {
     this.feed({ kind: 'shutdown', nowMs: this.#now(), timeoutMs });
   }
 
-  /** No more inputs and ticks; what was persisted so far reaches the disk. */
+  /** Stops accepting inputs and ticks, and waits for pending writes to reach the disk. */
   async stop(): Promise<void> {
     this.#ended = true;
     clearTimeout(this.#timer);
@@ -205,7 +204,7 @@ export class MemberDriver {
     if (deadlineMs !== null && nowMs >= deadlineMs) this.#tick(nowMs, deadlineMs);
   }
 
-  /** The node sees its lateness itself: `nowMs` is the time of now, not of the deadline. */
+  /** Delivers a tick with the current time rather than the deadline, so that the node core detects lateness. */
   #tick(nowMs: number, deadlineMs: number): void {
     const lateMs = nowMs - deadlineMs;
     if (lateMs > SLOW_LOOP_MS) this.#logSlow('tick-late', 'a timer fired late', lateMs);
@@ -335,7 +334,7 @@ export class MemberDriver {
     this.#options.onFatal(error);
   }
 
-  /** At most one record per kind and interval; the longest of what was left out is told by the next. */
+  /** Logs slowness at most once per kind and interval, with the count and maximum since the last record. */
   #logSlow(event: 'main-loop-busy' | 'tick-late', message: string, durationMs: number): void {
     const slow = this.#slow[event];
     slow.count += 1;

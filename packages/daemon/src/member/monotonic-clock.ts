@@ -1,33 +1,32 @@
 import { uptime } from 'node:os';
 import { performance } from 'node:perf_hooks';
 
-/** The two times of NodeInput. */
+/** The monotonic and wall clocks that timestamp a `NodeInput`. */
 export interface DaemonClock {
-  /** Milliseconds of this process; never goes back. Whole numbers, so that logs and messages stay short. */
+  /** Returns monotonic milliseconds since process start, as an integer to keep logs and messages short. */
   nowMs(): number;
-  /** Epoch milliseconds. */
+  /** Returns the wall clock in epoch milliseconds. */
   wallMs(): number;
 }
 
-/** The clocks of the machine, in milliseconds. */
+/** The host's clocks, in milliseconds. */
 export interface ClockSources {
-  /** Since the process began; stands still while the machine is suspended (CLOCK_MONOTONIC). */
+  /** Time since process start, which stops while the host is suspended (CLOCK_MONOTONIC). */
   readonly monotonicMs: () => number;
-  /** Since the machine was booted; goes on while it is suspended (CLOCK_BOOTTIME). Costs a system call or more. */
+  /** Time since boot, including suspension (CLOCK_BOOTTIME). Reading it costs at least one system call. */
   readonly bootMs: () => number;
   readonly wallMs: () => number;
 }
 
-/** The wall clock must move by this much against the monotonic one before the time since boot is looked at. */
+/** Jump of the wall clock relative to the monotonic clock that triggers a read of the boot clock. */
 const NOTICED_MS = 20;
-/** A suspension shorter than this is not told from the 10 ms in which Linux counts the time since boot. */
+/** Shorter suspensions are ignored, because Linux reports the time since boot in steps of 10 ms. */
 const SHORTEST_MS = 50;
 
 /**
- * A monotonic time that counts the time a suspended machine slept. A lease must have ended when the machine wakes up
- * (time only ever takes authority away), and the clock Node offers stands still meanwhile. The wall clock, which is
- * cheap to read and which the kernel moves on when it wakes, is only the hint to look at the time since boot: setting
- * it changes nothing.
+ * Returns a monotonic clock that includes time spent suspended. Leases must have expired when the host resumes (time
+ * only ever revokes authority), but Node's clock stops during suspension. The wall clock, which is cheap to read and
+ * jumps on resume, only triggers a read of the boot clock, so setting it has no effect.
  */
 export function suspendAwareClock(sources: ClockSources): DaemonClock {
   const { monotonicMs, bootMs, wallMs } = sources;

@@ -2,21 +2,21 @@ import type { RevisionedConfiguration } from '@holdfast/model';
 import type { NodeInput, NodeInspection, NodeOutput } from '@holdfast/node';
 import type { AuditRecord, PageAuthority, PageToken } from '@holdfast/protocol';
 
-/** Core that the daemon drives: ClusterNode, seen from outside. */
+/** The interface of `ClusterNode` that the daemon drives. */
 export interface NodeCore {
   step(input: NodeInput): readonly NodeOutput[];
-  /** Time at which the next tick is due, in `nowMs` of the inputs; null: no tick is needed. */
+  /** Returns when the next tick is due, on the inputs' `nowMs` clock; null if none is needed. */
   nextDeadlineMs(): number | null;
   inspect(): NodeInspection;
-  /** As far as this member has applied it; undefined before it runs. */
+  /** Returns the configuration as applied by this node; undefined before it has started. */
   configuration?(): RevisionedConfiguration | undefined;
-  /** Changes, with who made them; oldest first. */
+  /** Returns the audit trail, oldest first. */
   audits?(): readonly AuditRecord[];
-  /** Tokens with which people use the page. */
+  /** Returns the dashboard tokens. */
   pageTokens?(): readonly PageToken[];
   pageAuthority?(): PageAuthority | undefined;
-  /** The members, and who is in contact. */
+  /** Returns all nodes and whether each is online. */
   nodes?(): readonly { readonly name: string; readonly online: boolean }[];
-  /** Attributes that a member has until its next boot, as far as this one has heard. */
+  /** Returns a node's transient attributes, as last received by this node. */
   attributesOf?(node: string): Readonly<Record<string, string>>;
 }

@@ -1,12 +1,12 @@
 import { HoldfastError } from '@holdfast/model';
 
-/** Fields of a JSON object that another member has sent. @throws HoldfastError FRAME_MALFORMED */
+/** Parses a JSON object received from a peer. @throws HoldfastError FRAME_MALFORMED */
 export function readPeerObject(bytes: Uint8Array): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
     if (typeof value === 'object' && value !== null) return value as Readonly<Record<string, unknown>>;
   } catch {
-    // Told below, like everything that is no object.
+    // Invalid JSON is reported below, like any other value that is not an object.
   }
   throw malformed('not a JSON object');
 }

@@ -2,16 +2,16 @@ import { HoldfastError } from '@holdfast/model';
 import type { Store, StoreOperation } from '@holdfast/ports';
 
 /**
- * A write that takes so long counts as refused: the machine can be given nothing to do any more, and others take over.
- * Longer than storage with several paths needs to find another one. Milliseconds.
+ * A write that takes this long counts as failed, because the node can do no work and others must take over. It is
+ * longer than a multipath failover takes. Milliseconds.
  */
 const LONGEST_WRITE_MS = 90_000;
-/** It is counted in steps of so long: time in which the whole machine was paused is one of them at most. */
+/** The write timeout is counted in steps of this length, so a pause of the whole host counts as one at most. */
 const STEP_MS = 10_000;
 
 /**
- * Writes batches in order and groups those that came while the disk was busy into one fsync: under load the cost of a
- * write is shared, alone it waits for nobody.
+ * Writes batches in order, and merges those that arrive while the disk is busy into one fsync (group commit). Under
+ * load the cost is shared, and a lone batch is not delayed.
  */
 export class PersistQueue {
   readonly #store: Store;
@@ -25,7 +25,7 @@ export class PersistQueue {
   constructor(options: {
     store: Store;
     onPersisted: (token: number) => void;
-    /** A failed write is final (rule 3): nothing after it is written. */
+    /** Called when a write fails. The failure is fatal (rule 3), and nothing more is written. */
     onFailure: (error: unknown) => void;
   }) {
     this.#store = options.store;
@@ -46,9 +46,9 @@ export class PersistQueue {
   }
 
   async #writeAll(): Promise<void> {
-    // Batches of the step that is being carried out right now go into the same write, and what it sends leaves first:
-    // to prepare a write takes longer, and meanwhile the others' disks are at work. (Frames leave one microtask after
-    // they were handed over, which was after the batch.)
+    // Wait so that all batches of the current step share one write, and so that its frames are sent first: preparing a
+    // write takes longer, and the peers can write to their disks meanwhile. Two microtasks are needed because frames
+    // are flushed one microtask after they are queued, which happens after the batch is added.
     await Promise.resolve();
     await Promise.resolve();
     while (this.#tokens.length > 0 && !this.#failed) {
@@ -65,7 +65,7 @@ export class PersistQueue {
       } finally {
         clearInterval(overdue);
       }
-      // Who was told that it failed must not hear later that it did not.
+      // A write that was already reported as timed out must not be reported as successful.
       if (this.#failed) return;
       for (const token of tokens) this.#onPersisted(token);
     }

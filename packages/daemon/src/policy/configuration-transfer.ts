@@ -1,12 +1,12 @@
 import { type Configuration, configurationLists, listFromTexts, listTexts } from '@holdfast/model';
 
-/** The lists of a configuration that differ from those sent before, as texts. */
+/** The serialized lists of a configuration that have changed since the last transfer. */
 export type SentLists = Readonly<Record<string, readonly string[]>>;
 
 /**
- * The main loop's side of a configuration on its way to the policy thread. A structured copy of a large one holds the
- * main loop up, and most computations differ from the one before in the status only. So what did not change stays
- * there, and what did travels as the texts that entities keep of themselves.
+ * Sends configurations to a worker thread incrementally. A structured clone of a large configuration would block the
+ * event loop, and usually only the status changes between computations. Unchanged lists stay in the worker, and changed
+ * ones are sent as the entities' cached serializations.
  */
 export class ConfigurationSender {
   readonly #sent = new Map<string, unknown>();
@@ -23,7 +23,7 @@ export class ConfigurationSender {
   }
 }
 
-/** The policy thread's side. */
+/** Rebuilds configurations in the worker thread from the output of a `ConfigurationSender`. */
 export class ConfigurationReceiver {
   #known: Record<string, unknown> = {};
 

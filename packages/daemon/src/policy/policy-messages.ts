@@ -5,20 +5,20 @@ import type { LostService } from '@holdfast/protocol';
 import type { SentLists } from './configuration-transfer.ts';
 import type { SentStatus } from './status-transfer.ts';
 
-/** Question of the daemon to the policy thread. */
+/** A request from the daemon to the policy thread. */
 export type PolicyRequest = PolicyJob | ForecastJob | KeepJob | PlanJob;
 
-/** Answer of the policy thread. */
+/** A reply from the policy thread. */
 export type PolicyReply = PolicyJobDone | ForecastDone | KeepDone | PlanDone;
 
-/** Input of the engine, without what the thread has already. */
+/** The policy engine's input, without the parts that the thread already has. */
 export interface SentInput {
   readonly input: Omit<ClusterInformation, 'configuration' | 'status'>;
   readonly lists: SentLists;
   readonly status: SentStatus;
 }
 
-/** A question that waits for everything else, and gives way between its steps. */
+/** A request for a forecast. It has the lowest priority and yields between steps. */
 export interface ForecastJob extends SentInput {
   readonly kind: 'forecast';
   readonly token: number;
@@ -31,7 +31,7 @@ export interface ForecastDone {
   readonly idle: readonly LostService[];
 }
 
-/** The input of a computation is to be packed for the history. It gives way as a forecast does. */
+/** A request to compress a computation's input for the history. It yields between steps. */
 export interface KeepJob {
   readonly kind: 'keep';
   readonly token: number;
@@ -44,7 +44,7 @@ export interface KeepDone {
   readonly packed: Uint8Array;
 }
 
-/** A transition to be computed. */
+/** A request to compute a transition. */
 export interface PolicyJob extends SentInput {
   readonly kind: 'compute';
   readonly token: number;

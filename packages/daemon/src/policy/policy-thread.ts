@@ -9,20 +9,20 @@ import { StatusSender } from './status-transfer.ts';
 import { youngGenerationMb } from './young-generation.ts';
 
 export interface PolicyThreadOptions {
-  /** File the thread runs. */
+  /** The worker's script. */
   readonly entry: URL;
-  /** Longest a computation may take before its thread is ended. */
+  /** Timeout of a computation, after which the thread is terminated. */
   readonly timeoutMs: number;
-  /** Heap of the thread. A thread that needs more ends, and the computation is answered with an error. */
+  /** The thread's heap limit. A thread that exceeds it is terminated, and its computation fails. */
   readonly memoryMb: number;
   readonly logger: Logger;
   readonly onDone: (token: number, result: PolicyAnswer) => void;
   readonly onForeseen: (token: number, idle: readonly LostService[]) => void;
-  /** The input of a transition, packed (`unpackInput`). */
+  /** Called with the compressed input of a transition; see `unpackInput`. */
   readonly onKept: (transition: string, packed: Uint8Array) => void;
 }
 
-/** Token of a computation of which nobody waits for the answer; those of the node begin with 1. */
+/** The token of the warm-up computation, whose result is ignored. The node core's tokens start at 1. */
 const UNASKED = 0;
 
 interface Computation {
@@ -31,14 +31,14 @@ interface Computation {
 }
 
 /**
- * Computes transitions off the main loop. Only a member that leads, or may lead next, has the thread. One computation
- * at a time; every token is answered exactly once.
+ * Computes transitions in a worker thread, which only the leader and potential next leaders run. One computation runs
+ * at a time, and every token gets exactly one result.
  */
 export class PolicyThread {
   readonly #options: PolicyThreadOptions;
   readonly #waiting: Computation[] = [];
   #worker: Worker | undefined;
-  /** Of what this worker has. */
+  /** Tracks the configuration and status that the current worker already has. */
   #sender = { configuration: new ConfigurationSender(), status: new StatusSender() };
   #current: Computation | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -53,7 +53,7 @@ export class PolicyThread {
     this.#next();
   }
 
-  /** Starts the thread, and has it compute this once, so that the first real computation finds everything in place. */
+  /** Starts the thread and runs a warm-up computation, so that the first real one is fast. */
   prepare(input: ClusterInformation): void {
     if (this.#worker) return;
     this.#worker = this.#spawn(input);
@@ -61,14 +61,14 @@ export class PolicyThread {
   }
 
   /**
-   * Asks what would run nowhere in this cluster. It never keeps a computation waiting for longer than one of its steps,
-   * and a thread that ends takes the question with it.
+   * Requests a forecast of the resources that could not run anywhere. It delays a computation by at most one of its
+   * steps, and is dropped if the thread exits.
    */
   foresee(token: number, input: ClusterInformation, lost: string | null): void {
     if (this.#worker) this.#post({ kind: 'forecast', token, ...this.#pack(input), lost });
   }
 
-  /** Has the input of a computation packed for the history. A thread that ends takes the wish with it. */
+  /** Requests that a computation's input be compressed for the history. Dropped if the thread exits. */
   keep(token: number, transition: string): void {
     this.#post({ kind: 'keep', token, transition });
   }
@@ -97,7 +97,7 @@ export class PolicyThread {
     this.#post({ kind: 'compute', token, ...this.#pack(input) });
   }
 
-  /** To be posted in any case: the next one leaves out what this one says. */
+  /** Encodes an input as a delta. The result must be posted, because the next delta builds on it. */
   #pack({ configuration, status, ...input }: ClusterInformation): SentInput {
     const sender = this.#sender;
     return { input, lists: sender.configuration.lists(configuration), status: sender.status.pack(status) };
@@ -132,7 +132,7 @@ export class PolicyThread {
     return worker;
   }
 
-  /** Gives up the thread; the computation it worked on is answered with an error, the next one gets a new thread. */
+  /** Terminates the worker and fails its current computation. The next computation starts a new worker. */
   #end(problem: string): void {
     const worker = this.#worker;
     this.#worker = undefined;

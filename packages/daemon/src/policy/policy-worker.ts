@@ -1,4 +1,4 @@
-// Entry of the policy thread: one computation per message, one answer per computation. Forecasts give way to them.
+// Entry point of the policy thread. It replies to each computation; forecasts yield to computations.
 import { parentPort } from 'node:worker_threads';
 import { giveUpPriority } from '@holdfast/executor';
 import type { ClusterInformation } from '@holdfast/model';
@@ -23,9 +23,9 @@ assert(port, 'the policy worker runs as a thread');
 giveUpPriority();
 const configurations = new ConfigurationReceiver();
 const statuses = new StatusReceiver();
-/** The newest forecast: an older one is of no use any more. */
+/** The token of the latest forecast. Older forecasts are abandoned. */
 let forecast = 0;
-/** Input of the newest computation, in case it is to be kept. One only: of a large cluster each takes much memory. */
+/** The latest computation's input, in case it is to be saved. Only one is kept, as inputs can be large. */
 let newest: { readonly token: number; readonly input: ClusterInformation } | undefined;
 port.on('message', (job: PolicyRequest) => {
   const beganMs = performance.now();
@@ -41,7 +41,7 @@ port.on('message', (job: PolicyRequest) => {
     reply({ kind: 'plan', plan, lines: planLines(plan) });
     return;
   }
-  // Errors here end the thread: the next one is sent everything anew.
+  // An error here kills the thread, and its replacement is sent the full state again.
   const configuration = configurations.take(job.lists);
   const input = { ...job.input, configuration, status: statuses.take(job.status) };
   if (job.kind === 'forecast') {
@@ -58,7 +58,7 @@ function reply(done: PolicyReply): void {
   port?.postMessage(done);
 }
 
-/** One step, and the next when no message waits. An input the engine cannot judge has no forecast. */
+/** Runs a forecast one step per event loop turn. An input that the engine rejects gets no forecast. */
 function foresee(token: number, steps: Generator<undefined, IdleResource[]>): void {
   setImmediate(() => {
     if (token !== forecast) return;
@@ -72,7 +72,7 @@ function foresee(token: number, steps: Generator<undefined, IdleResource[]>): vo
   });
 }
 
-/** Packs an input in steps, as a forecast is made. */
+/** Serializes an input one step per event loop turn, then compresses it. */
 function write(transition: string, steps: Generator<undefined, string>): void {
   setImmediate(() => {
     const { done, value } = steps.next();
@@ -87,7 +87,7 @@ function write(transition: string, steps: Generator<undefined, string>): void {
   });
 }
 
-/** An input the engine cannot judge is answered with the error: the next input may be sound again. */
+/** Computes a transition. An engine error is returned as the result, since the next input may be valid. */
 function answer(input: ClusterInformation): PolicyAnswer {
   try {
     return policyAnswer(computeLasting(input));

@@ -1,22 +1,22 @@
 import type { ClusterStatus, NodeState, ResourceHistory } from '@holdfast/model';
 
 /**
- * A node's histories: null for none at all, whatever it had; `same` for those of the last time that it had any; else one by
- * one, as the place that it had there or, if it is new, itself.
+ * A node's resource histories as a delta: null if it has none, `same` if they equal its last non-empty list, or else
+ * for each history its index in that list or, if it is new, the history itself.
  */
 type SentHistories = null | 'same' | readonly (number | ResourceHistory)[];
 
-/** A status on its way to the policy thread. */
+/** A cluster status as sent to the policy thread, with delta-encoded histories. */
 export interface SentStatus extends Omit<ClusterStatus, 'nodes'> {
   readonly nodes: readonly (Omit<NodeState, 'resources'> & { readonly resources: SentHistories })[];
 }
 
-/** The histories that each node had last, by its id. */
+/** The last non-empty list of histories of each node, by node id. */
 type Known = ReadonlyMap<string, readonly ResourceHistory[]>;
 
 const NOTHING: readonly ResourceHistory[] = [];
 
-/** Each node has what it had or has now; what is known of nodes that are gone is dropped. */
+/** Updates the cached histories, keeping each node's last non-empty list and dropping removed nodes. */
 function learn(before: Known, nodes: readonly NodeState[]): Known {
   return new Map(
     nodes.map(({ id, resources }) => [id, resources.length > 0 ? resources : (before.get(id) ?? NOTHING)]),
@@ -24,9 +24,9 @@ function learn(before: Known, nodes: readonly NodeState[]): Known {
 }
 
 /**
- * The main loop's side of a status on its way to the policy thread. Nearly all of it are histories, one for each resource
- * on each member, and from one computation to the next few of them change. So those that went before stay there. A
- * history is never changed but replaced: the same object says the same.
+ * Sends the cluster status to the policy thread incrementally. Most of it is operation histories, one per resource and
+ * node, of which few change between computations, so the thread caches them. Histories are immutable, so object
+ * identity shows that one is unchanged.
  */
 export class StatusSender {
   #known: Known = new Map();
@@ -52,7 +52,7 @@ function changes(before: readonly ResourceHistory[], now: readonly ResourceHisto
   return now.map((history) => places.get(history) ?? history);
 }
 
-/** The policy thread's side. */
+/** Rebuilds the cluster status in the policy thread from the output of a `StatusSender`. */
 export class StatusReceiver {
   #known: Known = new Map();
 

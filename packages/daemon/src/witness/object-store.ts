@@ -9,9 +9,9 @@ import {
 import { AwsClient } from 'aws4fetch';
 import { readStoreAddress } from './store-address.ts';
 
-/** Longest time for one question with all its requests. Milliseconds. */
+/** Timeout for one witness operation, including all of its HTTP requests. Milliseconds. */
 const TIMEOUT_MS = 5000;
-/** Of an answer that says why it refuses, for people. */
+/** Maximum characters of an error response that are shown to the user. */
 const MAX_ANSWER_CHARS = 200;
 
 interface HttpRequest {
@@ -20,10 +20,10 @@ interface HttpRequest {
   readonly body?: string;
 }
 
-/** Sends one request to the store. */
+/** Sends one HTTP request to the object store. */
 type Send = (path: string, request: HttpRequest) => Promise<Response>;
 
-/** Sends the requests of the witness protocol (rule 19) to an object store that speaks the protocol of Amazon S3. */
+/** Runs the witness protocol (rule 19) against an S3-compatible object store. */
 export class ObjectStore {
   readonly #member: string;
 
@@ -31,7 +31,7 @@ export class ObjectStore {
     this.#member = member;
   }
 
-  /** Never rejects: trouble is an answer, too. */
+  /** Runs one witness operation. Never rejects; errors are returned in `problem`. */
   async ask(question: ObjectQuestion): Promise<ObjectAnswer> {
     try {
       const client = { self: this.#member, at: new Date().toISOString(), nonce: randomUUID() };
@@ -46,10 +46,10 @@ export class ObjectStore {
   }
 }
 
-/** The requests of one question. */
+/** The HTTP requests of one witness operation. */
 class Session {
   readonly #send: Send;
-  /** An object has been read, so the key has the right to read. */
+  /** Whether an object has been read, which shows that the access key has read permission. */
   #mayRead = false;
 
   constructor(send: Send) {
@@ -57,8 +57,8 @@ class Session {
   }
 
   /**
-   * To a key that may not list the bucket, Amazon S3 answers a GET of a missing object with 403. That means "missing"
-   * only if the key can read an object that exists.
+   * Sends requests concurrently. If the access key may not list the bucket, Amazon S3 responds to a GET of a missing
+   * object with 403. That is treated as "missing" only if the key can read an object that exists.
    */
   async all(requests: readonly StoreRequest[]): Promise<StoreReply[]> {
     const results = await Promise.all(requests.map((request) => this.#one(request)));
@@ -98,7 +98,7 @@ async function replyOf(response: Response, method: StoreRequest['method']): Prom
   if (response.ok) return { status: 'done', body: await response.text() };
   const problem = await refusalOf(response);
   if (method === 'create' && response.status === 412) return { status: 'exists' };
-  // A bucket that is gone takes nothing either.
+  // A missing bucket is an error rather than a missing object, since nothing can be created in it.
   const isMissing = method === 'get' && response.status === 404 && !problem.includes('NoSuchBucket');
   return isMissing ? { status: 'missing' } : { status: 'failed', problem };
 }
@@ -126,15 +126,15 @@ function sender(store: string, { keyId, secret }: ObjectQuestion['settings']): S
   };
 }
 
-/** Codes of a connection that the other side has ended. */
+/** Error codes for a connection that the server has closed. */
 const ENDED = new Set(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
 
-/** The concurrent requests of a trial leave many idle connections, which the store may close together. */
+/** Maximum attempts per request. A health check leaves many idle connections, which may all close at once. */
 const ATTEMPTS = 24;
 
 /**
- * Repeats a request whose connection ends meanwhile: stores close those that are kept, also while the next request is
- * on its way. An object that the first attempt has created names its owner to the second.
+ * Retries a request if its connection is closed, as servers close keep-alive connections even while a request is in
+ * flight. If the first attempt did create the object, the retry sees that from its recorded owner.
  */
 async function persistently(request: () => Promise<Response>): Promise<Response> {
   for (let attempt = 1; ; attempt++)
@@ -147,8 +147,8 @@ async function persistently(request: () => Promise<Response>): Promise<Response>
 }
 
 /**
- * Time of a store that refuses a signature for its time, as the next one needs it. A clock that is wrong must not cost
- * a takeover: nothing is decided by it.
+ * Returns the server's time for re-signing if it rejected a signature for clock skew. A wrong local clock must not
+ * prevent a failover, and no decision depends on it.
  */
 async function timeWanted(response: Response): Promise<string | undefined> {
   const atMs = Date.parse(response.headers.get('date') ?? '');
@@ -159,23 +159,23 @@ async function timeWanted(response: Response): Promise<string | undefined> {
 
 async function refusalOf(response: Response): Promise<string> {
   const text = await response.text();
-  // Stores answer in XML, with a code and a sentence among much else.
+  // S3 errors are XML documents, of which only the code and the message are useful.
   const [, code] = /<Code>([^<]*)</.exec(text) ?? [];
   const [, sentence] = /<Message>([^<]*)</.exec(text) ?? [];
   const reason = [code, sentence].filter(Boolean).join(': ') || text.trim();
   return `it answers ${response.status} ${reason.slice(0, MAX_ANSWER_CHARS)}`.trim();
 }
 
-/** Of certificates that nobody has signed whom this machine trusts. */
+/** Matches the error codes for a certificate that is not signed by a trusted CA. */
 const UNTRUSTED = /^(UNABLE_TO_(VERIFY_LEAF_SIGNATURE|GET_ISSUER_CERT.*)|.*SELF_SIGNED_CERT.*)$/;
 
-/** `fetch` hides the cause behind "fetch failed". */
+/** Returns a readable reason for an error, since `fetch` hides the cause behind "fetch failed". */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'TimeoutError') return `no answer in ${TIMEOUT_MS / 1000} s`;
   if (!(error.cause instanceof Error)) return error.message;
   const { message, code = '', reason } = error.cause as NodeJS.ErrnoException & { readonly reason?: string };
   if (UNTRUSTED.test(code)) return 'this machine does not trust who has signed its certificate';
-  // Of a certificate for another name or time the message says it; else the library names its own source files.
+  // The message is clear for a wrong name or an expired certificate, but other TLS errors quote OpenSSL source files.
   return code.startsWith('ERR_SSL_') && reason ? `it speaks no TLS here (${reason})` : message;
 }

@@ -1,16 +1,16 @@
-/** A folder in an object store. */
+/** A key prefix in an object store. */
 export interface StoreAddress {
-  /** Ends with a slash. */
+  /** The URL of the prefix, ending with a slash. */
   readonly folder: string;
-  /** Of the signature; undefined: by the host's name. */
+  /** The region used for signing; if undefined, it is derived from the host name. */
   readonly region: string | undefined;
 }
 
 /**
- * Reads option `witness-object`: `s3://BUCKET/FOLDER?region=REGION` of Amazon, or the `https://` address of a folder in
- * any other store.
+ * Parses the `witness-object` option: `s3://BUCKET/PREFIX?region=REGION` for Amazon S3, or the `https://` URL of a
+ * prefix in any other object store.
  *
- * @throws Error when it is neither, with the reason for people
+ * @throws Error with a message for the user if it is neither
  */
 export function readStoreAddress(text: string): StoreAddress {
   const url = URL.canParse(text.trim()) ? new URL(text.trim()) : undefined;

@@ -4,15 +4,15 @@ import { malformed, readPeerObject } from '../member/peer-object.ts';
 import { ObjectStore } from './object-store.ts';
 
 export interface StoreTrialsOptions {
-  /** Name of this member. */
+  /** This node's name. */
   readonly self: string;
   readonly clusterUuid: string;
   readonly voters: () => readonly string[];
-  /** Asks another member; rejects when it does not answer. */
+  /** Queries another node. Rejects if it does not respond. */
   readonly ask: (member: string, bytes: Uint8Array) => Promise<Uint8Array>;
 }
 
-/** Has voters try a store for witness objects before the cluster relies on it: each has a way there of its own. */
+/** Tests an object store from every voter before it is used, as each has its own network path to it. */
 export class StoreTrials {
   readonly #options: StoreTrialsOptions;
 
@@ -20,7 +20,7 @@ export class StoreTrials {
     this.#options = options;
   }
 
-  /** The answer to another member. @throws HoldfastError FRAME_MALFORMED */
+  /** Handles a peer's request to test an object store from this node. @throws HoldfastError FRAME_MALFORMED */
   async answer(bytes: Uint8Array): Promise<Uint8Array> {
     const { store, keyId, secret } = readPeerObject(bytes);
     if (typeof store !== 'string') throw malformed('no store is named');
@@ -58,7 +58,7 @@ export class StoreTrials {
   }
 }
 
-/** Members of version 0.8.0 and before answer something else. @throws HoldfastError FRAME_MALFORMED */
+/** Decodes a voter's test result. @throws HoldfastError FRAME_MALFORMED, also for versions up to 0.8.0 */
 function readTrial(node: string, bytes: Uint8Array): StoreTrial {
   const { problem, tookMs } = readPeerObject(bytes);
   if ((problem !== null && typeof problem !== 'string') || typeof tookMs !== 'number')

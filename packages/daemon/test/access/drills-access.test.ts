@@ -13,7 +13,7 @@ acl_target bob everything
 property maintenance-mode=false
 `);
 
-/** Verdict on a drill that somebody puts into the calendar through the configuration. */
+/** Returns the ACL verdict on a configuration change that schedules a drill or sets an option. */
 function verdictOn(user: string, what: 'a drill' | 'an option'): string {
   const drill = { resource: 'web', kind: 'move', probe: 'command: id' } as const;
   const entry = {
@@ -33,7 +33,7 @@ function verdictOn(user: string, what: 'a drill' | 'an option'): string {
   return answerQuestion(configuration, { user, permissions }, { kind: 'change', operations }).kind;
 }
 
-test('who may set options puts no drills, whose commands run as root, into the calendar', () => {
+test('permission to set options does not allow scheduling drills, whose commands run as root', () => {
   expect(verdictOn('alice', 'an option')).toBe('answer');
   expect(verdictOn('alice', 'a drill')).toBe('refused');
   expect(verdictOn('bob', 'a drill')).toBe('answer');

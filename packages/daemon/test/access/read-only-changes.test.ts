@@ -28,24 +28,24 @@ test.each<[string, string]>([
   ['tag retired a', 'tag retired a b'],
   ['tag retired a', 'tag retired a\ntag other b'],
   ['inf: a b c', 'inf: a b c d'],
-])('"%s" becomes "%s" only with the right to write that element', (...edit) => {
+])('changing "%s" to "%s" requires write permission on that element', (...edit) => {
   expect(verdict(edit, READER)).toBe('refused');
   expect(verdict(edit, [...READER, permission('write', '//nodes')])).toBe('refused');
   expect(verdict(edit, [permission('write', '/cib')])).toBe('answer');
 });
 
-test('one of two references without an id cannot be deleted without the right to it', () => {
+test('deleting one of two id-less references requires write permission on it', () => {
   const base = `${BASE}primitive e Dummy meta $id-ref=m2 meta $id-ref=m1`;
   expect(verdict(['meta $id-ref=m2 ', ''], [...READER, permission('write', '//nodes')], base)).toBe(
     'refused',
   );
 });
 
-test('a reader cannot change a comment', () => {
+test('a read-only user cannot change a comment', () => {
   expect(verdict(['primitive c', '# retired\nprimitive c'], READER)).toBe('refused');
 });
 
-test('the right to write a pair includes the set around it', () => {
+test('write permission on an nvpair allows creating its enclosing set', () => {
   const writer = [...READER, permission('write', "//nvpair[@name='target-role']")];
   expect(verdict(['c Dummy', 'c Dummy meta target-role=Stopped'], writer)).toBe('answer');
 });

@@ -10,7 +10,7 @@ import type { SystemUsers } from '../../src/control/system-users.ts';
 
 const NAMES: Readonly<Record<number, string>> = { 4001: 'alice', 4002: 'hacluster' };
 
-/** Error code that a user gets who wants to read the past. */
+/** Returns the error code that a user gets when reading the history, or undefined if it is allowed. */
 async function refusal(
   uid: number | null,
   configuration: RevisionedConfiguration | undefined,
@@ -29,7 +29,7 @@ async function refusal(
   }
 }
 
-test('until a member knows who may read the past, only those may whom no rule binds', async () => {
+test('until a node has the ACLs, only root and hacluster can read its history', async () => {
   for (const unknown of [undefined, EMPTY_REVISIONED_CONFIGURATION]) {
     expect(await refusal(4001, unknown)).toBe('NO_LEADER');
     expect(await refusal(null, unknown)).toBe('NO_LEADER');

@@ -10,28 +10,28 @@ role web-switch write xpath:"//primitive[@id='web']/meta_attributes"
 acl_target alice web-switch
 `);
 
-/** Permissions of somebody with these roles; undefined: everything. */
+/** Returns the permissions of a dashboard user with these roles; undefined means unrestricted. */
 function rightsOf(name: string, ...roles: string[]): string[] | undefined {
   const bound = boundVisitor(configuration, { name, roles });
   return bound?.permissions.map(({ kind, xpath }) => `${kind} ${xpath}`);
 }
 
-describe('somebody who came with a token', () => {
+describe('a dashboard user who signed in with a token', () => {
   const switches = `write //primitive[@id='web']/meta_attributes`;
 
-  test('has the rights of its roles, also where enable-acl is not set', () => {
+  test("has the permissions of the token's roles, even if enable-acl is not set", () => {
     expect(rightsOf('bob', 'operator')).toBeUndefined();
     expect(rightsOf('bob', 'viewer')).toEqual(['read /cib']);
     expect(rightsOf('bob', 'viewer', 'web-switch')).toEqual(['read /cib', switches]);
   });
 
-  test('has without roles those of acl_target, and else none', () => {
+  test('gets the permissions of a matching acl_target if the token has no roles, and otherwise none', () => {
     expect(rightsOf('alice')).toEqual([switches]);
     expect(rightsOf('bob')).toEqual([]);
     expect(rightsOf('bob', 'gone')).toEqual([]);
   });
 
-  test('gets no more than was meant where the configuration has a role of the same name', () => {
+  test('gains nothing from a configured role that has the name of a built-in one', () => {
     const named = readConfiguration(`
 role operator write xpath:"//primitive[@id='web']/meta_attributes"
 role viewer write xpath:"/cib"
@@ -47,7 +47,7 @@ role viewer write xpath:"/cib"
     expect(bound?.permissions.map(({ kind }) => kind)).toEqual(['read']);
   });
 
-  test('is nobody after the end of the token, and asked to wait where the list is not known yet', () => {
+  test('is refused after the token expires, and gets NO_LEADER while the token list may be stale', () => {
     const hash = 'LPJNul-wow4m6DsqxbninhsWHlwfp0JecwQzYpOLmCQ';
     const token: PageToken = {
       id: 'a',

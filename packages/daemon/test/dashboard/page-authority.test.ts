@@ -29,12 +29,12 @@ function ask(
   return { answer, asked };
 }
 
-it('nobody who signed in to the page gets the key for its certificates, not even an operator', async () => {
+it('no dashboard user can obtain the key of the dashboard CA, not even an operator', async () => {
   const { answer } = ask({ visitor: { name: 'ann', roles: ['operator'] } }, authority);
   await expect(answer).rejects.toMatchObject({ code: 'ACCESS_DENIED' });
 });
 
-it('a member that knows the authority asks no leader for it, unless it ends', async () => {
+it('a node that has the dashboard CA does not request it from the leader unless it has expired', async () => {
   const known = ask({}, authority);
   expect([await known.answer, known.asked]).toEqual([{ ok: true, value: authority }, []]);
   const ending = ask({}, { ...authority, signsUntilMs: 1 });
@@ -42,7 +42,7 @@ it('a member that knows the authority asks no leader for it, unless it ends', as
   expect(ending.asked).toEqual([{ kind: 'pageAuthority', authority, origin: 'dashboard' }]);
 });
 
-it('is shown without its key, and replaced by whoever may do everything', async () => {
+it('the dashboard CA is shown without its key, and a user with full access can replace it', async () => {
   const { key: _key, ...shown } = authority;
   const { pageAuthorityReport, endPageAuthority } = CONTROL_PATHS;
   expect(await ask({}, authority, pageAuthorityReport).answer).toEqual({ ok: true, value: shown });

@@ -13,7 +13,7 @@ let listener: PageListener | undefined;
 afterEach(() => listener?.stop());
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Answer to a visitor, and what the log says, with some program in the place of the page's. */
+/** Connects to a listener that runs `program` as the dashboard. Returns the response and the logged events. */
 async function visit(
   program: string,
 ): Promise<{ readonly answer: string; readonly events: readonly string[] }> {
@@ -36,13 +36,13 @@ async function visit(
   return { answer: await text(connect(port, host)), events };
 }
 
-test('the program that comes with the first visitor answers him', async () => {
+test('the dashboard program is spawned for the first connection and serves it', async () => {
   const program = join(folder, 'program.mjs');
   writeFileSync(program, "process.on('message', (_, socket) => socket?.end('hello'));");
   expect(await visit(program)).toEqual({ answer: 'hello', events: ['dashboard-listening'] });
 });
 
-test('the program is not spared in favour of services when memory runs out, as the daemon is', async ({
+test("the dashboard program does not inherit the daemon's protection from the OOM killer", async ({
   skip,
 }) => {
   const program = join(folder, 'program.mjs');
@@ -65,8 +65,8 @@ test('the program is not spared in favour of services when memory runs out, as t
   }
 });
 
-test('where no process can be started the visitor is sent away, and the daemon goes on', async () => {
-  // Refused at once, as by a machine without memory.
+test('if the dashboard program cannot be spawned, the connection is closed and the daemon keeps running', async () => {
+  // The NUL in the path makes the spawn fail synchronously, as it would on a host without memory.
   expect(await visit('no\0program')).toEqual({
     answer: '',
     events: ['dashboard-listening', 'dashboard-failed'],

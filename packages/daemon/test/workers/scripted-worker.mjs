@@ -1,4 +1,4 @@
-// A policy thread that does what the input says, to try the daemon's side of it.
+// A stub policy thread that behaves as its input specifies, for testing the daemon's side.
 import { parentPort, resourceLimits } from 'node:worker_threads';
 
 parentPort.on('message', ({ token, input }) => {

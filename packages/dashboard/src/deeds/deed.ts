@@ -1,6 +1,6 @@
 import { HoldfastError, shellWord } from '@holdfast/model';
 
-/** Deeds about a resource, and whether one is dangerous: somebody is without a service, or a machine is cut off. */
+/** The actions on a resource. `isHard` marks the disruptive ones, which stop a service or fence a node. */
 const RESOURCE_DEEDS = {
   start: { label: 'Start', isHard: false },
   stop: { label: 'Stop', isHard: true },
@@ -11,7 +11,7 @@ const RESOURCE_DEEDS = {
   ready: { label: 'End maintenance', isHard: false },
 } as const;
 
-/** The same about a member. */
+/** The actions on a node. */
 const MEMBER_DEEDS = {
   standby: { label: 'Standby', isHard: false },
   online: { label: 'End standby', isHard: false },
@@ -23,28 +23,28 @@ const MEMBER_DEEDS = {
 export type ResourceDeedKind = keyof typeof RESOURCE_DEEDS;
 export type MemberDeedKind = keyof typeof MEMBER_DEEDS;
 
-/** Something that an operator can have the cluster do from the page. */
+/** An action that an operator can request from the dashboard. */
 export type Deed =
   | {
       readonly about: 'resource';
       readonly kind: ResourceDeedKind;
       readonly name: string;
-      /** Of `move` only: the member to move to. Absent: away from where it is. */
+      /** The target node of a `move`. If absent, the resource moves away from its current node. */
       readonly to?: string;
     }
   | { readonly about: 'member'; readonly kind: MemberDeedKind; readonly name: string };
 
-/** Words of a button for a deed. */
+/** Returns the button label of an action. */
 export function deedLabel({ about, kind }: Deed): string {
   return (about === 'resource' ? RESOURCE_DEEDS[kind] : MEMBER_DEEDS[kind]).label;
 }
 
-/** True for a deed that ends a service or a machine. */
+/** Returns true if an action stops a service or fences a node. */
 export function isHardDeed({ about, kind }: Deed): boolean {
   return (about === 'resource' ? RESOURCE_DEEDS[kind] : MEMBER_DEEDS[kind]).isHard;
 }
 
-/** Words of the command line that does it, after `holdfast`. */
+/** Returns the `holdfast` arguments that perform an action. */
 export function deedWords(deed: Deed): string[] {
   const { name } = deed;
   if (deed.about === 'member') return ['node', deed.kind, name];
@@ -53,7 +53,7 @@ export function deedWords(deed: Deed): string[] {
   return ['resource', deed.kind, name, ...to];
 }
 
-/** The deed about one of these names that a command line does; undefined: the page has no such deed. */
+/** Returns the action on one of `names` that is equivalent to a command line, or undefined if there is none. */
 export function deedOf(command: string, names: readonly string[]): Deed | undefined {
   const about = (name: string): Deed[] => [
     ...Object.keys(RESOURCE_DEEDS).map((kind) => ({ about: 'resource', kind, name }) as Deed),
@@ -62,13 +62,13 @@ export function deedOf(command: string, names: readonly string[]): Deed | undefi
   return names.flatMap(about).find((deed) => commandText(deedWords(deed)) === command);
 }
 
-/** The command line as a person types it in a shell. */
+/** Formats `holdfast` arguments as a shell command line. */
 export function commandText(words: readonly string[]): string {
   return ['holdfast', ...words].map(shellWord).join(' ');
 }
 
 /**
- * Reads a deed that a page sent.
+ * Validates an action received from the browser.
  * @throws HoldfastError REQUEST_INVALID
  */
 export function readDeed(value: unknown): Deed {
@@ -82,7 +82,7 @@ export function readDeed(value: unknown): Deed {
   return { about, kind, name, ...(isMove ? { to } : {}) } as Deed;
 }
 
-/** No name of the configuration begins like a flag of a command. */
+/** Returns true for a valid object name. A leading hyphen is rejected, as it would be parsed as a flag. */
 function isName(value: unknown): value is string {
   return typeof value === 'string' && /^[^\s\p{Cc}-][^\s\p{Cc}]{0,254}$/u.test(value);
 }

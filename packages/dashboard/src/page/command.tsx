@@ -6,7 +6,7 @@ export interface CommandProps {
   readonly children?: ComponentChildren;
 }
 
-/** A command line to copy, and what else can be done with it. */
+/** Shows a command line with a copy button and optional further buttons. */
 export function Command({ text, children }: CommandProps) {
   const [isCopied, setCopied] = useState(false);
   const copy = async () => {
@@ -17,7 +17,7 @@ export function Command({ text, children }: CommandProps) {
   return (
     <p class="command">
       <code>{text}</code>
-      {/* Browsers have a clipboard only for pages that came over TLS, or from this machine. */}
+      {/* The clipboard API is available only over TLS or on localhost. */}
       {window.isSecureContext && (
         <button type="button" class="small" onClick={() => void copy()} aria-label={`Copy: ${text}`}>
           {isCopied ? 'Copied' : 'Copy'}

@@ -1,15 +1,15 @@
 import type { Deed } from '../deeds/deed.ts';
 import type { ClusterView } from '../view/cluster-view.ts';
 
-/** Thing on the page that was chosen. */
+/** The resource or node that the user selected. */
 export interface Subject {
   readonly about: Deed['about'];
   readonly name: string;
-  /** Deed that was chosen with it. */
+  /** The action to preview immediately, if one was selected too. */
   readonly first?: Deed;
 }
 
-/** Deeds that make sense for something as it is now, the usual ones first. */
+/** Returns the actions that apply to a resource or node in its current state, most common first. */
 export function choicesFor({ about, name }: Subject, { members, resources }: ClusterView): Deed[] {
   if (about === 'member') {
     const member = members.find((each) => each.name === name);
@@ -20,7 +20,7 @@ export function choicesFor({ about, name }: Subject, { members, resources }: Clu
       { about, name, kind: 'fence' },
     ];
   }
-  // A group or clone is as its parts are.
+  // The state of a group or clone is derived from its children.
   const parts = resources.filter(({ id, parents }) => id === name || parents.includes(name));
   if (parts.length === 0) return [];
   const isStopped = parts.every(({ disabled }) => disabled);
@@ -34,7 +34,7 @@ export function choicesFor({ about, name }: Subject, { members, resources }: Clu
   ];
 }
 
-/** Members that a resource could be moved to: those that are there, and do not run it. */
+/** Returns the nodes that a resource could move to: those that are online and do not run it already. */
 export function destinationsFor({ name }: Subject, { members, resources }: ClusterView): string[] {
   const parts = resources.filter(({ id, parents }) => id === name || parents.includes(name));
   return members

@@ -20,7 +20,7 @@ type Step =
   | { readonly kind: 'done'; readonly deed: Deed; readonly result: DeedResult }
   | { readonly kind: 'failed'; readonly deed: Deed; readonly problem: string };
 
-/** Something of the cluster, and what can be done with it: first what that would lead to, then the deed itself. */
+/** The dialog for a resource or node. Each action is previewed first and runs only after confirmation. */
 export function DeedDialog({ subject, view, cluster, onClose }: DeedDialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [step, setStep] = useState<Step>({ kind: 'choosing' });
@@ -183,7 +183,7 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (deed: De
   );
 }
 
-/** Steps are indented under the sentence that leads to them. */
+/** Renders command output. Indented lines are the predicted steps and become a list. */
 function Lines({ lines }: { readonly lines: readonly string[] }) {
   const steps = lines.filter((line) => line.startsWith('  '));
   const isHeading = (line: string, at: number) => line.endsWith(':') && lines[at + 1]?.startsWith('  ');

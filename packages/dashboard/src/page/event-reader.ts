@@ -5,8 +5,8 @@ export interface StreamEvent {
 }
 
 /**
- * Reads server-sent events from an answer. `EventSource` cannot send a key along. Ends when the stream does, and rejects
- * when nothing comes for too long.
+ * Reads server-sent events from a response body, because `EventSource` cannot send an Authorization header. Finishes
+ * with the stream, and rejects if no data arrives within `silenceMs`.
  */
 export async function* readStream(
   body: ReadableStream<Uint8Array>,

@@ -2,21 +2,21 @@ import type { ClusterView, StoryView } from '../view/cluster-view.ts';
 import { readStream } from './event-reader.ts';
 import type { Heard } from './trust.ts';
 
-/** Everything that the page knows, and how fresh it is. */
+/** The dashboard's client-side state, including its freshness. */
 export interface LiveState extends Heard {
   readonly entrance: 'unknown' | 'open' | 'token';
-  /** Absent: nobody has signed in. */
+  /** The session key; absent if the user is not signed in. */
   readonly key?: string;
   readonly user?: string;
   readonly view?: ClusterView;
   readonly stories?: readonly StoryView[];
-  /** Why signing in did not work. */
+  /** The reason why sign-in failed. */
   readonly refusal?: string;
-  /** Pages of the other members, as origins. */
+  /** The origins of the dashboards on the other nodes. */
   readonly others?: readonly string[];
 }
 
-/** Outcome of a command line, or of its rehearsal. */
+/** The result of a command or of its dry run. */
 export interface DeedResult {
   readonly ok: boolean;
   readonly command: string;
@@ -24,18 +24,18 @@ export interface DeedResult {
   readonly complaints: readonly string[];
 }
 
-/** An error of the catalogue, as it is sent. */
+/** A HoldfastError as serialized by the server. */
 interface Refusal {
   readonly message?: string;
   readonly why?: string;
 }
 
 const KEY_NAME = 'holdfast-key';
-/** The page's server says at least every 5 s that it is there. */
+/** Idle timeout of the event stream. The server sends a keep-alive at least every 5 s. */
 const SILENCE_MS = 11_000;
 const RETRY_MS = 1_000;
 
-/** The connection to whoever served the page. The key is kept for this tab alone, until it is closed. */
+/** The browser's connection to the dashboard server. The session key is stored only for the life of the tab. */
 export class LiveCluster {
   #state: LiveState = { entrance: 'unknown', heardMs: Date.now() };
   readonly #onChange: (state: LiveState) => void;
@@ -57,7 +57,7 @@ export class LiveCluster {
     else if (kept !== null) this.#use(kept);
   }
 
-  /** Exchanges an address' secret, or a token, for a key. */
+  /** Exchanges the secret of a single-use URL, or a token, for a session key. */
   async signIn(secret: string): Promise<void> {
     const answer = await this.#fetch('POST /api/session', { secret: secret.trim() });
     const body = (await answer.json()) as Refusal & { key?: string };
@@ -72,7 +72,7 @@ export class LiveCluster {
     this.#onChange(this.#state);
   }
 
-  /** Has a deed done, or only told what it would lead to. @throws Error in words */
+  /** Runs or previews an action. @throws Error with a message for the user */
   async ask(what: 'forecast' | 'deed', deed: unknown): Promise<DeedResult> {
     const answer = await this.#fetch(`POST /api/${what}`, deed);
     const body = (await answer.json()) as DeedResult & Refusal;
@@ -80,12 +80,12 @@ export class LiveCluster {
     throw new Error(refusalText(body));
   }
 
-  /** Opens the page of another member, which takes the same key: it is passed on where no server gets to see it. */
+  /** Switches to another node's dashboard, passing the session key in the URL fragment so no server sees it. */
   goOnAt(origin: string): void {
     location.replace(`${origin}/#key=${this.#state.key}`);
   }
 
-  /** Finds the page of a member that answers, where this browser trusts it. */
+  /** Finds another node's dashboard that responds and whose certificate this browser trusts. */
   async #findOther(): Promise<string | undefined> {
     const { others = [] } = this.#state;
     const asked = others.map(async (origin) => {
@@ -128,7 +128,7 @@ export class LiveCluster {
   }
 
   #take(event: string, data: string): void {
-    // The page's own server is there; a member behind it need not be.
+    // A keep-alive shows only that the dashboard server is up, not that a daemon is reachable.
     if (event === '') return;
     const heardMs = Date.now();
     const value: unknown = JSON.parse(data);

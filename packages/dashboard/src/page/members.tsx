@@ -1,6 +1,6 @@
 import type { MemberView } from '../view/cluster-view.ts';
 
-/** More are folded, as long as all is well with them. */
+/** With more nodes than this, the healthy ones are collapsed. */
 const MOST_SHOWN = 12;
 
 export interface MembersProps {
@@ -8,7 +8,7 @@ export interface MembersProps {
   readonly onChoose: (name: string) => void;
 }
 
-/** The machines: state, and how many services each runs. */
+/** Shows a tile for each node with its state and its number of services. */
 export function Members({ members, onChoose }: MembersProps) {
   const isTold = ({ level, standby, maintenance, marks }: MemberView) =>
     level !== 'well' || standby || maintenance || marks.includes('leads');

@@ -1,4 +1,4 @@
-// The page itself. Everything it shows is text: nothing that people or agents wrote becomes markup.
+// Entry point of the dashboard UI. All data is rendered as text, so user and agent input cannot inject markup.
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Subject } from './deed-choices.ts';
@@ -16,7 +16,7 @@ function Page({ cluster, state }: { readonly cluster: LiveCluster; readonly stat
   const { key, view, user, entrance, problem } = state;
   useEffect(() => {
     const count = view?.problems.filter(({ level }) => level !== 'note').length ?? 0;
-    // Seen on a tab in the background, where nobody reads how old the page is.
+    // Show `?` when disconnected, because a background tab displays only its title and not the age of the data.
     const mark = problem === undefined ? count : '?';
     document.title = `${mark === 0 ? '' : `(${mark}) `}${view?.cluster ?? 'Holdfast'}`;
   }, [view, problem]);

@@ -8,11 +8,11 @@ const LEVELS = { critical: 'Critical', warning: 'Warning', note: 'Note' } as con
 
 export interface ProblemsProps {
   readonly problems: readonly ProblemView[];
-  /** A deed that helps was chosen; it is not done yet. */
+  /** Called when the user selects a suggested action, before it is run. */
   readonly onChoose: (deed: Deed) => void;
 }
 
-/** Everything that is not as it should be, the worst first; warnings of what may come are told here, too. */
+/** Lists the cluster's problems, most severe first, including early warnings. */
 export function Problems({ problems, onChoose }: ProblemsProps) {
   if (problems.length === 0) return null;
   const line = (problem: ProblemView) => (

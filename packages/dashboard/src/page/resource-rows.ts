@@ -1,23 +1,23 @@
 import type { ResourceView } from '../view/cluster-view.ts';
 
-/** A line of the list: a resource, or the group or clone around those that follow. */
+/** A row of the resource table: a resource, or the header of a group or clone. */
 export interface ResourceRow {
   readonly id: string;
   readonly depth: number;
-  /** Absent: a group or clone. */
+  /** Absent for a group or clone header. */
   readonly resource?: ResourceView;
 }
 
-/** Longer lists show only what is not well, until somebody asks for the rest. */
+/** With more resources than this, the healthy ones are hidden until the user expands the list. */
 const MOST_WELL = 40;
 
-/** Rows to show, and how many resources are left out that run as they should. */
+/** The rows to show, and the number of healthy resources that are hidden. */
 export interface ChosenRows {
   readonly rows: readonly ResourceRow[];
   readonly folded: number;
 }
 
-/** Chooses by the words somebody looks for; without any, what is not well, and the rest if that is not too much. */
+/** Filters resources by the search terms. Without terms, hides the healthy ones if the list is long. */
 export function chooseRows(resources: readonly ResourceView[], wanted: string, isWhole: boolean): ChosenRows {
   const words = wanted.toLowerCase().split(/\s+/).filter(Boolean);
   const isFound = ({ id, parents, agent, state, copies }: ResourceView): boolean => {

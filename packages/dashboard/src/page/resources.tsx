@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { ClusterView, CopyMark, ResourceView } from '../view/cluster-view.ts';
 import { chooseRows, type ResourceRow } from './resource-rows.ts';
 
-/** With more members a column for each is no overview: then the places are named. */
+/** With more nodes than this, each row lists its nodes by name instead of having one column per node. */
 const MOST_COLUMNS = 8;
 const SEARCHED_FROM = 12;
 
@@ -19,7 +19,7 @@ export interface ResourcesProps {
   readonly onChoose: (name: string) => void;
 }
 
-/** Members by resources: what runs where. */
+/** Shows a table of resources by node. */
 export function Resources({ view, onChoose }: ResourcesProps) {
   const [wanted, setWanted] = useState('');
   const [isWhole, setWhole] = useState(false);
@@ -115,12 +115,12 @@ function Row({ row: { id, depth, resource }, columns, onChoose }: RowProps) {
 
 function Copy({ mark }: { readonly mark: CopyMark | undefined }) {
   if (mark === undefined) return null;
-  // The usual is a dot, so that the rest is seen.
+  // A started instance is only a dot, so that other states stand out.
   if (mark === 'S') return <span class="copy dot" role="img" aria-label={COPIES.S} title={COPIES.S} />;
   return <span class={`copy ${COPIES[mark]}`}>{COPIES[mark]}</span>;
 }
 
-/** `n1, n2 (promoted)`: where there is no room for columns. */
+/** Lists a resource's nodes, such as `n1, n2 (promoted)`, for when there is no room for columns. */
 function placesOf({ copies }: ResourceView): string {
   const places = Object.entries(copies).map(([node, mark]) =>
     mark === 'S' || mark === 'U' ? node : `${node} (${COPIES[mark]})`,

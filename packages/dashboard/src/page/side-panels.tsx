@@ -5,17 +5,17 @@ import { plainText, When } from './time.tsx';
 
 interface Panel {
   readonly title: string;
-  /** Null: there is nothing to tell, and no panel. */
+  /** Renders the panel's content. A falsy result hides the panel. */
   readonly content: (state: LiveState) => ComponentChildren;
 }
 
-/** Panels beside the resources, from the top. A new one (drills, trends) is one more entry. */
+/** The panels beside the resource table, from top to bottom. */
 const PANELS: readonly Panel[] = [
   { title: 'Last events', content: ({ stories }) => stories && <Stories stories={stories} /> },
   { title: 'Fencing', content: ({ view }) => view && <Fencing fencing={view.fencing} /> },
 ];
 
-/** The last events, and what would help if a machine were lost. */
+/** Shows the recent events and the fencing status. */
 export function SidePanels({ state }: { readonly state: LiveState }) {
   return (
     <aside>
@@ -34,7 +34,7 @@ export function SidePanels({ state }: { readonly state: LiveState }) {
   );
 }
 
-/** Of a long story the last causes are what matters now. */
+/** Only the latest causes of a long incident are shown, because they matter most. */
 const MOST_CAUSES = 3;
 
 function Stories({ stories }: { readonly stories: readonly StoryView[] }) {

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { Command } from './command.tsx';
 import type { LiveCluster, LiveState } from './live-cluster.ts';
 
-/** Shown to whom the page does not know. */
+/** Shows the sign-in form, or instructions for getting a single-use URL. */
 export function SignIn({ state, cluster }: { readonly state: LiveState; readonly cluster: LiveCluster }) {
   const [secret, setSecret] = useState('');
   const { entrance, refusal } = state;

@@ -7,7 +7,7 @@ export interface StandProps {
   readonly cluster: LiveCluster;
 }
 
-/** First the answer to "is all well?", and how far it can be trusted. */
+/** Shows the cluster's overall health, with a notice if the data is stale or comes from a minority. */
 export function Stand({ state, cluster }: StandProps) {
   const now = useNow(1_000);
   const { view, heardMs, problem } = state;
@@ -40,7 +40,7 @@ export function Stand({ state, cluster }: StandProps) {
   );
 }
 
-/** Ways to the pages of the other members. */
+/** Shows buttons that switch to the dashboards of the other nodes. */
 function Others({ state: { others = [] }, cluster }: StandProps) {
   return others.map((origin) => (
     <button type="button" class="small" key={origin} onClick={() => cluster.goOnAt(origin)}>
@@ -58,7 +58,7 @@ function Waiting({ problem }: { readonly problem: string | undefined }) {
   );
 }
 
-/** The member that answers, and when it last did. */
+/** Shows which node provides the data, or how long ago it last responded. */
 export function Freshness({ state }: { readonly state: LiveState }) {
   const now = useNow(1_000);
   const { view, heardMs } = state;

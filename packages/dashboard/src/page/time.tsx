@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 
-/** A span in its largest unit. */
+/** Formats a duration in the largest fitting unit. */
 export function spanText(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 100) return `${seconds} s`;
@@ -8,7 +8,7 @@ export function spanText(ms: number): string {
   return seconds < 170_000 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
 }
 
-/** Time of day; with the date when it is not of the last 20 hours. */
+/** Formats a local time of day, with the date if it is 20 hours old or more. */
 export function clockText(atMs: number): string {
   const at = new Date(atMs);
   const two = (number: number): string => String(number).padStart(2, '0');
@@ -17,14 +17,14 @@ export function clockText(atMs: number): string {
   return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${time.slice(0, 5)}`;
 }
 
-/** A sentence of the cluster, with instants as the other times here are told. */
+/** Prepares a cluster message for display: ISO timestamps become local times, and `->` becomes an arrow. */
 export function plainText(text: string): string {
   return text
     .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (instant) => clockText(Date.parse(instant)))
     .replaceAll(' -> ', ' → ');
 }
 
-/** The time of now, which makes what uses it be drawn anew. */
+/** Hook that returns the current time and re-renders the component at the given interval. */
 export function useNow(everyMs: number): number {
   const [now, setNow] = useState(Date.now());
   useEffect(() => {
@@ -34,7 +34,7 @@ export function useNow(everyMs: number): number {
   return now;
 }
 
-/** A time of day, and how long ago that is. */
+/** Shows a time of day and its age. */
 export function When({ atMs, word }: { readonly atMs: number; readonly word?: string }) {
   const now = useNow(5_000);
   return (

@@ -1,19 +1,19 @@
-/** Facts about the freshness of a page. */
+/** The inputs that determine how fresh the dashboard's data is. */
 export interface Heard {
   readonly view?: { readonly quorate: boolean; readonly ageMs: number | null };
-  /** Time of the last word of a member, by this machine's clock. Epoch milliseconds. */
+  /** When the last update arrived from a node, by the browser's clock. Epoch milliseconds. */
   readonly heardMs: number;
-  /** Why no member answers; absent: one does. */
+  /** The reason why no node responds; absent while one does. */
   readonly problem?: string;
 }
 
 /**
- * How far a page is to be trusted. `lost`: no member answers; `minority`: the one that does is cut off; `old`: it has
- * not heard the leader for a while.
+ * The freshness of the data. `lost`: no node responds; `minority`: the responding node has no quorum; `old`: it has had
+ * no recent contact with the leader.
  */
 export type Trust = 'live' | 'old' | 'minority' | 'lost';
 
-/** Older than this is not how it is, but how it was: a member says at least every 5 s how it stands. Milliseconds. */
+/** Data older than this is stale. A node reports its status at least every 5 s. Milliseconds. */
 const OLD_MS = 7_000;
 
 export function trustOf({ view, heardMs, problem }: Heard, nowMs: number): Trust {

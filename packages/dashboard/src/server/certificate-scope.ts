@@ -1,15 +1,15 @@
 import { isIP } from 'node:net';
 
-/** Bytes of an address that name its network: `/24`, and `/64` of IPv6. */
+/** Prefix length in bytes, by address length: `/24` for IPv4 and `/64` for IPv6. */
 const NETWORK_BYTES = { 4: 3, 16: 8 } as const;
 
-/** Addresses or hosts that an authority of the cluster may sign for. */
+/** A network or domain that the cluster's CA may sign certificates for. */
 export type CertificateScope =
   | { readonly network: Buffer; readonly mask: Buffer }
-  /** Itself, and all below it. */
+  /** A domain, including its subdomains. */
   | { readonly domain: string };
 
-/** The surroundings of a page: where the pages of the other members are, too. */
+/** Returns the network or domain around a host, which is assumed to contain the other nodes' dashboards. */
 export function scopeOf(host: string): CertificateScope {
   if (isIP(host)) {
     const address = addressBytes(host);
@@ -18,11 +18,11 @@ export function scopeOf(host: string): CertificateScope {
     return { network: Buffer.from(address.map((byte, at) => byte & (mask[at] ?? 0))), mask };
   }
   const labels = host.toLowerCase().split('.');
-  // The last two may be anybody's: `co.uk`, `lan`.
+  // Never widen to two labels or fewer, because that may be a public suffix such as `co.uk` or `lan`.
   return { domain: (labels.length > 3 ? labels.slice(1) : labels).join('.') };
 }
 
-/** True if an authority that was made for some hosts may sign for this one. */
+/** Returns true if a CA that was created for `names` may sign a certificate for `host`. */
 export function mayServe(names: readonly string[], host: string): boolean {
   return names.some((name) => {
     const scope = scopeOf(name);
@@ -35,10 +35,10 @@ export function mayServe(names: readonly string[], host: string): boolean {
   });
 }
 
-/** An IP address as a certificate has it. */
+/** Returns the bytes of an IP address, as encoded in a certificate. */
 export function addressBytes(address: string): Buffer {
   if (isIP(address) === 4) return Buffer.from(address.split('.').map(Number));
-  // As a host of an address in the web it has one spelling, without anything but groups.
+  // URL parsing normalizes an IPv6 address to hexadecimal groups only.
   const canonical = new URL(`http://[${address}]`).hostname.slice(1, -1);
   const [head = [], tail = []] = canonical.split('::').map((half) => half.split(':').filter(Boolean));
   const middle = Array<string>(8 - head.length - tail.length).fill('0');

@@ -3,38 +3,38 @@ import type { ClusterView, StoryView } from '../view/cluster-view.ts';
 import { viewCluster } from '../view/view-cluster.ts';
 import { viewStories } from '../view/view-stories.ts';
 
-/** Something new for every page that looks at a cluster; the names are those of the server-sent events. */
+/** An update for the dashboard clients. Each `kind` is the name of a server-sent event. */
 export type FeedItem =
   | { readonly kind: 'view'; readonly value: ClusterView }
-  /** Nothing but the time has changed. */
+  /** The view is unchanged except for its age. */
   | { readonly kind: 'age'; readonly value: Pick<ClusterView, 'ageMs'> }
   | { readonly kind: 'stories'; readonly value: readonly StoryView[] }
-  /** Nobody can be asked, and why. */
+  /** No node is reachable. */
   | { readonly kind: 'silent'; readonly value: { readonly problem: string } }
-  /** The cluster refuses this user, and why: the last item. */
+  /** The cluster has denied this user access. No further items follow. */
   | { readonly kind: 'refused'; readonly value: { readonly message: string } };
 
 export type FeedListener = (item: FeedItem) => void;
 
 export interface ClusterFeedOptions {
-  /** Sockets of members, the preferred one first: where one does not answer the next one is asked. */
+  /** Control sockets of the nodes, in order of preference. If one does not respond, the next is tried. */
   readonly sockets: readonly string[];
   readonly clientFor: (socketPath: string) => ControlClient;
 }
 
 const RETRY_MS = 500;
-/** For users who may not follow everything that happens, and so have to ask. */
+/** Polling interval for users who are not permitted to watch the event stream. */
 const ASK_EVERY_MS = 2_000;
-/** A stream is opened anew after this time: whoever has lost the right to look finds out. */
+/** The stream is reopened after this time, so that revoked permissions take effect. */
 const RENEW_MS = 60_000;
 const DAY_MS = 86_400_000;
-/** After an event others follow: the history is read once they have. */
+/** Debounce delay before the history is read, because events come in bursts. */
 const SETTLED_MS = 1_500;
-/** All members look through a day of history for it: not more often, least of all while much happens. */
+/** Minimum interval between history queries, each of which makes every node scan a day of history. */
 const STORIES_APART_MS = 5_000;
 const REFUSALS: ReadonlySet<ErrorCode> = new Set(['ACCESS_DENIED', 'SIGN_IN_REFUSED']);
 
-/** Live view of a cluster for all pages with the same rights. Costs nothing while nobody looks. */
+/** A live view of the cluster, shared by all clients with the same permissions. Idle without subscribers. */
 export class ClusterFeed {
   readonly #options: ClusterFeedOptions;
   readonly #listeners = new Set<FeedListener>();
@@ -49,7 +49,7 @@ export class ClusterFeed {
     this.#options = options;
   }
 
-  /** Tells the newest at once, then whatever comes. Returns how to end that. */
+  /** Replays the latest items to a listener and then sends it updates. Returns a function that unsubscribes. */
   subscribe(listener: FeedListener): () => void {
     this.#listeners.add(listener);
     for (const item of this.#last.values()) listener(item);
@@ -67,7 +67,7 @@ export class ClusterFeed {
     return this.#listeners.size > 0;
   }
 
-  /** Socket of the member that answered last. */
+  /** The socket of the node currently in use. */
   get socket(): string {
     return this.#options.sockets[this.#at % this.#options.sockets.length] ?? '';
   }
@@ -106,7 +106,7 @@ export class ClusterFeed {
     }
   }
 
-  /** Ends after a while, for the next look at the rights. @throws whatever keeps the member from answering */
+  /** Follows one node until permissions are due to be rechecked. @throws any error from the node */
   async #follow(client: ControlClient, ended: AbortSignal): Promise<void> {
     const renewed = AbortSignal.any([ended, AbortSignal.timeout(RENEW_MS)]);
     try {
@@ -141,7 +141,7 @@ export class ClusterFeed {
       const untilMs = Date.now();
       client.history({ sinceMs: untilMs - DAY_MS, untilMs }).then(
         ({ events }) => this.#tell({ kind: 'stories', value: viewStories(events) }),
-        // Not for everybody, nor without a member that answers: the rest of the page does without.
+        // The history may be denied or unavailable. The rest of the dashboard works without it.
         () => this.#tell({ kind: 'stories', value: [] }),
       );
     }, waitMs);

@@ -2,39 +2,39 @@ import { spawn } from 'node:child_process';
 import { HoldfastError } from '@holdfast/client';
 
 export interface CommandRunnerOptions {
-  /** The program `holdfast`. */
+  /** Path of the `holdfast` executable. */
   readonly program: string;
 }
 
-/** Outcome of a command line, in its own words. */
+/** The outcome and output of a command. */
 export interface CommandResult {
   readonly ok: boolean;
   readonly lines: readonly string[];
-  /** Warnings, or why it was refused and what helps. */
+  /** The lines of standard error: warnings, or the error with its suggested fix. */
   readonly complaints: readonly string[];
 }
 
-/** All pages together, and one visitor; one more is refused. Nobody keeps others from fencing a machine. */
+/** Limits on concurrent commands, in total and per user, so that one user cannot keep others from fencing. */
 const MOST_COMMANDS = 8;
 const MOST_OF_ONE = 4;
 const MOST_CHARS = 64 * 1024;
-/** The longest command waits for fence devices, which may be slow, and tried one after the other. */
+/** Long enough for fencing, which may try several slow devices in sequence. */
 const TIMEOUT_MS = 20 * 60_000;
 
 /**
- * Runs command lines: what the page does is what the command line does, and says so in the same words. Each is a
- * process of its own with the rights of the visitor.
+ * Runs dashboard actions as `holdfast` commands, so that behaviour and messages match the CLI. Each command is a
+ * separate process with the dashboard user's permissions.
  */
 export class CommandRunner {
   readonly #options: CommandRunnerOptions;
-  /** Visitor of each command that runs. */
+  /** The user token of each running command. */
   readonly #running: (string | undefined)[] = [];
 
   constructor(options: CommandRunnerOptions) {
     this.#options = options;
   }
 
-  /** @param environment names the member to ask, and who asks @throws HoldfastError TOO_MANY_REQUESTS */
+  /** @param environment selects the node's socket and the user's token @throws HoldfastError TOO_MANY_REQUESTS */
   run(words: readonly string[], environment: Readonly<Record<string, string>>): Promise<CommandResult> {
     const visitor = environment.HOLDFAST_TOKEN;
     if (this.#running.length >= MOST_COMMANDS)

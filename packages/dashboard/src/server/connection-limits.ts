@@ -1,16 +1,16 @@
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 
-/** Connections of one address, and of all together. */
+/** Connection limits per client address and in total. */
 const MOST_PER_ADDRESS = 48;
 const MOST_CONNECTIONS = 256;
 
-/** Times in which a client has to say what it wants. Milliseconds. */
+/** Time limits for a client to send its headers and its whole request. Milliseconds. */
 const PATIENCE = { headersTimeout: 10_000, requestTimeout: 20_000 };
 
 /**
- * Keeps clients that hang, or are many, from taking the places of others; also where the server does not listen itself,
- * and gets its connections from elsewhere.
+ * Applies connection limits and timeouts, so that slow or numerous clients cannot starve others. Also works for a
+ * server that does not listen itself but is handed its connections.
  */
 export function guardServer(server: Server, patience = PATIENCE): void {
   const places = new Map<string, number>();
@@ -20,7 +20,7 @@ export function guardServer(server: Server, patience = PATIENCE): void {
     keepAliveTimeout: 10_000,
     maxRequestsPerSocket: 1_000,
   });
-  // Node looks at these times only once a server listens.
+  // Node enforces these timeouts only after the `listening` event.
   server.emit('listening');
   server.on('connection', (socket: Socket) => {
     const from = socket.remoteAddress ?? '';

@@ -1,12 +1,12 @@
-/** Wrong guesses that an address has free, in case somebody mistypes. */
+/** Number of failed attempts that an address may make without delay, to allow for typos. */
 const FREE_GUESSES = 5;
-/** One more is allowed after this time. */
+/** Time after which one more attempt is allowed. */
 const FORGET_MS = 20_000;
 const MOST_ADDRESSES = 1_000;
 
-/** Slows down who tries keys: by address, with a bounded memory. */
+/** Rate-limits failed sign-in attempts per client address, using bounded memory. */
 export class GuessGuard {
-  /** Address -> time at which all its guesses are forgotten. The one that guessed longest ago is the first. */
+  /** Maps an address to the time at which all its failures expire, ordered by least recent failure. */
   readonly #guesses = new Map<string, number>();
   readonly #nowMs: () => number;
 

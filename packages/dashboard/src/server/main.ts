@@ -1,5 +1,5 @@
-// The program that serves the page to people on this machine. `holdfast dashboard` and `npm start` run it; it ends when
-// its standard input does, and so with whoever started it.
+// Entry point of the loopback dashboard server, run by `holdfast dashboard` and `npm start`. It exits when its standard
+// input closes, and therefore together with its parent.
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { userInfo } from 'node:os';

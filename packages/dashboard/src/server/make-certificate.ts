@@ -9,24 +9,24 @@ import {
 import { isIP } from 'node:net';
 import { addressBytes, scopeOf } from './certificate-scope.ts';
 
-/** A certificate with its key, both PEM. */
+/** A certificate and its private key, both in PEM format. */
 export interface ServerCertificate {
   readonly cert: string;
   readonly key: string;
 }
 
 export interface CertificateOptions {
-  /** Host names and IP addresses, the main one first. Of an authority: those whose surroundings it may sign for. */
+  /** Host names and IP addresses, primary first. A CA may sign for the networks and domains around them. */
   readonly names: readonly string[];
-  /** Signs it. @default its own key */
+  /** The CA that signs the certificate. @default self-signed */
   readonly issuer?: ServerCertificate;
-  /** Name of an authority, which is no server; letters of ASCII. @default it is a server's */
+  /** If set, creates a CA certificate with this ASCII name. @default a server certificate */
   readonly authority?: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
 }
 
-/** Tags of ASN.1 in DER (X.690). */
+/** ASN.1 tags in DER (X.690). */
 const TAG = {
   flag: 0x01,
   integer: 0x02,
@@ -38,7 +38,7 @@ const TAG = {
   sequence: 0x30,
   set: 0x31,
 };
-/** Identifiers in DER (RFC 5280). */
+/** DER-encoded object identifiers (RFC 5280). */
 const OID = {
   ecdsaWithSha256: '2a8648ce3d040302',
   commonName: '550403',
@@ -49,12 +49,12 @@ const OID = {
   keyUsage: '551d0f',
   nameConstraints: '551d1e',
 };
-/** Tags of the alternative names: a host name, an IP address. */
+/** GeneralName tags for a DNS name and an IP address. */
 const ALT_NAME = { host: 0x82, address: 0x87 };
 
 /**
- * Makes a certificate (RFC 5280) for a TLS server, or for an authority that signs such ones. Node's crypto signs and
- * reads certificates, but writes none; the libraries that do bring twenty packages for these few lines.
+ * Creates an X.509 certificate (RFC 5280) for a TLS server or a CA. Node's crypto module can sign and parse
+ * certificates but not create them, and the libraries that can would add twenty packages.
  */
 export function makeCertificate(options: CertificateOptions): ServerCertificate {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -69,12 +69,12 @@ export function makeCertificate(options: CertificateOptions): ServerCertificate 
 
 function certificateBody(options: CertificateOptions, publicKey: KeyObject, algorithm: Buffer): Buffer {
   const { names, issuer, authority, notBeforeMs, notAfterMs } = options;
-  // Not like a host name: such a one would have to be allowed to the authority, and an address never is.
+  // The subject must not look like a host name, or it would be checked against the CA's name constraints.
   const subject = authority ?? `Holdfast page ${names[0] ?? ''}`;
   const signer = issuer && /^CN=(.*)$/m.exec(new X509Certificate(issuer.cert).subject)?.[1];
   const extensions = authority === undefined ? serverExtensions(names) : authorityExtensions(names);
   const serial = randomBytes(16);
-  // Positive, and without a leading zero that DER would not have.
+  // Make the serial number positive and without a leading zero byte, which DER forbids.
   serial[0] = ((serial[0] ?? 0) & 0x3f) | 0x40;
   return der(
     TAG.sequence,
@@ -101,12 +101,12 @@ function serverExtensions(names: readonly string[]): Buffer[] {
   ];
 }
 
-/** Whoever has its key can deceive a browser that trusts it about the pages of this cluster, and about nothing else. */
+/** Returns the CA extensions. Name constraints confine a stolen CA key to this cluster's networks and domains. */
 function authorityExtensions(names: readonly string[]): Buffer[] {
   const yes = der(TAG.flag, Buffer.of(0xff));
   const critical = (id: string, value: Buffer): Buffer =>
     der(TAG.sequence, oid(id), yes, der(TAG.octets, value));
-  // Of a kind of names that is not mentioned all would be allowed.
+  // Always list a DNS name and an IP address, because a name type without constraints is unrestricted.
   const allowed = [...names, 'holdfast.invalid', '127.0.0.1'].map((name) => {
     const scope = scopeOf(name);
     return 'domain' in scope
@@ -116,7 +116,7 @@ function authorityExtensions(names: readonly string[]): Buffer[] {
   const subtrees = der(0xa0, ...allowed.map((each) => der(TAG.sequence, each)));
   return [
     critical(OID.basicConstraints, der(TAG.sequence, yes, der(TAG.integer, Buffer.of(0)))),
-    // To sign certificates.
+    // This bit string sets only keyCertSign.
     critical(OID.keyUsage, der(TAG.bits, Buffer.of(2, 0x04))),
     critical(OID.nameConstraints, der(TAG.sequence, subtrees)),
   ];
@@ -126,7 +126,7 @@ function altName(name: string): Buffer {
   return isIP(name) ? der(ALT_NAME.address, addressBytes(name)) : der(ALT_NAME.host, Buffer.from(name));
 }
 
-/** `YYMMDDhhmmssZ`, as certificates have it until 2049. */
+/** Encodes a UTCTime (`YYMMDDhhmmssZ`), which certificates use for dates up to 2049. */
 function time(atMs: number): Buffer {
   const digits = new Date(atMs).toISOString().replace(/\D/g, '');
   return der(TAG.time, Buffer.from(`${digits.slice(2, 14)}Z`));
@@ -136,7 +136,7 @@ function oid(hex: string): Buffer {
   return der(TAG.oid, Buffer.from(hex, 'hex'));
 }
 
-/** Tag, length, content. */
+/** Encodes a DER value as tag, length and content. */
 function der(tag: number, ...parts: readonly Buffer[]): Buffer {
   const content = Buffer.concat(parts);
   const { length } = content;

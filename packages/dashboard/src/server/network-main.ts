@@ -1,5 +1,5 @@
-// The program that serves the page on the network, for people with a token. The daemon starts it with the first visitor
-// and passes on the connections; it ends with the daemon, or when nobody has looked at the page for a while.
+// Entry point of the network dashboard server, for users with a token. The daemon starts it on the first connection and
+// hands connections over to it. It exits with the daemon, or after being idle for a while.
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:https';
 import type { Socket } from 'node:net';
@@ -16,20 +16,20 @@ import { ServedCertificate, TLS } from './served-certificate.ts';
 import { TokenVisitors } from './token-visitors.ts';
 import type { Visitor } from './visitors.ts';
 
-/** First message of the daemon. */
+/** The first message from the daemon. */
 interface Settings {
   readonly socket: string;
-  /** `host:port` under which browsers find the page. */
+  /** The `host:port` at which browsers reach the dashboard. */
   readonly address: string;
   readonly certificate: { readonly certificate: string; readonly key: string } | null;
   readonly ownCertificate: string;
 }
 
-/** Time in which those who have come meanwhile are sent away. */
+/** Delay before exiting on an error, during which newly handed-over connections are closed. */
 const LAST_WORD_MS = 500;
 const IDLE_MS = 120_000;
 const OTHERS_EVERY_MS = 30_000;
-/** Between two looks for a newer certificate. */
+/** Interval between checks for a renewed certificate. */
 const RENEWED_EVERY_MS = 30_000;
 const MOST_FEEDS = 60;
 
@@ -42,7 +42,7 @@ process.on('message', (message: unknown, socket: Socket | undefined) => {
   if (message !== 'connection') {
     server = serve(message as Settings);
     server.catch((error: Error) => {
-      // Told in the daemon's log; the next visitor has it tried again.
+      // The message goes to the daemon's log. The next connection starts the server again.
       process.stderr.write(`the page cannot be served: ${error.message}\n`);
       setTimeout(() => process.exit(1), LAST_WORD_MS);
     });
@@ -127,7 +127,7 @@ async function serve(settings: Settings): Promise<Server> {
   return created;
 }
 
-/** Host name or IP address of a page, as certificates have it. */
+/** Returns the host name or IP address of an origin, in the form used in certificates. */
 function hostOf(origin: string): string {
   return new URL(origin).hostname.replace(/^\[|\]$/g, '');
 }

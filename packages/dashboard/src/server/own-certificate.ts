@@ -7,30 +7,30 @@ import { mayServe } from './certificate-scope.ts';
 import { makeCertificate, type ServerCertificate } from './make-certificate.ts';
 
 const DAY_MS = 86_400_000;
-/** Browsers refuse certificates that are valid for longer. */
+/** Browsers reject certificates with a longer validity period. */
 const VALID_DAYS = 390;
-/** It is made anew so long before its end. */
+/** A certificate is renewed this many days before it expires. */
 const RENEWED_DAYS = 30;
 const AUTHORITY_DAYS = 3650;
-/** Beside the certificate, for the browsers of people: without a key. */
+/** File beside the node's certificate that holds the CA certificate for browsers, without its key. */
 const AUTHORITY_FILE = 'dashboard-authority.pem';
 
-/** Time in which a cluster that has a leader knows its authority. Milliseconds. */
+/** Timeout for fetching the CA, which is ample if the cluster has a leader. Milliseconds. */
 const AUTHORITY_MS = 4_000;
 
 export interface OwnCertificateOptions {
-  /** Host name or IP address under which browsers find the page. */
+  /** The host name or IP address at which browsers reach the dashboard. */
   readonly name: string;
-  /** The same of the other members' pages. */
+  /** Returns the host names or IP addresses of the other nodes' dashboards. */
   readonly others: () => Promise<readonly string[]>;
-  /** The certificate that is served now; it goes on while the cluster cannot be asked. @default none */
+  /** The certificate being served, which stays in use while the cluster is unreachable. @default none */
   readonly present?: ServerCertificate | undefined;
 }
 
 /**
- * The certificate that a member has for its page: the one in a file for root alone, or a new one. That is signed by
- * the authority of the cluster, where there is one that may; else it stands for itself. When the cluster has another
- * authority than then, it is made anew.
+ * Returns this node's dashboard certificate from its root-only file, or issues a new one. A new certificate is signed
+ * by the cluster's CA if that covers the name, and is self-signed otherwise. The certificate is reissued when the CA
+ * changes.
  */
 export async function ownCertificate(
   client: Pick<ControlClient, 'pageAuthority'>,
@@ -41,7 +41,7 @@ export async function ownCertificate(
   const found = readKept(path);
   const kept = found && isUsable(found, name) ? found : undefined;
   const known = readText(authorityPath);
-  // From a version without authorities: somebody may have made a browser trust it.
+  // Keep a certificate from a version without a CA, because browsers may have been set up to trust it.
   if (kept && known === undefined) return kept;
   const proposed = newAuthority([name, ...(await others())]);
   const authority = await client.pageAuthority(proposed, { timeoutMs: AUTHORITY_MS }).catch((error) => error);
@@ -50,7 +50,7 @@ export async function ownCertificate(
   if (stays) return stays;
   if (!isAnswered && present) return present;
   const made = newCertificate(name, isAnswered ? authority : undefined);
-  // Without a leader it is made for now: the next one will be signed. An older version signs none.
+  // Without a leader the certificate is not saved, so the next one gets signed. An older daemon signs none.
   if (isAnswered || authority.code === 'REQUEST_INVALID') keep(path, made);
   if (isAnswered) writeFileSync(authorityPath, authority.certificate);
   return made;
@@ -70,7 +70,7 @@ function keep(path: string, { key, cert }: ServerCertificate): void {
   renameSync(`${path}.new`, path);
 }
 
-/** Makes an authority for the pages of a cluster. @param names hosts of the pages that are known */
+/** Creates a CA for the cluster's dashboards. @param names the known dashboard hosts */
 function newAuthority(names: readonly string[]): PageAuthority {
   const authority = `Holdfast ${randomBytes(3).toString('hex')}`;
   const valid = validFor(AUTHORITY_DAYS);
@@ -104,7 +104,7 @@ function isUsable({ cert }: ServerCertificate, name: string): boolean {
     const isMeant = isIP(name) ? certificate.checkIP(name) : certificate.checkHost(name);
     return isMeant !== undefined && Date.parse(certificate.validTo) - Date.now() > RENEWED_DAYS * DAY_MS;
   } catch {
-    // Cut off in the middle, or edited: a new one costs nothing.
+    // A truncated or edited file is simply replaced.
     return false;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Tells whether a `Host` of a request is the address of the page, `HOST:PORT` as people have written it: browsers send
- * names in small letters, IP addresses in their shortest form, and no port where it is the usual one.
+ * Returns a predicate that matches a `Host` header against the configured `HOST:PORT`. Browsers send names in lower
+ * case, IP addresses in their shortest form, and no port if it is the default.
  */
 export function ownHosts(address: string): (host: string) => boolean {
   const { host: canonical, hostname } = new URL(`https://${address}`);

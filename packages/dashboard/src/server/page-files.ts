@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
-/** One file of the page as it is sent. */
+/** A static file of the dashboard, with its content type and ETag. */
 export interface PageFile {
   readonly type: string;
   readonly body: Buffer;
@@ -15,7 +15,7 @@ const FILES: Readonly<Record<string, readonly [file: string, type: string]>> = {
   '/icon.svg': ['icon.svg', 'image/svg+xml'],
 };
 
-/** Reads the page into memory, once. @param folder where the build has put it */
+/** Loads the dashboard's static files into memory. @param folder the build output directory */
 export function readPageFiles(folder: URL): ReadonlyMap<string, PageFile> {
   return new Map(
     Object.entries(FILES).map(([path, [file, type]]) => {

@@ -13,29 +13,29 @@ export interface PageServerOptions {
   readonly doorkeeper: Doorkeeper;
   readonly runner: CommandRunner;
   readonly feedOf: (visitor: Visitor) => ClusterFeed;
-  /** Names under which the page may be asked for, `host:port`; another one is a stranger's trick with names. */
+  /** Returns true for an allowed `Host` header. Any other value may be a DNS rebinding attack. */
   readonly isOwnHost: (host: string) => boolean;
-  /** Pages of the other members, as origins: the page goes on there when this member is lost. */
+  /** Returns the origins of the other nodes' dashboards, to which the browser fails over. */
   readonly others: () => readonly string[];
-  /** `open`: an address of a terminal opens it; `token`: people sign in. */
+  /** The sign-in method: `open` for a single-use URL from a terminal, or `token`. */
   readonly entrance: 'open' | 'token';
 }
 
 const MOST_STREAMS = 60;
 const MOST_PROVEN = 500;
 const BACKLOG_LIMIT_BYTES = 4 * 1024 * 1024;
-/** Without news a page hears this often that somebody is there. */
+/** Interval between keep-alive comments on an event stream. */
 const KEEP_ALIVE_MS = 5_000;
 
 /**
- * The page and what it asks for. A request proves itself by a key in its head, which no other site can make a browser
- * send; so there is no cookie that could be abused.
+ * Serves the dashboard's files and API. Requests authenticate with a bearer key, which another site cannot make a
+ * browser send, so there is no cookie to abuse for CSRF.
  */
 export class PageServer {
   readonly #options: PageServerOptions;
   readonly #guard = new GuessGuard(() => performance.now());
   readonly #streams = new Set<ServerResponse>();
-  /** Keys that were good the last time. */
+  /** The keys that were valid when last used. */
   readonly #proven = new Set<string>();
 
   constructor(options: PageServerOptions) {
@@ -97,7 +97,7 @@ export class PageServer {
   ): Promise<void> {
     const from = request.socket.remoteAddress ?? '';
     const [, key] = /^Bearer (\S{1,200})$/.exec(request.headers.authorization ?? '') ?? [];
-    // Somebody who guesses shuts out nobody who is in.
+    // Known keys bypass the rate limit, so that an attacker cannot lock out signed-in users.
     if (!this.#proven.has(key ?? '') && !this.#mayTry(from))
       return sendJson(response, 429, { message: TOO_MANY_GUESSES });
     const visitor = key === undefined ? undefined : await this.#options.doorkeeper.visitorOf(key);
@@ -111,7 +111,7 @@ export class PageServer {
     return sendError(response, new HoldfastError('SIGN_IN_REFUSED'));
   }
 
-  /** On a loopback port all come from one address, and a guess asks no daemon. */
+  /** Applies the rate limit, except on loopback, where all clients share an address and no daemon is queried. */
   #mayTry(from: string): boolean {
     return this.#options.entrance === 'open' || this.#guard.mayTry(from);
   }
@@ -156,7 +156,7 @@ export class PageServer {
     });
   }
 
-  /** One that reads too slowly is cut off; it comes back and gets the newest. */
+  /** Writes to a stream, or drops a client that reads too slowly. It reconnects and gets the latest state. */
   #write(response: ServerResponse, text: string): void {
     if (response.writableLength > BACKLOG_LIMIT_BYTES) response.destroy();
     else response.write(text);
@@ -181,7 +181,7 @@ export class PageServer {
     response.end(request.method === 'HEAD' ? undefined : body);
   }
 
-  /** Browsers say where a request comes from. Other programs have no page that could be tricked. */
+  /** Returns false for a cross-origin browser request. Other clients send no origin and are not open to CSRF. */
   #isFromPage({ headers }: IncomingMessage): boolean {
     const { origin } = headers;
     if (origin === undefined) return ['same-origin', undefined].includes(headers['sec-fetch-site'] as never);
@@ -203,7 +203,7 @@ const GUARDS = [
   ['cross-origin-opener-policy', 'same-origin'],
 ] as const;
 
-/** Only our own files, no code from texts, no frame around it, and no word to anybody but members. */
+/** Returns a CSP that allows only the dashboard's own files and connections to nodes, with no eval or framing. */
 function contentPolicy(others: readonly string[]): string {
   return [
     "default-src 'none'",

@@ -1,17 +1,17 @@
 import type { Server } from 'node:https';
 import type { ServerCertificate } from './make-certificate.ts';
 
-/** Options of the page's server beside its certificate; they are to be given again with each exchange of that. */
+/** The server's TLS options other than the certificate. They must be passed again with each new certificate. */
 export const TLS = { minVersion: 'TLSv1.2' } as const;
 
 export interface ServedCertificateOptions {
-  /** Gives the certificate that is to be served from now on. @param present the one that is */
+  /** Returns the certificate to serve from now on. @param present the certificate currently served */
   readonly read: (present?: ServerCertificate) => Promise<ServerCertificate>;
-  /** Told once why a newer one cannot be served. */
+  /** Called once per distinct error that prevents a renewal. */
   readonly complain: (problem: string) => void;
 }
 
-/** The certificate of a server that runs for months: it is exchanged while people are connected. */
+/** Keeps the certificate of a long-running server up to date without dropping its connections. */
 export class ServedCertificate {
   readonly #options: ServedCertificateOptions;
   #present: ServerCertificate | undefined;
@@ -21,13 +21,13 @@ export class ServedCertificate {
     this.#options = options;
   }
 
-  /** The first one. @throws what `read` throws */
+  /** Loads the initial certificate. @throws any error from `read` */
   async first(): Promise<ServerCertificate> {
     this.#present = await this.#options.read();
     return this.#present;
   }
 
-  /** Has new connections get the newest one. A pair that does not belong together, half copied maybe, waits. */
+  /** Serves the latest certificate to new connections. A mismatched pair, perhaps half copied, is retried later. */
   async renew(server: Pick<Server, 'setSecureContext'>): Promise<void> {
     try {
       const next = await this.#options.read(this.#present);

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { HoldfastError } from '@holdfast/client';
 
-/** A page sends names and keys. */
+/** Request bodies contain only names and keys. */
 const LIMIT_BYTES = 8 * 1024;
 
 /** Reads a short JSON body. @throws HoldfastError REQUEST_TOO_LARGE, REQUEST_INVALID */

@@ -1,11 +1,11 @@
 import { type ControlClient, HoldfastError } from '@holdfast/client';
 import type { Doorkeeper, Visitor } from './visitors.ts';
 
-/** A token that was taken back opens nothing after this time. */
+/** How long a validated token is cached, and therefore the longest delay before a revocation takes effect. */
 const KNOWN_MS = 5_000;
 const MOST_KNOWN = 200;
 
-/** For the page on the network: people sign in with a token, which every member knows, and which is their key. */
+/** Authenticates users of the network dashboard by a cluster-wide token, which is also their session key. */
 export class TokenVisitors implements Doorkeeper {
   readonly #clientFor: (token: string) => ControlClient;
   readonly #known = new Map<string, { readonly visitor: Visitor; readonly untilMs: number }>();
@@ -18,12 +18,12 @@ export class TokenVisitors implements Doorkeeper {
     return (await this.visitorOf(secret)) && secret;
   }
 
-  /** @throws HoldfastError when the cluster cannot be asked */
+  /** @throws HoldfastError if the cluster cannot be queried */
   async visitorOf(token: string): Promise<Visitor | undefined> {
     const known = this.#known.get(token);
     if (known && known.untilMs > performance.now()) return known.visitor;
     this.#known.delete(token);
-    // Nothing else is a token, and can be part of a head.
+    // Reject anything that is not a well-formed token, because the value is sent on in an HTTP header.
     if (!/^[\w-]{20,100}$/.test(token)) return undefined;
     try {
       const { name, roles } = await this.#clientFor(token).pageVisitor();

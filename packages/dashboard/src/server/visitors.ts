@@ -1,18 +1,18 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
-/** Somebody who looks at the page, with what the cluster is to be told of him. */
+/** A signed-in dashboard user and the credentials to present to the cluster. */
 export interface Visitor {
-  /** Name in words. */
+  /** The display name. */
   readonly user: string;
-  /** Proof for the cluster; absent: the socket's rights are those of this process. */
+  /** The token presented to the cluster. If absent, requests have this process's own permissions. */
   readonly token?: string;
 }
 
-/** Decides who may use the page. */
+/** Authenticates dashboard users. */
 export interface Doorkeeper {
-  /** Takes what a person brought and gives the key for all later requests; undefined: it opens nothing. */
+  /** Exchanges a sign-in secret for a session key. Returns undefined if the secret is invalid. */
   admit(secret: string): Promise<string | undefined>;
-  /** The owner of a key; undefined: nobody's, or not any more. */
+  /** Returns the user of a session key, or undefined if the key is unknown or no longer valid. */
   visitorOf(key: string): Promise<Visitor | undefined>;
 }
 
@@ -20,8 +20,8 @@ const KEY_BYTES = 32;
 const MOST_KEYS = 100;
 
 /**
- * For a page on a loopback port: whoever has the address that a terminal shows is the user of that terminal. Each
- * address opens the page once, and is followed by another one.
+ * Authenticates users of the loopback dashboard. Whoever has the URL printed on a terminal counts as that terminal's
+ * user. Each URL works once and is then replaced by a new one.
  */
 export class OneTimeAddresses implements Doorkeeper {
   readonly #user: string;
@@ -29,7 +29,7 @@ export class OneTimeAddresses implements Doorkeeper {
   readonly #keys = new Set<string>();
   #secret = newKey();
 
-  /** @param onNext told each secret that opens the page, the first one too */
+  /** @param onNext called with each new sign-in secret, including the first */
   constructor(user: string, onNext: (secret: string) => void) {
     this.#user = user;
     this.#onNext = onNext;

@@ -1,23 +1,23 @@
 import type { ProblemLevel } from '@holdfast/client';
 import type { Deed } from '../deeds/deed.ts';
 
-/** Everything that the first screen shows of a cluster, as one member knows it. */
+/** The cluster state that the dashboard displays, as one node sees it. */
 export interface ClusterView {
   readonly cluster: string;
-  /** Member that tells this. */
+  /** The node that provided this view. */
   readonly answeredBy: string;
   readonly leader: string | null;
   readonly quorate: boolean;
-  /** Milliseconds since that member heard the leader; null: never. */
+  /** Milliseconds since that node's last contact with the leader; null if there has been none. */
   readonly ageMs: number | null;
   readonly level: ProblemLevel | 'well';
-  /** The answer to "is all well, and what can I lose now?" */
+  /** A one-sentence summary of the cluster's health and redundancy. */
   readonly sentence: string;
   readonly problems: readonly ProblemView[];
   readonly members: readonly MemberView[];
   readonly resources: readonly ResourceView[];
   readonly fencing: FencingView;
-  /** Steps that the cluster is taking right now; absent: none. */
+  /** Progress of the current transition; absent if there is none. */
   readonly underWay?: string;
 }
 
@@ -28,40 +28,40 @@ export interface ProblemView {
   readonly sinceMs?: number;
   readonly atMs?: number;
   readonly cause?: string;
-  /** Command line that helps. */
+  /** A suggested command that addresses the problem. */
   readonly help?: string;
-  /** The same as a deed of the page, where it is one. */
+  /** The dashboard action equivalent to `help`, if there is one. */
   readonly deed?: Deed;
 }
 
 export interface MemberView {
   readonly name: string;
   readonly level: ProblemLevel | 'well';
-  /** `online`, or what it is instead, in words. */
+  /** The node's state for display, such as `online`. */
   readonly state: string;
-  /** `leader`, `witness`, `standby` and the like. */
+  /** Labels such as `leads`, `witness` and `standby`. */
   readonly marks: readonly string[];
   readonly standby: boolean;
   readonly maintenance: boolean;
-  /** Services with a copy there. */
+  /** The number of services with an instance on this node. */
   readonly runs: number;
-  /** Consequences of its loss; absent: not known, or it is no loss. */
+  /** The forecast consequences of losing this node; absent if there is no forecast for it. */
   readonly loss?: string;
 }
 
-/** A copy on a member: `P` promoted, `U` not promoted though others may be, `S` started, `!` failed, `~` on its way. */
+/** The state of an instance: `P` promoted, `U` unpromoted, `S` started, `!` failed, `~` in transition. */
 export type CopyMark = 'P' | 'U' | 'S' | '!' | '~';
 
 export interface ResourceView {
   readonly id: string;
-  /** Group or clone around it, the outermost first. */
+  /** The enclosing groups and clones, outermost first. */
   readonly parents: readonly string[];
   readonly agent: string;
   readonly level: ProblemLevel | 'well';
-  /** `runs`, `stopped`, `failed` and the like. */
+  /** The resource's state for display, such as `runs` or `failed`. */
   readonly state: string;
   readonly reason?: string;
-  /** Place -> mark. */
+  /** The state of the instance on each node, by node name. */
   readonly copies: Readonly<Record<string, CopyMark>>;
   readonly disabled: boolean;
   readonly maintenance: boolean;
@@ -69,15 +69,15 @@ export interface ResourceView {
 
 export interface FencingView {
   readonly level: ProblemLevel | 'well';
-  /** State in a sentence. */
+  /** A one-sentence description of the fencing setup. */
   readonly text: string;
-  /** Newest first. */
+  /** The most recent fencing operations, newest first. */
   readonly last: readonly { readonly text: string; readonly atMs: number; readonly isBad: boolean }[];
 }
 
-/** Something that happened, with what came of it. */
+/** An incident in the cluster's history, with its causes and effects. */
 export interface StoryView {
-  /** For `holdfast history show`. */
+  /** The id to pass to `holdfast history show`. */
   readonly id: string;
   readonly atMs: number;
   readonly level: 'fault' | 'change' | 'note';

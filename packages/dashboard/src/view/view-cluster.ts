@@ -30,7 +30,7 @@ const MEMBER_STATES: Readonly<Record<NodeReport['state'], readonly [string, Memb
 };
 const LAST_FENCINGS = 4;
 
-/** Makes of a status what the page shows. The sentence and the problems are those of `holdfast status`. */
+/** Converts a status report into the dashboard's view, with the summary and problems of `holdfast status`. */
 export function viewCluster(status: StatusReport): ClusterView {
   const problems = problemsOf(status);
   const { cluster, answeredBy, leader, quorate, ageMs, transition } = status;
@@ -100,7 +100,7 @@ function viewResource(
   problems: readonly Problem[],
 ): ResourceView {
   const { id, parents, agent, disabled, maintenance = false, reason } = resource;
-  // Without quorum a member knows of itself alone: elsewhere all of it may run.
+  // Without quorum a node knows only its own resources, and the others may be running elsewhere.
   const isKnown = quorate || resource.nodes.length > 0;
   const [state, level] = isKnown ? stateOf(resource, problems) : (['not here', 'note'] as const);
   return {

@@ -3,7 +3,7 @@ import type { StoryView } from './cluster-view.ts';
 
 const MOST_STORIES = 12;
 
-/** The newest things that happened, newest first; what only matters to who looks closely is left out. */
+/** Returns the latest incidents, newest first, omitting those of level `note`. */
 export function viewStories(events: readonly HistoryEvent[]): StoryView[] {
   return storiesOf(events)
     .filter(({ level }) => level !== 'note')

@@ -5,39 +5,39 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import { type AgentLocator, isExecutable, visibleEntries } from './agent-locator.ts';
 
-/** Metadata of an installed agent, and what its program tells beyond that. */
+/** The metadata of an installed agent, plus the names found by scanning its script. */
 export interface InstalledAgent {
   /** `ocf:PROVIDER:TYPE` or `stonith:TYPE`. */
   readonly agent: string;
-  /** Its metadata as XML; null when it prints none. */
+  /** The agent's metadata XML; null if it prints none. */
   readonly metadata: string | null;
-  /** Parameters and actions that the program reads, whether it describes them or not. */
+  /** Parameters and actions that the script uses, whether or not its metadata declares them. */
   readonly reads: readonly string[];
 }
 
 export interface AgentDescriptionsOptions {
   readonly spawner: SpawnerClient;
   readonly locator: AgentLocator;
-  /** OCF_ROOT: the shell libraries of agents are below `lib/`. */
+  /** OCF_ROOT. The agents' shell libraries are under `lib/`. */
   readonly ocfRoot: string;
-  /** Folders of fence agents, the first that has one wins. */
+  /** Directories searched for fence agents, in order. */
   readonly fenceFolders: readonly string[];
 }
 
 interface Kept {
-  /** Size and time of change of the file: an upgraded agent is asked again. */
+  /** Path, size and mtime of the agent file, so that an upgrade invalidates the cache entry. */
   readonly version: string;
   readonly answer: Promise<InstalledAgent>;
 }
 
-/** Some ten times what the slowest agents of Debian take; who waits for the answer does well without it. */
+/** About ten times what Debian's slowest agents need. Callers can continue without the metadata. */
 const TIMEOUT_MS = 5_000;
 const MAX_OUTPUT_BYTES = 1024 * 1024;
-/** Agents asked at one time: a configuration may name a hundred. */
+/** Maximum number of concurrent metadata calls. A configuration may use a hundred agents. */
 const PARALLEL = 4;
 const MAX_PROGRAM_BYTES = 1024 * 1024;
 
-/** Describes the agents of this host. An answer is kept until the agent's file changes. */
+/** Fetches the metadata of this host's agents and caches it until the agent file changes. */
 export class AgentDescriptions {
   readonly #options: AgentDescriptionsOptions;
   readonly #kept = new Map<string, Kept>();
@@ -48,18 +48,18 @@ export class AgentDescriptions {
     this.#options = options;
   }
 
-  /** Those of some agents that are installed here and are of a class that has metadata. */
+  /** Describes the given agents, skipping those that are not installed or whose class has no metadata. */
   async describe(agents: readonly string[]): Promise<InstalledAgent[]> {
     const known = agents.flatMap((agent) => {
       const file = this.#fileOf(agent);
-      // An upgrade may take it away at any moment.
+      // A package upgrade can remove the file at any moment.
       const stats = file === undefined ? undefined : statSync(file, { throwIfNoEntry: false });
       return file === undefined || stats === undefined ? [] : [this.#one(agent, file, stats)];
     });
     return Promise.all(known);
   }
 
-  /** Names of all agents of this host that could be described. */
+  /** Returns the names of all OCF agents and fence agents installed on this host. */
   names(): string[] {
     const { locator, fenceFolders } = this.#options;
     const fenceAgents = fenceFolders.flatMap((folder) =>
@@ -85,7 +85,7 @@ export class AgentDescriptions {
     if (kept?.version === version) return kept.answer;
     const answer = this.#ask(agent, file);
     this.#kept.set(agent, { version, answer });
-    // One that could not answer, perhaps for lack of time, is asked again the next time.
+    // Do not cache a failure, which may have been a timeout.
     void answer.then(({ metadata }) => metadata === null && this.#kept.delete(agent));
     return answer;
   }
@@ -148,7 +148,7 @@ function documentIn({ code, stdout }: SpawnReport): string | null {
 }
 
 const PARAMETER_READ = /OCF_RESKEY_([A-Za-z0-9_]+)/g;
-/** The pattern of a branch of `case`: `promote|demote)`. */
+/** Matches the pattern of a shell `case` branch, such as `promote|demote)`. */
 const BRANCH = /^[\s(]*([\w-]+(?:\s*\|\s*[\w-]+)*)\s*\)/gm;
 const OPTIONAL_ACTIONS = new Set([
   'promote',
@@ -162,8 +162,8 @@ const OPTIONAL_ACTIONS = new Set([
 const LIBRARY_READ = /^\s*\.\s+\S*\/([\w.-]+)\s*$/gm;
 
 /**
- * Text that a shell agent reads, also in the libraries it includes: many agents have parameters and actions that their
- * metadata does not name.
+ * Scans a shell agent and the libraries it sources for parameter and action names, because many agents support some
+ * that their metadata omits.
  */
 function namesRead(file: string, ocfRoot: string): string[] {
   const found = new Set<string>();

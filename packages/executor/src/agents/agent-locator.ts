@@ -1,11 +1,11 @@
 import { accessSync, constants, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Folders of the agents on this host. */
+/** Directories that contain this host's agents. */
 export interface AgentFolders {
-  /** OCF_ROOT; agents are below `resource.d/PROVIDER/`. */
+  /** OCF_ROOT. Agents are under `resource.d/PROVIDER/`. */
   readonly ocfRoot: string;
-  /** Folders that hold PROVIDER/TYPE as well, looked at first: the agents Holdfast ships. */
+  /** Additional PROVIDER/TYPE directories, searched first. They hold the agents that Holdfast ships. */
   readonly ocfFolders?: readonly string[];
   /** @default /etc/init.d */
   readonly lsbFolder?: string;
@@ -21,20 +21,20 @@ export class AgentLocator {
     this.#lsbFolder = folders.lsbFolder ?? '/etc/init.d';
   }
 
-  /** Path of an executable OCF agent, or undefined. */
+  /** Returns the path of an executable OCF agent, or undefined. */
   ocf(provider: string, type: string): string | undefined {
     if (!isPlainName(provider) || !isPlainName(type)) return undefined;
     return this.#ocfFolders.map((folder) => join(folder, provider, type)).find(isExecutable);
   }
 
-  /** Path of an executable init script, or undefined. */
+  /** Returns the path of an executable init script, or undefined. */
   lsb(type: string): string | undefined {
     if (!isPlainName(type)) return undefined;
     const path = join(this.#lsbFolder, type);
     return isExecutable(path) ? path : undefined;
   }
 
-  /** All OCF agents of this host as `PROVIDER:TYPE`, sorted. Names with a leading dot are hidden. */
+  /** Lists this host's OCF agents as `PROVIDER:TYPE`, sorted. Names with a leading dot are skipped. */
   listOcf(): string[] {
     const found = new Set<string>();
     for (const folder of this.#ocfFolders) {
@@ -48,12 +48,12 @@ export class AgentLocator {
   }
 }
 
-/** A name from the configuration must not lead out of the agent folders. */
+/** Rejects names that could escape the agent directories (path traversal). */
 function isPlainName(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9_.@:+-]*$/.test(name);
 }
 
-/** Names in a folder that are not hidden; none when it cannot be read. */
+/** Lists the entries of a directory except hidden ones. Returns none if it is unreadable. */
 export function visibleEntries(folder: string): string[] {
   try {
     return readdirSync(folder).filter((name) => !name.startsWith('.'));
@@ -62,7 +62,7 @@ export function visibleEntries(folder: string): string[] {
   }
 }
 
-/** True for a regular file that this process may execute. */
+/** Returns true for a regular file that this process may execute. */
 export function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);

@@ -13,17 +13,17 @@ export interface HostAgentRunnerOptions {
   readonly spawner: SpawnerClient;
   readonly host: InvocationHost;
   readonly logger: Logger;
-  /** HA_RSCTMP. Made at the start if it is missing, emptied if the host was booted since. */
+  /** HA_RSCTMP. Created at startup if missing, and emptied if the host has rebooted since its last use. */
   readonly runFolder: string;
-  /** Tells which agents may answer from a process that stays, and where services leave the ids of their processes. */
+  /** Agent metadata, which declares whether an agent can be hosted and where its pid file is. */
   readonly metadata: KnownMetadata;
-  /** Runs at once. @default 32. More shorten a start of many resources until the processors are busy. */
+  /** Maximum number of concurrent runs. Raising it speeds up mass starts until the CPUs are busy. @default 32 */
   readonly maxParallel?: number;
-  /** From TERM to KILL when a run is timed out or cancelled. @default 2000. Longer is gentler and delays recovery. */
+  /** Delay from SIGTERM to SIGKILL on timeout or cancellation. It adds to recovery time. @default 2000 */
   readonly graceMs?: number;
-  /** From KILL until a run is given up as unknown. @default 5000 */
+  /** Time after SIGKILL until the outcome of a run is reported as unknown. @default 5000 */
   readonly killWaitMs?: number;
-  /** Bytes kept of each output of an operation. @default 65536 */
+  /** Maximum bytes kept of an operation's stdout and of its stderr. @default 65536 */
   readonly maxOutputBytes?: number;
 }
 
@@ -32,18 +32,18 @@ interface Entry extends QueuedRun {
   readonly queuedAtMs: number;
   startedAtMs: number;
   spawnId: number | undefined;
-  /** It is begun again, once, if the spawner dies: it can be done twice, and nobody has cancelled it. */
+  /** Whether the run is idempotent and not cancelled, so that it is retried once if the spawner dies. */
   mayRepeat: boolean;
 }
 
-/** Meta-data of large agents is longer than any operation's output that is worth keeping. */
+/** Output limit for `meta-data`, which in large agents exceeds the limit for other operations. */
 const METADATA_MAX_BYTES = 1024 * 1024;
-/** Length up to which a failed operation's standard error is logged. */
+/** Maximum length of a failed operation's stderr that is logged. */
 const LOGGED_ERROR_LENGTH = 4096;
 const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'promote', 'demote', 'notify'];
-/** Operations that agents must bear to be called again at any time. */
+/** Idempotent operations, which are safe to retry at any time. */
 const REPEATABLE = new Set(['monitor', 'stop']);
-/** Operations that touch nothing, so they need not wait for others of the same resource. */
+/** Operations without side effects, which need not wait for other operations on the same resource. */
 const STATELESS = new Set(['meta-data', 'validate-all']);
 
 /** Runs resource agents as processes of this host. */
@@ -106,7 +106,7 @@ export class HostAgentRunner implements AgentRunner {
     this.#options.spawner.cancel(running.spawnId);
   }
 
-  /** Cancels everything, waits for the results, lets the spawner go. */
+  /** Cancels all runs, waits for their results and releases the spawner. */
   async stop(): Promise<void> {
     for (const entry of this.#queue.drain()) this.#answer(entry, cancelled());
     for (const runId of this.#running.keys()) this.cancel(runId);
@@ -149,7 +149,7 @@ export class HostAgentRunner implements AgentRunner {
       { file, args, env, timeoutMs: run.timeoutMs, ...limits, maxOutputBytes, ...reuse },
       (report) => {
         if (report.cutShort && entry.mayRepeat) {
-          // It has said nothing of the service, and a failure costs that a restart, or for a stop the machine.
+          // The lost run shows nothing about the service, and a failure would cause a restart or, for a stop, fencing.
           entry.mayRepeat = false;
           this.#begin(entry);
           return;
@@ -162,7 +162,7 @@ export class HostAgentRunner implements AgentRunner {
     );
   }
 
-  /** Only what changes nothing, so that it can be run again; only what is repeated, so that a process is worth it. */
+  /** Hosts only recurring monitors: they are safe to retry, and frequent enough to justify a process. */
   #isHosted(run: AgentRun): boolean {
     if (run.operation !== 'monitor' || run.intervalMs === 0 || run.attributes.trace_ra !== undefined)
       return false;
@@ -175,8 +175,8 @@ export class HostAgentRunner implements AgentRunner {
   }
 
   /**
-   * True if a monitor of this agent could say nothing else once its main process is gone, nor do anything: by the
-   * agent's own word there is such a process while the service runs, and its monitors only look.
+   * Returns true if the exit of the main process implies "not running", so that the monitor can be skipped. That holds
+   * if the agent declares a pid file and its monitors have no side effects.
    */
   #isTheService(run: AgentRun): boolean {
     return this.#isHosted(run) && this.#options.metadata.of(run)?.holdfast?.pidFile !== undefined;

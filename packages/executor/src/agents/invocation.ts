@@ -5,31 +5,31 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { AgentLocator } from './agent-locator.ts';
 import { systemdInvocation } from './systemd-unit.ts';
 
-/** Command line for an agent of some class, and the reading of its ending as an OCF exit code. */
+/** The command line that runs an agent, and the mapping of its exit status to an OCF code. */
 export interface Invocation {
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** OCF exit code for an ended program. */
+  /** Maps the program's exit code to an OCF exit code. */
   readonly exitCode: (code: number, report: SpawnReport) => number;
 }
 
-/** Why there is nothing to run. */
+/** The OCF code and reason to report when an agent cannot be run. */
 export interface NoInvocation {
   readonly rcCode: number;
   readonly reason: string;
 }
 
-/** Facts about this host that a command line for an agent needs. */
+/** Host settings needed to build an agent's command line. */
 export interface InvocationHost {
   readonly locator: AgentLocator;
   /** Path of systemctl; undefined where systemd is not running. */
   readonly systemctl: string | undefined;
-  /** Folder from which systemd reads what is there until the next boot. @default /run/systemd/system */
+  /** systemd's runtime unit directory, which is cleared at boot. @default /run/systemd/system */
   readonly unitFolder?: string;
 }
 
-/** Finds how to run an agent. Nothing is executed. */
+/** Builds the command line for an agent run without executing it. */
 export function invocationFor(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
   switch (run.class) {
     case 'ocf':
@@ -39,7 +39,7 @@ export function invocationFor(run: AgentRun, host: InvocationHost): Invocation |
     case 'lsb':
       return lsbInvocation(run, host.locator);
     case 'service':
-      // Pacemaker's rule: the first of lsb and systemd that knows the name.
+      // As in Pacemaker, an LSB script takes precedence over a systemd unit of the same name.
       return host.locator.lsb(run.type) === undefined
         ? systemdInvocation(run, host)
         : lsbInvocation(run, host.locator);
@@ -57,7 +57,7 @@ function ocfInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
   return { file, args: [run.operation], env: ocfEnvironment({ ...run, provider }), exitCode: (code) => code };
 }
 
-/** Exit codes of the `status` action by the Linux Standard Base; other actions use the OCF numbers. */
+/** Maps LSB `status` exit codes to OCF codes. Other LSB actions already use the OCF numbers. */
 const LSB_STATUS: Readonly<Record<number, number>> = {
   0: OCF.ok,
   1: OCF.notRunning,

@@ -2,28 +2,28 @@ import { type AgentMetadata, parseAgentMetadata } from '@holdfast/formats';
 import type { AgentRun } from '@holdfast/ports';
 import type { AgentDescriptions } from './agent-descriptions.ts';
 
-/** Until an agent that has told nothing is asked again: each time it is run for it. Milliseconds. */
+/** Milliseconds before retrying an agent that returned no metadata, since each attempt runs the agent. */
 const ASK_AGAIN_MS = 10 * 60_000;
 
 type Agent = Pick<AgentRun, 'class' | 'provider' | 'type'>;
 
-/** Metadata of the OCF agents that have been run here, read once for each version of an agent. */
+/** Caches the parsed metadata of the OCF agents used on this node, once per agent version. */
 export class KnownMetadata {
   readonly #descriptions: AgentDescriptions;
   readonly #read = new Map<string, { readonly text: string; readonly metadata: AgentMetadata | undefined }>();
-  /** Agents that have told nothing, with the time until which that is left so. */
+  /** Agents that returned no metadata, with the earliest time of the next attempt. */
   readonly #mute = new Map<string, number>();
 
   constructor(descriptions: AgentDescriptions) {
     this.#descriptions = descriptions;
   }
 
-  /** As it was read last; undefined before that, and for an agent without. */
+  /** Returns the cached metadata; undefined if it has not been read yet or the agent has none. */
   of(agent: Agent): AgentMetadata | undefined {
     return this.#read.get(nameOf(agent))?.metadata;
   }
 
-  /** As it is now. */
+  /** Returns the current metadata, reading it again if the agent has changed. */
   async read(agent: Agent): Promise<AgentMetadata | undefined> {
     if (agent.class !== 'ocf') return undefined;
     const name = nameOf(agent);

@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AgentFolders, AgentLocator, isExecutable } from './agent-locator.ts';
 
-/** Folders in which a host may have agents of all classes. */
+/** Directories searched for agents of every class. */
 export interface InstalledAgentFolders extends AgentFolders {
-  /** Folders of fence agents. @default /usr/sbin, /usr/local/sbin */
+  /** Directories of fence agents. @default /usr/sbin, /usr/local/sbin */
   readonly fenceFolders?: readonly string[];
-  /** Folders of systemd units. @default those of systemd.unit(5) */
+  /** Directories of systemd units. @default those listed in systemd.unit(5) */
   readonly unitFolders?: readonly string[];
 }
 
-/** Folders of fence agents, unless the configuration of the daemon says otherwise. */
+/** Default directories of fence agents; the daemon's configuration can override them. */
 export const FENCE_FOLDERS: readonly string[] = ['/usr/sbin', '/usr/local/sbin'];
 const UNIT_FOLDERS = [
   '/etc/systemd/system',
@@ -21,8 +21,8 @@ const UNIT_FOLDERS = [
 ];
 
 /**
- * Agents out of some (`ocf:PROVIDER:TYPE`, `systemd:UNIT`, `service:NAME`, `lsb:NAME`, `stonith:TYPE`) that are not
- * installed on this host. Of other classes nothing is known, so they are not among them.
+ * Returns the given agents (`ocf:PROVIDER:TYPE`, `systemd:UNIT`, `service:NAME`, `lsb:NAME`, `stonith:TYPE`) that are
+ * not installed on this host. Agents of other classes are never reported as missing.
  */
 export function missingAgents(agents: readonly string[], folders: InstalledAgentFolders): string[] {
   const locator = new AgentLocator(folders);
@@ -46,7 +46,7 @@ export function missingAgents(agents: readonly string[], folders: InstalledAgent
   });
 }
 
-/** A unit `a@b` is made of the template `a@`. */
+/** Checks for a unit file. An instance unit `a@b` is also matched by its template `a@`. */
 function hasUnit(name: string, { unitFolders = UNIT_FOLDERS }: InstalledAgentFolders): boolean {
   if (name.includes('/')) return false;
   const whole = /\.[a-z]+$/.test(name) ? name : `${name}.service`;

@@ -7,26 +7,26 @@ import type { KnownMetadata } from './known-metadata.ts';
 export interface ProcessWatchOptions {
   readonly spawner: SpawnerClient;
   readonly metadata: KnownMetadata;
-  /** Told of each resource whose process has ended, while no operation of it is under way. */
+  /** Called when a resource's main process has exited and no operation on the resource is in flight. */
   readonly onEnded: (resource: string) => void;
 }
 
-/** After these the service is not here any more, or not to be. */
+/** Operations after which the service is no longer expected to run on this node. */
 const ENDING: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
-/** A known end answers a monitor for so long: somebody may start the service by hand. Milliseconds. */
+/** Milliseconds for which an observed exit can replace a monitor. Short, since a manual start may follow. */
 const FRESH_MS = 1000;
 
 /**
- * Watches the processes of services whose agent tells where it leaves their id. An end is no finding: it only says that
- * a monitor is worth running now, since processes are also replaced on purpose.
+ * Watches the main process of each resource whose agent declares a pid file. An exit only triggers an immediate monitor
+ * and is not itself a failure, because processes are also replaced on purpose.
  */
 export class ProcessWatch {
   readonly #options: ProcessWatchOptions;
-  /** Resources with an operation under way; true if a process of theirs has ended meanwhile. */
+  /** Resources with an operation in flight. The value is true if the process exited during the operation. */
   readonly #busy = new Map<string, boolean>();
-  /** The last run of a resource, until its process is watched. */
+  /** The latest run of each resource whose watch is still being set up. */
   readonly #following = new Map<string, AgentRun>();
-  /** Processes that have ended and that nothing has replaced, by resource. */
+  /** Processes that have exited and have not been replaced, by resource. */
   readonly #gone = new Map<string, { readonly pid: number; readonly atMs: number }>();
 
   constructor(options: ProcessWatchOptions) {
@@ -35,8 +35,8 @@ export class ProcessWatch {
   }
 
   /**
-   * An operation begins. What is not a monitor may end the process on purpose. Returns the id of a process that is
-   * known to be gone: it has just ended, and its file names no other one.
+   * Records the start of an operation, and stops watching unless it is a monitor, because other operations may stop the
+   * process on purpose. Returns the pid of the main process if it has just exited and the pid file still names it.
    */
   began({ resource, operation }: AgentRun): number | undefined {
     const gone = this.#gone.get(resource);
@@ -47,7 +47,7 @@ export class ProcessWatch {
     return gone && performance.now() - gone.atMs < FRESH_MS ? gone.pid : undefined;
   }
 
-  /** It has ended, and whoever asked for it is told in this turn. */
+  /** Records the result of an operation. The caller delivers that result in the same event loop turn. */
   ended(run: AgentRun, result: Pick<AgentResult, 'opStatus' | 'rcCode'>): void {
     const { resource } = run;
     const endedMeanwhile = this.#busy.get(resource) === true;
@@ -56,7 +56,7 @@ export class ProcessWatch {
       this.#options.spawner.watch(resource, undefined);
       return;
     }
-    // The monitor may have looked before, or have been ended itself.
+    // Trigger another monitor: this one may have checked before the exit, or may have been killed.
     if (endedMeanwhile) setImmediate(() => this.#ended(resource));
     void this.#follow(run);
   }
@@ -74,7 +74,7 @@ export class ProcessWatch {
     const { metadata, spawner } = this.#options;
     this.#following.set(run.resource, run);
     const described = await metadata.read(run);
-    // Another operation has begun since, and may have ended the service.
+    // A newer operation has started in the meantime and may have stopped the service.
     if (this.#following.get(run.resource) !== run) return;
     this.#following.delete(run.resource);
     if (described === undefined) return;
@@ -84,8 +84,8 @@ export class ProcessWatch {
 }
 
 /**
- * True if there is no process to watch any more. An operation without an answer, or a notification that failed, says
- * nothing of the service.
+ * Returns true if there is no process left to watch. An operation without a result, or a failed notify, does not show
+ * that the service has stopped.
  */
 function isOver(
   { operation }: AgentRun,

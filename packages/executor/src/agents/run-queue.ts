@@ -1,12 +1,12 @@
-/** A run waiting for its turn. */
+/** An agent run waiting in the queue. */
 export interface QueuedRun {
-  /** Runs of one key go one after the other, in order. Absent: no such restriction. */
+  /** Runs with the same key execute one at a time, in order. If absent, the run is unrestricted. */
   readonly key?: string;
-  /** Recurring runs let all others go first. */
+  /** Whether the run is recurring, which gives it the lowest priority. */
   readonly recurring: boolean;
 }
 
-/** Queue of runs: at most so many go at once, one per resource, recurring ones last. First in, first out. */
+/** FIFO queue of agent runs with a concurrency limit, one run per resource, and recurring runs last. */
 export class RunQueue<Run extends QueuedRun> {
   readonly #maxParallel: number;
   readonly #busy = new Set<string>();
@@ -25,7 +25,7 @@ export class RunQueue<Run extends QueuedRun> {
     this.#waiting.push(run);
   }
 
-  /** Takes the next run that may go now; the caller owes a release() for it. */
+  /** Takes the next run that may start now. The caller must call `release` when it finishes. */
   take(): Run | undefined {
     if (this.#running >= this.#maxParallel) return undefined;
     const skipped = new Set<string>();
@@ -56,7 +56,7 @@ export class RunQueue<Run extends QueuedRun> {
     this.#running -= 1;
   }
 
-  /** Takes a waiting run out of the queue. */
+  /** Removes a waiting run from the queue. */
   remove(matches: (run: Run) => boolean): Run | undefined {
     const index = this.#waiting.findIndex(matches);
     return index < 0 ? undefined : this.#waiting.splice(index, 1)[0];

@@ -2,35 +2,35 @@ import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { Invocation, InvocationHost, NoInvocation } from './invocation.ts';
 
-/** Actions that are one call of systemctl. */
+/** Actions that map to a single systemctl call. */
 const ACTIONS: Readonly<Record<string, readonly string[]>> = {
   restart: ['restart'],
   'reload-agent': ['reload'],
   monitor: ['show', '--property=LoadState', '--property=ActiveState', '--property=SubState', '--no-pager'],
 };
 
-/** Folder from which systemd reads what is there until the next boot. */
+/** systemd's runtime unit directory, which is cleared at boot. */
 const UNIT_FOLDER = '/run/systemd/system';
 const DROP_IN = '50-holdfast.conf';
-/** systemctl's answer for a unit that is not there, as the standard base has it. */
+/** Exit code of systemctl for an unknown unit, as defined by the LSB. */
 const NO_SUCH_UNIT = 5;
 
 /**
- * Starts with a drop-in that leaves the unit to the cluster: systemd does not start it again by itself, so that the
- * cluster sees its end, and at a shutdown stops it after our daemon, which moves it away first. A host where it cannot
- * be written still gets its service. $1 systemctl, $2 unit, $3 folder, $4 name, $5 text.
+ * Script that starts a unit with a drop-in that puts it under cluster control. systemd then does not restart it, so the
+ * cluster sees failures, and at shutdown stops it only after our daemon has moved it away. The unit starts even if the
+ * drop-in cannot be written. $1 systemctl, $2 unit, $3 directory, $4 drop-in name, $5 drop-in content.
  */
 const START = `
 if [ -d "$3" ] && mkdir -p "$3/$2.d" && printf %s "$5" > "$3/$2.d/$4"; then "$1" daemon-reload; fi 2>/dev/null
 exec "$1" start -- "$2"`;
 
-/** Stops, and gives the unit back to whoever starts it by hand. */
+/** Script that stops a unit and removes the drop-in, so that a manual start behaves normally. */
 const STOP = `
 "$1" stop -- "$2"; code=$?
 if rm "$3/$2.d/$4"; then rmdir "$3/$2.d"; "$1" daemon-reload; fi 2>/dev/null
 exit $code`;
 
-/** Command line for an action of a systemd unit. */
+/** Builds the command line for an action on a systemd unit. */
 export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
   const { systemctl, unitFolder = UNIT_FOLDER } = host;
   if (systemctl === undefined)
@@ -67,7 +67,7 @@ function exitCode(code: number): number {
   return OCF.error;
 }
 
-/** A unit that systemd does not know does not run: one that runs is known to it, also without its file. */
+/** Treats an unknown unit as stopped, because systemd knows every running unit, even without its file. */
 function stopCode(code: number): number {
   return code === NO_SUCH_UNIT ? OCF.ok : exitCode(code);
 }
@@ -76,18 +76,18 @@ function stateCode(code: number, output: string): number {
   if (code !== 0) return OCF.error;
   const load = /^LoadState=(.*)$/m.exec(output)?.[1];
   const active = /^ActiveState=(.*)$/m.exec(output)?.[1];
-  // A unit that ends over and over is "activating" between two attempts: it has failed, and will run again by itself.
+  // A crash-looping unit is "activating" between restarts. Report it as failed, since it will start again.
   if (/^SubState=auto-restart/m.test(output)) return OCF.error;
   switch (active) {
     case 'active':
     case 'reloading':
     case 'refreshing':
     case 'activating':
-    // A unit that is being stopped still runs.
+    // A unit that is being stopped is still running.
     case 'deactivating':
       return OCF.ok;
     default:
-      // Only now: a unit whose file was removed while it ran is "not found" and still runs.
+      // Check this last: a unit whose file was removed is "not-found" even while it is still running.
       return load === 'not-found' ? OCF.notInstalled : OCF.notRunning;
   }
 }

@@ -1,7 +1,7 @@
-/** Longest `NAME=VALUE` that Linux hands to a program: MAX_ARG_STRLEN of execve(2), without the byte that ends it. */
+/** Longest `NAME=VALUE` that Linux accepts: MAX_ARG_STRLEN of execve(2) minus the terminating NUL. */
 const LONGEST_VARIABLE_BYTES = 131_071;
 
-/** Why Linux refused to run a program with this environment. */
+/** Explains an E2BIG error, naming the oversized parameter if there is one. */
 export function tooLongReason(env: Readonly<Record<string, string>>): string {
   for (const [name, value] of Object.entries(env)) {
     const bytes = Buffer.byteLength(`${name}=${value}`);

@@ -2,15 +2,15 @@ import type { AlertRun, AlertRunner } from '@holdfast/ports';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 
-/** From TERM to KILL, and from KILL until a run is given up. */
+/** Delays from SIGTERM to SIGKILL, and from SIGKILL until the run is abandoned. */
 const LIMITS = { graceMs: 1000, killWaitMs: 3000 };
 const MAX_OUTPUT_BYTES = 16 * 1024;
-/** Of what an agent said, for people. */
+/** Maximum length of agent output included in an error message. */
 const MAX_REASON_CHARS = 300;
 
 /**
- * Gives an agent the time of the event as the configuration wants it written, by the system's own `date`. Without a text
- * there is no such variable, as in Pacemaker.
+ * Wrapper script that sets CRM_alert_timestamp by formatting the event time with the system's `date`. If the result is
+ * empty, the variable stays unset, as in Pacemaker.
  */
 const WITH_TIMESTAMP = `stamp=$(date -d "@$CRM_alert_timestamp_epoch.$CRM_alert_timestamp_usec" "+$1" 2> /dev/null)
 [ -z "$stamp" ] || export CRM_alert_timestamp="$stamp"

@@ -1,17 +1,20 @@
 import type { AgentMetadata } from '@holdfast/formats';
 
-/** Facts in a fence agent's metadata that running it depends on. */
+/** The parts of a fence agent's metadata that determine how it is invoked. */
 export interface FenceAgentFacts {
-  /** Names of the arguments for the target; empty: the agent takes none. */
+  /** Names of the parameters that identify the target; empty if the agent takes none. */
   readonly targetArguments: readonly string[];
-  /** It can list the targets that it can act on. */
+  /** Whether the agent supports the `list` action. */
   readonly lists: boolean;
 }
 
-/** To it `nodename` is the machine that hosts the target. */
+/** For this agent, `nodename` means the hypervisor that hosts the target, not the target itself. */
 const HOSTS_BY_NODENAME = 'fence_pve';
 
-/** `port`, else `plug`, and `nodename` beside it where the agent takes it (Pacemaker's pcmk_host_argument default). */
+/**
+ * Derives the target parameters as Pacemaker's pcmk_host_argument default does: `port`, else `plug`, plus `nodename` if
+ * the agent accepts it.
+ */
 export function factsOf({ name: agent, parameters, actions }: AgentMetadata): FenceAgentFacts {
   const names = new Set(parameters.map(({ name }) => name));
   const main = names.has('port') ? ['port'] : names.has('plug') ? ['plug'] : [];
@@ -21,7 +24,7 @@ export function factsOf({ name: agent, parameters, actions }: AgentMetadata): Fe
   };
 }
 
-/** True if the answer to `list` names a target: one a line, its number or name first, further names after commas. */
+/** Returns true if the output of `list` includes the target. Each line is a port or name, then aliases. */
 export function listsTarget(output: string, target: string): boolean {
   return output.split(/[\s,;]+/).includes(target);
 }

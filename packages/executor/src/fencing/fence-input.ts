@@ -1,16 +1,16 @@
 import type { FenceRun } from '@holdfast/ports';
 
-/** Device options that are for the manager, not for the agent. */
+/** Device options that the cluster manager interprets and does not pass to the agent. */
 const MANAGER_OPTION =
   /^(pcmk_|CRM_meta_|crm_feature_set$|provides$|priority$|stonith-timeout$|fencing-timeout$)/;
 
-/** Value of a target's argument (`port=dynamic`) that stands for the target, as old configurations have it. */
+/** Legacy placeholder (`port=dynamic`) that is replaced by the target. */
 const DYNAMIC = 'dynamic';
 
 /**
- * Standard input of a fence agent: one `name=value` line per option, the action first. The target's
- * argument is left out when `targetArgument` is `none` or the device sets it for every target itself.
- * A value cannot hold a line break: such an option would smuggle in another one, so it is refused.
+ * Builds a fence agent's stdin: one `name=value` line per option, starting with the action. The target is omitted if
+ * `targetArgument` is `none` or the device sets that parameter itself. A value with a line break is rejected because it
+ * could inject another option.
  */
 export function fenceInput(
   run: FenceRun,
@@ -24,7 +24,7 @@ export function fenceInput(
   if (target !== undefined) {
     for (const argument of targetArguments) {
       const given = run.parameters[argument];
-      // Port names of a target are for the port; a node keeps its name, unless the device asks for this one.
+      // `nodename` gets the node name rather than the mapped port, unless it is the device's `pcmk_host_argument`.
       const value = argument === 'nodename' && targetArgument === undefined ? nodeName : target;
       if (given === undefined || given === DYNAMIC) options.push([argument, value ?? target]);
     }

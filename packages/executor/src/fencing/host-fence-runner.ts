@@ -10,11 +10,11 @@ import { fenceInput } from './fence-input.ts';
 export interface HostFenceRunnerOptions {
   readonly spawner: SpawnerClient;
   readonly logger: Logger;
-  /** Folders of fence agents, the first that has one wins. @default /usr/sbin, /usr/local/sbin */
+  /** Directories searched for fence agents, in order. @default /usr/sbin, /usr/local/sbin */
   readonly folders?: readonly string[];
-  /** From TERM to KILL. @default 1000 */
+  /** Delay from SIGTERM to SIGKILL. @default 1000 */
   readonly graceMs?: number;
-  /** From KILL until a run is given up. @default 3000 */
+  /** Time after SIGKILL until a run is abandoned. @default 3000 */
   readonly killWaitMs?: number;
 }
 
@@ -23,36 +23,36 @@ interface Entry {
   readonly startedAtMs: number;
   spawnId: number | undefined;
   cancelled: boolean;
-  /** Times that the action itself was begun. */
+  /** Number of attempts at the action so far. */
   runs: number;
 }
 
 /**
- * By this the agents' common library (fencing.py) knows that somebody else keeps the time: without it an agent gives up
- * after 20 seconds whatever the device's timeout is.
+ * Signals to the agents' shared library (fencing.py) that the caller enforces the timeout. Without it, an agent gives
+ * up after 20 seconds regardless of the device's timeout.
  */
 const ENVIRONMENT = { PCMK_service: 'pacemaker-fenced' };
-/** Between two attempts of one run. */
+/** Delay between two attempts at an action. */
 const RETRY_MS = 500;
 const OUTPUT_MAX_BYTES = 256 * 1024;
-/** The agent's own description is asked for at most this long, and never longer than the action itself may take. */
+/** Timeout for fetching an agent's metadata. The action's remaining time also limits it. */
 const METADATA_TIMEOUT_MS = 10_000;
 
-/** Command line and input of a question to an agent. */
+/** Arguments and stdin of one call to a fence agent. */
 interface Question {
   readonly args: readonly string[];
   readonly input: string;
 }
 
-/** By argument first: an agent that is slow to start may answer this one without starting in full. */
+/** Tried first, because an agent that starts slowly may handle this form without fully starting. */
 const ASK_BY_ARGUMENT: Question = { args: ['-o', 'metadata'], input: '' };
 const ASK_BY_INPUT: Question = { args: [], input: 'action=metadata\n' };
 
-/** Runs fence agents as processes of this host. Every agent reports once; a timeout is never a success. */
+/** Runs fence agents as local processes. Each run gets exactly one result, and a timeout is a failure. */
 export class HostFenceRunner implements FenceRunner {
   readonly #options: HostFenceRunnerOptions;
   readonly #running = new Map<number, Entry>();
-  /** By agent path. Failures are not kept, so that a repaired agent is asked again. */
+  /** Cached capabilities by agent path. Failures are not cached, so a repaired agent is queried again. */
   readonly #facts = new Map<string, FenceAgentFacts>();
   #onResult: ((result: FenceResult) => void) | undefined;
   #idle: (() => void) | undefined;
@@ -114,7 +114,7 @@ export class HostFenceRunner implements FenceRunner {
     return folders.map((folder) => join(folder, agent)).find(isExecutable);
   }
 
-  /** Asks the agent which arguments name the target and what else it can do, then runs the action. */
+  /** Fetches the agent's metadata to find its target parameters and actions, then runs the action. */
   #learn(entry: Entry, file: string): void {
     const timeoutMs = () => Math.min(METADATA_TIMEOUT_MS, remainingMs(entry));
     entry.spawnId = this.#askMetadata(file, timeoutMs(), ASK_BY_ARGUMENT, (first) => {
@@ -160,7 +160,7 @@ export class HostFenceRunner implements FenceRunner {
     return facts;
   }
 
-  /** The action follows only if the agent knows the target, where the configuration does not vouch for that. */
+  /** Runs the action, first checking that the agent knows the target if the configuration does not list it. */
   #check(entry: Entry, file: string, facts: FenceAgentFacts): void {
     const { run } = entry;
     const targetArguments = run.targetArgument === undefined ? facts.targetArguments : givenArguments(run);
@@ -182,7 +182,7 @@ export class HostFenceRunner implements FenceRunner {
     }
   }
 
-  /** A device that is monitored here may have to fence from here: then there is no time for questions. */
+  /** Prefetches the metadata of a device monitored on this node, so that fencing does not wait for it. */
   #learnAhead(file: string): void {
     if (this.#facts.has(file)) return;
     this.#askMetadata(file, METADATA_TIMEOUT_MS, ASK_BY_ARGUMENT, (report) => this.#learned(file, report));
@@ -192,7 +192,7 @@ export class HostFenceRunner implements FenceRunner {
     entry.runs++;
     const { action, attempts = 1 } = entry.run;
     this.#ask(entry, file, { action, names }, (report) => {
-      // Many devices speak with one at a time and refuse others for a moment.
+      // Many devices allow only one session at a time and briefly refuse others, so retry.
       const again = entry.runs < attempts && report.code !== 0 && !report.timedOut && !report.cancelled;
       if (again && remainingMs(entry) > RETRY_MS) {
         setTimeout(() => this.#act(entry, file, names), RETRY_MS);
@@ -203,7 +203,7 @@ export class HostFenceRunner implements FenceRunner {
     });
   }
 
-  /** Runs the agent with the options of the device and an action, the target under these names. */
+  /** Runs the agent with the device's options and an action, passing the target as the parameters `names`. */
   #ask(
     entry: Entry,
     file: string,
@@ -250,12 +250,12 @@ export class HostFenceRunner implements FenceRunner {
   }
 }
 
-/** All steps together keep within the time of the run. */
+/** Returns the time left of the run's timeout, which all its steps share. */
 function remainingMs(entry: Entry): number {
   return Math.max(1, Math.round(entry.run.timeoutMs - (performance.now() - entry.startedAtMs)));
 }
 
-/** The target's argument as the device has it (`pcmk_host_argument`); none without a target. */
+/** Returns the target parameter configured by `pcmk_host_argument`, or none if there is no target. */
 function givenArguments({ target, targetArgument }: FenceRun): readonly string[] {
   return target === undefined || targetArgument === undefined || targetArgument === 'none'
     ? []
@@ -266,7 +266,7 @@ function givenArguments({ target, targetArgument }: FenceRun): readonly string[]
 const STATUS_ON = 0;
 const STATUS_OFF = 2;
 
-/** Why the answer to the question before the action does not vouch for the target. */
+/** Returns why the `list` or `status` check did not confirm the target, or undefined if it did. */
 function targetProblem({ targetCheck, target = '' }: FenceRun, report: SpawnReport): string | undefined {
   const { code, timedOut, stdout } = report;
   if (timedOut || report.cancelled) return describe(report);
@@ -278,7 +278,7 @@ function targetProblem({ targetCheck, target = '' }: FenceRun, report: SpawnRepo
 
 function resultOf(report: SpawnReport): Omit<FenceResult, 'runId' | 'execTimeMs'> {
   const clean = report.code !== undefined && !report.timedOut && !report.cancelled;
-  // A list or metadata must not be mixed with warnings; of a failure, everything said may help.
+  // On success keep warnings out of the list or metadata. On failure all output may be useful.
   const texts = clean && report.code === 0 ? [report.stdout] : [report.stdout, report.stderr];
   const output = texts.filter((text) => text !== '').join('\n');
   return {
@@ -294,7 +294,7 @@ function describe(report: SpawnReport): string {
   if (report.cancelled) return 'cancelled';
   if (report.error !== undefined) return report.exitReason ?? report.error;
   if (report.signal !== undefined) return `ended by ${report.signal}`;
-  // Some agents complain on one, some on the other.
+  // Some agents print errors to stderr, others to stdout.
   const lastLine = (report.stderr.trim() || report.stdout.trim()).split('\n').at(-1);
   return lastLine ? `exit code ${report.code}: ${lastLine}` : `exit code ${report.code}`;
 }

@@ -5,15 +5,15 @@ import { LineSplitter } from './line-splitter.ts';
 import { killMarked } from './process-control.ts';
 
 const MAX_ANSWER_LENGTH = 4 * 1024 * 1024;
-/** Longest time without a question; monitors are rarely further apart. */
+/** Idle time after which the process is killed. Monitor intervals are rarely longer. */
 const IDLE_MS = 5 * 60_000;
 
-/** A process that answers for all resources of one agent. */
+/** A long-lived agent process that serves monitor requests for all resources of that agent. */
 export class AgentHost {
-  /** Undefined: it could not be started. */
+  /** The process; undefined if it could not be spawned. */
   readonly #child: ChildProcess | undefined;
   readonly #waiting = new Map<number, (answer: HostedAnswer | undefined) => void>();
-  /** Marks of questions that nobody waits for any more; what they have started ends with this process. */
+  /** Marks of abandoned requests. Processes that they started are killed together with this process. */
   readonly #abandoned: string[] = [];
   readonly #idle: NodeJS.Timeout;
   #state: 'starting' | 'open' | 'retired' | 'ended' = 'starting';
@@ -23,7 +23,7 @@ export class AgentHost {
     try {
       this.#child = this.#begin(file, environment);
     } catch {
-      // The machine has no memory or descriptors for it: monitors go on without.
+      // The host is out of memory or file descriptors. Monitors fall back to one process each.
       this.end();
     }
   }
@@ -31,7 +31,7 @@ export class AgentHost {
   #begin(file: string, environment: Readonly<Record<string, string>>): ChildProcess {
     const child = spawn(file, [HOST_ACTION], {
       detached: true,
-      // Its standard output would be taken for this process's own answers.
+      // Redirect the agent's stdout to stderr, because the spawner's stdout carries its protocol.
       stdio: ['pipe', 2, 2, 'pipe'],
       env: environment,
       cwd: '/',
@@ -57,26 +57,26 @@ export class AgentHost {
     return child;
   }
 
-  /** `open`: it takes questions. */
+  /** Lifecycle state. Requests are accepted only while it is `open`. */
   get state(): 'starting' | 'open' | 'retired' | 'ended' {
     return this.#state;
   }
 
-  /** Asks; without an answer if this process ends first. */
+  /** Sends a request. The callback gets undefined if the process exits before responding. */
   ask(question: HostedQuestion, onAnswer: (answer: HostedAnswer | undefined) => void): void {
     this.#waiting.set(question.id, onAnswer);
     this.#child?.stdin?.write(`${JSON.stringify(question)}\n`);
     this.#idle.refresh();
   }
 
-  /** Nobody waits for this answer any more. Something of it may hang here, so this process is to go. */
+  /** Gives up on a request and retires the process, because the request may be hanging inside it. */
   abandon(id: number, mark: string): void {
     if (!this.#waiting.delete(id)) return;
     this.#abandoned.push(mark);
     this.retire();
   }
 
-  /** It gets no further questions, and ends when it has answered the others. */
+  /** Stops accepting requests, and kills the process once the pending ones have completed. */
   retire(): void {
     if (this.#state !== 'ended') this.#state = 'retired';
     if (this.#waiting.size === 0) this.end();
@@ -90,7 +90,7 @@ export class AgentHost {
     try {
       if (pid !== undefined) process.kill(-pid, 'SIGKILL');
     } catch {
-      // It has ended by itself.
+      // The process has already exited.
     }
     if (this.#abandoned.length > 0) killMarked(this.#abandoned);
     for (const onAnswer of this.#waiting.values()) onAnswer(undefined);
@@ -103,7 +103,7 @@ export class AgentHost {
       this.end();
       return;
     }
-    // The first one only says that it is there.
+    // The first response only signals that the process is ready.
     if (this.#state === 'starting') this.#state = 'open';
     const onAnswer = this.#waiting.get(answer.id);
     this.#waiting.delete(answer.id);
@@ -112,7 +112,7 @@ export class AgentHost {
   }
 }
 
-/** Undefined: something else has written there. */
+/** Parses a response. Returns undefined if the line is other output written to the descriptor. */
 function readAnswer(line: string): HostedAnswer | undefined {
   try {
     const answer = JSON.parse(line) as Partial<HostedAnswer> | null;

@@ -2,8 +2,8 @@ const REASON_PREFIX = 'ocf-exit-reason:';
 const REASON_MAX_LENGTH = 1024;
 
 /**
- * Keeps the beginning and the end of a program's output within a limit, however much it writes, and remembers the
- * last exit reason even when it lies in the part that was dropped.
+ * Keeps the head and tail of a program's output within a size limit. Remembers the last exit reason even if it was in
+ * the dropped middle part.
  */
 export class BoundedOutput {
   readonly #limitBytes: number;
@@ -36,7 +36,7 @@ export class BoundedOutput {
     }
   }
 
-  /** The text kept; says how many bytes are missing in the middle. */
+  /** Returns the retained output, with a marker that shows how many bytes were dropped. */
   text(): string {
     if (this.#headBytes === 0) return '';
     const tail = Buffer.concat(this.#tail);
@@ -48,7 +48,7 @@ export class BoundedOutput {
     return head.toString('utf8') + gap + tail.subarray(cut).toString('utf8');
   }
 
-  /** Text of the last line that began with `ocf-exit-reason:`, finished or not. */
+  /** Text of the last `ocf-exit-reason:` line, even if it has no final newline. */
   get exitReason(): string | undefined {
     return reasonOf(this.#unfinishedLine) ?? this.#reason;
   }

@@ -10,17 +10,17 @@ import {
   type SpawnRequest,
 } from './spawn-protocol.ts';
 
-/** Longest time for an answer; a fifth of the time of the operation, where that is shorter. Milliseconds. */
+/** Response timeout in milliseconds. A fifth of the operation's timeout is used if that is shorter. */
 const ANSWER_MS = 1000;
-/** Monitors of one agent in a minute from which on a process that stays, some 50 MiB, costs less than it saves. */
+/** Monitors per minute of one agent at which a long-lived process (about 50 MiB) starts to pay off. */
 const WORTHWHILE = 60;
 const MINUTE_MS = 60_000;
-/** Longest life of a process that stays: what an agent collects in its memory ends with it. Milliseconds. */
+/** Milliseconds after which a host process is replaced, to bound memory leaks in the agent. */
 const LIFE_MS = 60 * MINUTE_MS;
-/** Between two starts of a process for the same agent, should it end over and over. Milliseconds. */
+/** Minimum milliseconds between starts of an agent's host process, in case it keeps crashing. */
 const RESTART_MS = 1000;
 
-/** An operation that can be ended early. */
+/** An operation in flight that can be cancelled. */
 export interface RunningOperation {
   cancel(): void;
   abandon(signal: NodeJS.Signals): void;
@@ -28,28 +28,28 @@ export interface RunningOperation {
 
 export interface HostedAgentsOptions {
   readonly baseEnvironment: Readonly<Record<string, string>>;
-  /** Runs a request in a process of its own. */
+  /** Runs a request in a separate process. */
   readonly fork: (request: SpawnRequest, onDone: (report: SpawnReport) => void) => RunningOperation;
 }
 
 interface Host {
   readonly process: AgentHost;
-  /** Of the agent's file: an upgraded agent gets a new process. */
+  /** Version of the agent file, so that an upgraded agent gets a new process. */
   readonly version: string;
   readonly startedAtMs: number;
 }
 
 /**
- * Has monitors answered by processes that stay. Only answers count: whatever gives none in a short time, because it
- * hangs, has crashed or is slow, is run again in a process of its own, with the rest of its time and all that a run has
- * of limits, signals and marks. So trouble of one resource costs the others a second at most.
+ * Runs monitors in long-lived agent processes. A monitor that does not respond quickly, because it hangs, crashed or is
+ * slow, is run again in a separate process with the remaining timeout and full supervision. One faulty resource
+ * therefore delays the others by at most a second.
  */
 export class HostedAgents {
   readonly #options: HostedAgentsOptions;
   readonly #hosts = new Map<string, Host>();
-  /** Resources without an answer the last time: they have processes of their own until those are quick. */
+  /** Resources whose last monitor was slow or had no result. They use separate processes until it is fast. */
   readonly #apart = new Set<string>();
-  /** Monitors of each agent in a minute, as of the last one. */
+  /** Monitors per minute of each agent, as of its latest monitor. */
   readonly #rates = new Map<string, { readonly perMinute: number; readonly atMs: number }>();
 
   constructor(options: HostedAgentsOptions) {
@@ -103,16 +103,16 @@ export class HostedAgents {
     };
   }
 
-  /** Counts one more monitor of an agent. True while there are so many that a process is worth it. */
+  /** Counts a monitor of the agent, and returns true while the rate justifies a long-lived process. */
   #isWorthwhile(file: string): boolean {
     const now = performance.now();
     const { perMinute, atMs } = this.#rates.get(file) ?? { perMinute: 0, atMs: now };
-    // Those of long ago fade.
+    // The rate decays exponentially, so old monitors count less.
     const rate = perMinute * Math.exp((atMs - now) / MINUTE_MS) + 1;
     this.#rates.set(file, { perMinute: rate, atMs: now });
     const host = this.#hosts.get(file);
     if (host === undefined) return rate >= WORTHWHILE;
-    // Half of what it takes to begin, so that it does not begin and end again and again.
+    // Retire the process only below half the threshold, so that it does not flap.
     if (rate >= WORTHWHILE / 2) return true;
     host.process.retire();
     this.#hosts.delete(file);
@@ -128,7 +128,7 @@ export class HostedAgents {
       if (host.process.state === 'starting' || now - host.startedAtMs < RESTART_MS) return undefined;
     }
     host?.process.retire();
-    // Nobody waits for its start.
+    // Start the process in the background. This request does not wait for it.
     const environment = { ...this.#options.baseEnvironment, [OPERATION_MARK]: hostMark(mark) };
     const process = new AgentHost(file, environment);
     this.#hosts.set(file, { process, version, startedAtMs: now });
@@ -147,7 +147,7 @@ function reportOf(request: SpawnRequest, answer: HostedAnswer, execTimeMs: numbe
   return { ...EMPTY, id, code: answer.code, execTimeMs, stderr: output.text(), ...told };
 }
 
-/** Changes when a file is replaced or rewritten. */
+/** Returns a string that changes when the file is replaced or rewritten. */
 export function fileVersion(file: string): string {
   try {
     const { ino, mtimeMs, size } = statSync(file);

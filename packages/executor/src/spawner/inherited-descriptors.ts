@@ -2,14 +2,14 @@ import { closeSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 const FIRST_OWN = 3;
 const CLOSE_ON_EXEC = 0o2000000;
-/** Kinds that Node makes for itself before it runs a script: event queues, and pipes of which it holds both ends. */
+/** Descriptor types that Node opens for itself at startup: event queues, and pipes with both ends open. */
 const NODES_OWN = /^(anon_inode|pipe):/;
 
 /**
- * Closes every descriptor that this process was started with, but for the standard three. LevelDB opens its files
- * without close-on-exec, so whatever a daemon starts holds the cluster's database, open for writing, and hands it on to
- * services of any user; so does a shell with what it has open. To be called before anything else opens or starts
- * something. Returns what was closed, as the kernel names it.
+ * Closes all inherited file descriptors except stdin, stdout and stderr. LevelDB opens its files without close-on-exec,
+ * so a writable descriptor of the cluster's store would otherwise leak to services of any user, as would those of a
+ * parent shell. Must be called before anything is opened or spawned. Returns the /proc link targets of the closed
+ * descriptors.
  */
 export function closeInheritedDescriptors(processFolder = '/proc/self'): string[] {
   const open = listDescriptors(processFolder);
@@ -28,11 +28,11 @@ interface OpenDescriptor {
   readonly descriptor: number;
   /** Target of the descriptor: a path, or `socket:[INODE]` and the like. */
   readonly target: string;
-  /** A program started from here would get it. */
+  /** Whether a child process would inherit the descriptor (close-on-exec is not set). */
   readonly passedOn: boolean;
 }
 
-/** Empty where there is no /proc. */
+/** Lists this process's open descriptors. Returns none if there is no /proc. */
 function listDescriptors(processFolder: string): OpenDescriptor[] {
   const found: OpenDescriptor[] = [];
   for (const name of namesIn(`${processFolder}/fd`)) {
@@ -44,7 +44,7 @@ function listDescriptors(processFolder: string): OpenDescriptor[] {
       const passedOn = (Number.parseInt(flags?.[1] ?? '0', 8) & CLOSE_ON_EXEC) === 0;
       found.push({ descriptor, target, passedOn });
     } catch {
-      // The folder itself was open while it was read.
+      // This was the descriptor used to read the directory, and it is already closed.
     }
   }
   return found;

@@ -9,21 +9,20 @@ interface CLibrary {
   };
 }
 
-/** Numbers of the kernel: pidfd_open(2) is the same on every architecture. */
+/** Linux constants. The system call number of pidfd_open(2) is the same on every architecture. */
 const PIDFD_OPEN = 434;
 const EPOLL_CLOEXEC = 0x80000;
 const EPOLL_CTL_ADD = 1;
 const EPOLLIN = 1;
-/** struct epoll_event is packed on x86-64 alone. */
+/** struct epoll_event is packed only on x86-64. */
 const [EVENT_BYTES, DATA_OFFSET] = process.arch === 'x64' ? [12, 4] : [16, 8];
 const MOST_EVENTS = 64;
-/** A wait that fails, as after a pause of this process, is begun again this much later. Milliseconds. */
+/** Milliseconds before retrying a failed epoll_wait, which happens after this process was paused. */
 const AGAIN_MS = 100;
 
 /**
- * Hears of ends from the kernel, by pidfds, which costs nothing while processes live. Node has no such call, so the C
- * library is asked through koffi; one thread waits there. Undefined where that is not to be had: Linux before 5.3,
- * other systems.
+ * Creates an exit watcher based on pidfds, which needs no polling. Node has no such API, so it calls libc through koffi
+ * and blocks one worker thread. Returns undefined on Linux before 5.3 and on other systems.
  */
 export function kernelEnds(): ProcessEnds | undefined {
   if (process.platform !== 'linux') return undefined;
@@ -37,14 +36,14 @@ export function kernelEnds(): ProcessEnds | undefined {
 }
 
 class KernelEnds implements ProcessEnds {
-  /** False where the kernel has no pidfds, or no descriptor left. */
+  /** False if the kernel has no pidfds or no descriptor is available. */
   readonly works: boolean;
   readonly #syscall: Call;
   readonly #control: Call;
   readonly #wait: ReturnType<CLibrary['func']>;
   readonly #epoll: number;
   readonly #events = Buffer.alloc(MOST_EVENTS * EVENT_BYTES);
-  /** By pidfd. */
+  /** Exit callbacks by pidfd. */
   readonly #waiting = new Map<number, () => void>();
 
   constructor(library: CLibrary) {
@@ -57,7 +56,7 @@ class KernelEnds implements ProcessEnds {
     if (own >= 0) closeSync(own);
     this.works = own >= 0 && this.#epoll >= 0;
     if (!this.works) return;
-    // Node waits for its threads before it exits: this one needs an event.
+    // Node joins its worker threads on exit, so wake the one that is blocked in epoll_wait.
     process.once('exit', () => this.#add(eventfd(1, 0)));
     this.#listen();
   }

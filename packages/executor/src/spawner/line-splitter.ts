@@ -1,4 +1,4 @@
-/** Cuts a stream of text into lines; keeps the unfinished last one. */
+/** Splits a text stream into lines, buffering the incomplete last line. */
 export class LineSplitter {
   readonly #onLine: (line: string) => void;
   readonly #maxLineLength: number;

@@ -1,25 +1,25 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { OPERATION_MARK } from './spawn-protocol.ts';
 
-/** A process as the kernel shows it. */
+/** A process as listed in /proc. */
 export interface ProcessEntry {
   readonly pid: number;
   readonly parentId: number;
   readonly groupId: number;
   readonly sessionId: number;
-  /** Differs between two processes that had the same id one after the other. */
+  /** Start time, which distinguishes processes that reuse the same pid. */
   readonly startedAt: string;
-  /** Value of OPERATION_MARK in the environment it was started with. */
+  /** Value of OPERATION_MARK in the process's initial environment. */
   readonly mark: string | undefined;
-  /** In uninterruptible sleep: its environment was not read, since that read can hang for as long as the sleep. */
+  /** Whether the process is in D state. Its environment is then not read, since the read could hang. */
   readonly uninterruptible: boolean;
 }
 
 const PREFIX = `${OPERATION_MARK}=`;
 
 /**
- * All living processes of this host with their group and operation mark; undefined where there is no /proc.
- * Zombies are left out: they run no code, and in a container nobody may ever collect them.
+ * Lists all live processes with their group and operation mark, or returns undefined without /proc. Zombies are
+ * excluded: they run no code, and in a container they may never be reaped.
  */
 export function listProcesses(procFolder = '/proc'): ProcessEntry[] | undefined {
   let names: string[];
@@ -41,7 +41,7 @@ export function listProcesses(procFolder = '/proc'): ProcessEntry[] | undefined 
 function readEntry(procFolder: string, pid: number): ProcessEntry | undefined {
   try {
     const stat = readFileSync(`${procFolder}/${pid}/stat`, 'latin1');
-    // The command name in parentheses may itself hold spaces and parentheses, so fields are counted after the last.
+    // The command name can contain spaces and parentheses, so count fields from the last `)`.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20);
     if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
     const uninterruptible = fields[0] === 'D';

@@ -1,9 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
 /**
- * Gives up protection from the kernel's out-of-memory killer that the daemon's unit gave a process: what it starts
- * inherits the value, and a database that eats the machine's memory must not be spared in favour of everything else.
- * @param scoreFile of that process. @default this one's. Returns why that failed, if it did.
+ * Resets the OOM killer protection inherited from the daemon's systemd unit. Child processes inherit the score, and a
+ * database that exhausts memory must not be spared at the expense of everything else. Returns an error message on
+ * failure.
+ * @param scoreFile the process's `oom_score_adj` file. @default that of this process
  */
 export function giveUpMemoryProtection(scoreFile = '/proc/self/oom_score_adj'): string | undefined {
   try {

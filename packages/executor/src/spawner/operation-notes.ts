@@ -5,23 +5,23 @@ import { sayTrouble } from './say-trouble.ts';
 import { prestartMark } from './spawn-protocol.ts';
 
 /**
- * Notes on disk of the operations in flight: one file per mark, with the process id. A spawner that is killed with its
- * daemon ends nothing; the next one finds here what it left behind. A start that went on unseen could end after the
- * probe of the new daemon, when the service has been given to another member.
+ * On-disk records of in-flight operations: one file per operation mark, containing the pid. If a spawner is killed
+ * together with its daemon, the next one uses them to find the orphans. Otherwise an orphaned start could complete
+ * after the new daemon's probe, when the service already runs on another node.
  *
- * Trouble of the disk is told and ends nothing here: without this process no agent runs, and it would come back to the
- * same disk. The daemon's own store will end the daemon.
+ * Disk errors are logged but not fatal: no agent can run without the spawner, and a restart would hit the same disk.
+ * The daemon exits when its own store fails.
  */
 export class OperationNotes {
   readonly #folder: string;
 
-  /** Makes the folder if it is missing. */
+  /** Creates the directory if it is missing. */
   constructor(folder: string) {
     this.#folder = folder;
     told('no operation can be noted', () => mkdirSync(folder, { recursive: true, mode: 0o750 }));
   }
 
-  /** Before the process is made: a spawner may be killed before it can tell which one that is. */
+  /** Records an operation before it is spawned, since the spawner may be killed before it can write the pid. */
   announced(mark: string): void {
     this.#write(mark, '');
   }
@@ -39,8 +39,8 @@ export class OperationNotes {
   }
 
   /**
-   * Marks of operations whose own process still runs. Notes of the others are removed: what an ended operation has left
-   * running is a service. Where nobody could note the process, all that carries the mark counts as the operation.
+   * Returns the marks of operations whose agent process is still running, and removes the other records: processes left
+   * by a finished operation are services. If no pid was recorded, any process with the mark counts as the operation.
    */
   leftRunning(): string[] {
     const all = listProcesses() ?? [];
@@ -59,7 +59,7 @@ export class OperationNotes {
   }
 }
 
-/** Does something on the disk. Gives undefined, and says so, when the disk refuses. */
+/** Runs a file operation. On error, logs a warning and returns undefined. */
 function told<T>(loss: string, act: () => T): T | undefined {
   try {
     return act();

@@ -4,22 +4,22 @@ import { actionInput } from './prestarted-agents.ts';
 import type { OperationScope, ProcessControl } from './process-control.ts';
 import { OPERATION_MARK, type SpawnReport, type SpawnRequest } from './spawn-protocol.ts';
 
-/** A timer set for longer fires at once. 24 days. */
+/** Maximum `setTimeout` delay, about 24 days. A longer one fires immediately. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
-/** After the program has ended, output may still come from what it started; this long nothing new means the end. */
+/** Child processes may still write after the program exits. Output is complete after this much silence. */
 const DRAIN_MS = 20;
-/** ... and it is not listened to for longer than this. */
+/** Maximum time to keep reading output after the program exits. */
 const DRAIN_LIMIT_MS = 200;
-/** Time between two looks for survivors of a signal. */
+/** Interval between checks for processes that survived a signal. */
 const SURVIVOR_POLL_MS = 50;
 
 type Phase = 'running' | 'terminating' | 'killing' | 'done';
 
 /**
- * One program from spawn to report. A program that ends by itself is reported as it ended, and what it left running
- * is left alone: services are started that way. One that is timed out or cancelled is ended with everything it
- * started, by TERM, then KILL, and is only reported once nothing of it lives, or as unknown when KILL did not help.
+ * Supervises one program from spawn to result. If it exits by itself, processes that it left running are not touched,
+ * because services are started that way. On timeout or cancellation, it and all its descendants get SIGTERM, then
+ * SIGKILL. The result is reported once they are all gone, or as unknown if any survives SIGKILL.
  */
 export class OperationProcess {
   readonly #request: SpawnRequest;
@@ -43,9 +43,9 @@ export class OperationProcess {
     request: SpawnRequest;
     baseEnvironment: Readonly<Record<string, string>>;
     control: ProcessControl;
-    /** A process of the agent that waits for its action. @default a new process */
+    /** A prestarted agent process that is waiting for its action. @default a new process */
     prestarted?: ChildProcess | undefined;
-    /** Told at once of the process that was made. */
+    /** Called synchronously with the pid of the process. */
     onStarted?: (pid: number) => void;
     onDone: (report: SpawnReport) => void;
   }) {
@@ -59,19 +59,19 @@ export class OperationProcess {
     this.#child = options.prestarted ?? this.#spawn(options.baseEnvironment);
     if (this.#child?.pid === undefined) return;
     this.#scope = { groupId: this.#child.pid, mark, known: new Map() };
-    // Before a prestarted process gets its action: it does not carry the mark by which it would otherwise be found.
+    // Record the pid before a prestarted process gets its action, since it cannot be found by the mark.
     options.onStarted?.(this.#child.pid);
     this.#supervise(this.#child, options.prestarted ? actionInput(options.request) : input);
   }
 
-  /** Ends the program early. */
+  /** Terminates the program before it completes. */
   cancel(): void {
     if (this.#phase !== 'running' || this.#ended !== undefined) return;
     this.#cancelled = true;
     this.#terminate();
   }
 
-  /** The daemon is gone: signal the process group only, because what left the group may be a service. */
+  /** Used when the daemon is gone. Signals only the process group, since other processes may be services. */
   abandon(signal: NodeJS.Signals): void {
     if (this.#scope !== undefined) this.#control.signalGroup(this.#scope.groupId, signal);
   }
@@ -98,7 +98,7 @@ export class OperationProcess {
   #supervise(child: ChildProcess, input: string | undefined): void {
     this.#listen(child);
     if (input !== undefined) {
-      // An agent need not read its input; the broken pipe is then not an error.
+      // An agent need not read its input, so a broken pipe is not an error.
       child.stdin!.on('error', () => {});
       child.stdin!.end(input);
     }
@@ -134,7 +134,7 @@ export class OperationProcess {
       this.#finish();
       return;
     }
-    // Something that outlives the program holds its output open.
+    // A process that outlives the program is holding its output open.
     this.#timer = setTimeout(() => this.#finish(), DRAIN_MS);
   }
 
@@ -148,7 +148,7 @@ export class OperationProcess {
     this.#phase = 'terminating';
     this.#deadlineMs = performance.now() + this.#request.graceMs;
     this.#control.signal(this.#scope!, 'SIGTERM');
-    // A stopped program would never see the TERM.
+    // A stopped process would not handle SIGTERM until it is continued.
     this.#control.signal(this.#scope!, 'SIGCONT');
     this.#poll();
   }
@@ -171,7 +171,7 @@ export class OperationProcess {
         this.#finish();
         return;
       }
-      // Again, for what was forked while the last signals went out.
+      // Repeat the signal to catch processes forked while the previous one was being sent.
       this.#control.signal(this.#scope!, 'SIGKILL');
     } else if (late) {
       this.#phase = 'killing';

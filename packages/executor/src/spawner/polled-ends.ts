@@ -1,20 +1,20 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import type { ProcessEnds } from './process-watcher.ts';
 
-/** Longest time until an end is noticed, as long as looking costs no more than MAX_SHARE. */
+/** Polling interval, as long as polling costs no more than `MAX_SHARE`. */
 const POLL_MS = 20;
-/** Part of one processor that looking may take: with hundreds of processes it happens less often. */
+/** Maximum fraction of one CPU spent on polling. With hundreds of processes the interval grows. */
 const MAX_SHARE = 0.01;
 const SIZES = Buffer.alloc(32);
 
 interface Watched {
   readonly pid: number;
-  /** Open `/proc/PID/statm`. It stays with this one process, whoever has its id later. Undefined: there is none. */
+  /** Descriptor of `/proc/PID/statm`, which is immune to pid reuse. Undefined if it could not be opened. */
   readonly sizes: number | undefined;
   readonly onEnd: () => void;
 }
 
-/** Looks at each process every 20 ms, which takes about a hundredth of a processor. For systems without pidfds. */
+/** Detects exits by polling every 20 ms, using at most about 1% of a CPU. For systems without pidfds. */
 export class PolledEnds implements ProcessEnds {
   readonly #watched = new Set<Watched>();
   #timer: NodeJS.Timeout | undefined;
@@ -50,7 +50,7 @@ function openSizes(pid: number): number | undefined {
 
 function lives({ pid, sizes }: Watched): boolean {
   try {
-    // One that has ended and that nobody has collected yet has no memory any more.
+    // A zombie process reports a memory size of 0.
     if (sizes !== undefined) return readSync(sizes, SIZES, 0, SIZES.length, 0) > 0 && SIZES[0] !== 0x30;
     if (existsSync('/proc/self/statm')) return false;
     process.kill(pid, 0);

@@ -3,24 +3,25 @@ import { PRESTART_ACTION, type PrestartedAction } from '@holdfast/model';
 import { fileVersion } from './hosted-agents.ts';
 import { OPERATION_MARK, prestartMark, type SpawnRequest } from './spawn-protocol.ts';
 
-/** After a crash one node runs a monitor and a demotion in a row, and a recurring monitor may just have taken one. */
+/** Enough for a monitor and a demote after a crash, even if a recurring monitor has just taken a process. */
 const POOL_SIZE = 3;
-/** Processes are replaced only after a pause, so that their start does not compete with a failover. Milliseconds. */
+/** Milliseconds before the pool is refilled, so that process startup does not compete with a failover. */
 const REFILL_MS = 700;
-/** Processes of an agent that is no longer used are ended. Monitors are rarely further apart. Milliseconds. */
+/** Idle milliseconds after which an agent's pool is closed. Monitor intervals are rarely longer. */
 const IDLE_MS = 5 * 60_000;
 
 interface Pool {
   readonly version: string;
-  /** The value is true once the process has loaded the agent. */
+  /** Idle processes. The value is true once the process has loaded the agent. */
   readonly waiting: Map<ChildProcess, boolean>;
   readonly refill: NodeJS.Timeout;
   readonly idle: NodeJS.Timeout;
 }
 
 /**
- * Keeps processes of agents that have loaded their code and wait for an action. Each runs one action and exits, so it
- * is supervised like any other operation. A waiting process exits when its input ends, as it does with the spawner.
+ * Keeps pools of agent processes that have loaded their code and wait for an action. Each runs one action and exits, so
+ * it is supervised like any other operation. An idle process exits when its stdin closes, which happens when the
+ * spawner exits.
  */
 export class PrestartedAgents {
   readonly #baseEnvironment: Readonly<Record<string, string>>;
@@ -30,7 +31,7 @@ export class PrestartedAgents {
     this.#baseEnvironment = baseEnvironment;
   }
 
-  /** Hands over a waiting process of the request's agent. Undefined if none is ready. */
+  /** Takes an idle process of the request's agent from the pool. Returns undefined if none is ready. */
   take({ file, mark }: SpawnRequest): ChildProcess | undefined {
     const version = fileVersion(file);
     // An upgraded agent must not run its old code.
@@ -43,7 +44,7 @@ export class PrestartedAgents {
     return child;
   }
 
-  /** Runs an action that nobody waits for or supervises, like one that an agent puts in the background itself. */
+  /** Runs an action without supervising or waiting for it, as if the agent had backgrounded it. */
   runInBackground(request: SpawnRequest): void {
     const child = this.take(request) ?? this.#start(request.file, prestartMark(request.mark));
     child?.stdout?.resume();
@@ -73,7 +74,7 @@ export class PrestartedAgents {
     return pool;
   }
 
-  /** Undefined: the node has no memory or descriptors for it. */
+  /** Spawns an idle process. Returns undefined if the host is out of memory or file descriptors. */
   #start(file: string, mark: string): ChildProcess | undefined {
     try {
       const env = { ...this.#baseEnvironment, [OPERATION_MARK]: mark };
@@ -93,7 +94,7 @@ export class PrestartedAgents {
   }
 }
 
-/** The standard input that makes a prestarted process run a request. */
+/** Builds the stdin message that makes a prestarted process run a request. */
 export function actionInput({ args, env, mark }: SpawnRequest): string {
   const action: PrestartedAction = { action: args[0] ?? '', environment: { ...env, [OPERATION_MARK]: mark } };
   return JSON.stringify(action);

@@ -1,30 +1,30 @@
 import { listProcesses, type ProcessEntry } from './marked-processes.ts';
 
 /**
- * The processes that belong to one operation: its process group, those that carry its mark, and whatever these have
- * started. `su - USER -c` gives its program a group, a session and an environment of its own.
+ * The processes of one operation: its process group, processes with its mark, and their descendants. Descendants are
+ * needed because `su - USER -c` creates a new group, session and environment.
  */
 export interface OperationScope {
   readonly groupId: number;
   readonly mark: string;
   /**
-   * Processes seen to belong to it before, with the time of their start: one whose parent has ended, or which is in
-   * uninterruptible sleep, shows that no more.
+   * Start times of the processes already found in scope, by pid. A process cannot be identified again once its parent
+   * has exited or while it is in uninterruptible sleep.
    */
   readonly known: Map<number, string>;
 }
 
-/** Access to the processes of this host; an interface so that escalation can be tested without unkillable processes. */
+/** Access to the host's processes. An interface, so that tests can simulate unkillable processes. */
 export interface ProcessControl {
-  /** Ids of the living processes in scope. */
+  /** Returns the pids of the live processes in scope. */
   members(scope: OperationScope): number[];
   /** Sends a signal to the group and to every process in scope outside it. */
   signal(scope: OperationScope, signal: NodeJS.Signals): void;
-  /** Sends a signal to the group alone. */
+  /** Sends a signal to the process group only. */
   signalGroup(groupId: number, signal: NodeJS.Signals): void;
 }
 
-/** The processes of this host: by /proc on Linux, by process group alone elsewhere. */
+/** Process control for this host: uses /proc on Linux, and only the process group elsewhere. */
 export const hostProcesses: ProcessControl = {
   members(scope) {
     const all = listProcesses();
@@ -34,7 +34,7 @@ export const hostProcesses: ProcessControl = {
   signal(scope, signal) {
     const members = membersAmong(listProcesses() ?? [], scope);
     hostProcesses.signalGroup(scope.groupId, signal);
-    // One signal each: some programs take a second one for impatience.
+    // Signal each process only once, because some programs treat a second signal as a forced exit.
     for (const entry of members) if (entry.groupId !== scope.groupId) sendSignal(entry.pid, signal);
   },
   signalGroup(groupId, signal) {
@@ -42,17 +42,20 @@ export const hostProcesses: ProcessControl = {
   },
 };
 
-/** Kills every process that carries one of the marks, with what it has started; returns how many still live. */
+/** Kills all processes with one of the marks, and their descendants. Returns how many were found alive. */
 export function killMarked(marks: readonly string[]): number {
   const all = listProcesses() ?? [];
-  // No process has this group.
+  // A group id of -1 matches no process.
   const scopes = marks.map((mark) => ({ groupId: -1, mark, known: new Map<number, string>() }));
   const living = new Set(scopes.flatMap((scope) => membersAmong(all, scope).map(({ pid }) => pid)));
   for (const pid of living) sendSignal(pid, 'SIGKILL');
   return living.size;
 }
 
-/** Every session among them was begun by the operation, as it has one of its own: all of it belongs to it. */
+/**
+ * Finds the processes in scope. An operation starts in its own session, so it created every session that one of its
+ * processes is in, and all processes of those sessions are included.
+ */
 function membersAmong(all: readonly ProcessEntry[], scope: OperationScope): ProcessEntry[] {
   const members = new Map<number, ProcessEntry>();
   const sessions = new Set<number>();
@@ -87,6 +90,6 @@ function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // It has ended meanwhile, which is what the signal is for.
+    // The process has already exited.
   }
 }

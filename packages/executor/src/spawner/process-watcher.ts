@@ -1,15 +1,15 @@
 import { readFileSync, statSync } from 'node:fs';
 import type { EndedProcess } from './spawn-protocol.ts';
 
-/** Waits for the end of processes that are no children of this one. */
+/** Watches for the exit of processes that are not children of this one. */
 export interface ProcessEnds {
-  /** Calls back once when the process has ended, soon if that was before. Returns what forgets it. */
+  /** Calls back once when the process exits, or soon if it already has. Returns a function that cancels. */
   watch(pid: number, onEnd: () => void): () => void;
 }
 
 interface Watched {
   readonly pidFile: string;
-  /** The pid file as it was: while it stays so, an end is not told again. */
+  /** Pid and mtime of the pid file. While they are unchanged, the exit is not reported again. */
   readonly version: string;
   lives: boolean;
   readonly forget: () => void;
@@ -18,11 +18,11 @@ interface Watched {
 export interface ProcessWatcherOptions {
   readonly ends: () => ProcessEnds;
   readonly onEnded: (ended: EndedProcess) => void;
-  /** True for a file that can be read at any time: one on a disk of this machine that needs no service. */
+  /** Returns true if reading the file cannot hang, because it is on a local file system. */
   readonly isAtHand: (pidFile: string) => boolean;
 }
 
-/** Watches the main processes of resources, by the files that name them. */
+/** Watches the main processes of resources through their pid files. */
 export class ProcessWatcher {
   readonly #options: ProcessWatcherOptions;
   readonly #watched = new Map<string, Watched>();
@@ -32,8 +32,8 @@ export class ProcessWatcher {
   }
 
   /**
-   * Watches the process that a pid file names, in place of what was watched for this resource. The file is read only
-   * when no process of it is known to live: it may be on a disk that hangs, and everything here would hang with it.
+   * Watches the process named in a pid file, replacing the resource's previous watch. The file is not read while the
+   * watched process is alive, because a hung disk would block the whole spawner.
    */
   watch(resource: string, pidFile: string): void {
     const known = this.#watched.get(resource);
@@ -59,7 +59,7 @@ export class ProcessWatcher {
   }
 }
 
-/** The id is the first word of the file. */
+/** Reads the pid, which is the first token of the file. */
 function readPidFile(path: string): { readonly pid: number; readonly version: string } | undefined {
   try {
     const stats = statSync(path);

@@ -1,33 +1,34 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 
-/** Steps of nice: a busy thread of a service gets a ninth of the processor time that the daemon may have beside it. */
+/** Nice levels gained. A busy service thread then gets about a ninth of the daemon's CPU share. */
 const STEPS = 10;
 const LOWEST_NICE = -20;
-/** Variable by which threads and programs of the daemon know the nice value it was started with. */
+/** Environment variable that passes the daemon's original nice value to its threads and children. */
 const USUAL = 'HOLDFAST_USUAL_NICE';
 
 /**
- * Has this process go before what it starts: services are in its control group and have its weight, and heartbeats must
- * not wait behind them. Threads and programs made later begin so, and give it up. Does nothing where the system does
- * not let it.
+ * Raises this process's CPU priority above that of the services it starts. They share its cgroup, and heartbeats must
+ * not wait behind them. Threads and children created later inherit the priority and have to drop it. Does nothing if
+ * the system does not permit it.
  */
 export function takePriority(): void {
   const usual = getPriority();
   const wanted = Math.max(LOWEST_NICE, usual - STEPS);
   try {
-    // Also the threads that the collector of memory waits for.
+    // Include all threads, because the garbage collector waits for its helper threads.
     for (const thread of threadsOf(process.pid)) setPriority(thread, wanted);
     process.env[USUAL] = String(usual);
     if (leadsSession()) writeFileSync('/proc/self/autogroup', String(wanted));
   } catch {
-    // Neither root nor CAP_SYS_NICE, or a kernel that does not know groups of sessions.
+    // The process is not root and lacks CAP_SYS_NICE, or the kernel has no autogroup support.
   }
 }
 
 /**
- * Outside of control groups the kernel shares the processors among sessions first, and nice values count within one
- * only. What the daemon starts has sessions of its own. One that others share, such as a terminal's, stays as it is.
+ * Returns true for a session leader. Without cgroups, the kernel divides CPU time among sessions (autogroups) first,
+ * and nice values apply only within one. The daemon's children have their own sessions. A shared session, such as a
+ * terminal's, must not be changed.
  */
 function leadsSession(): boolean {
   const fields = readFileSync('/proc/self/stat', 'utf8')
@@ -36,18 +37,18 @@ function leadsSession(): boolean {
   return Number(fields[3]) === process.pid;
 }
 
-/** Gives a program the priority that the daemon was started with. @param pid @default the calling thread alone */
+/** Restores the daemon's original priority for a process. @param pid @default the calling thread only */
 export function giveUpPriority(pid?: number): void {
   const usual = process.env[USUAL];
   if (usual === undefined) return;
   try {
     for (const thread of pid === undefined ? [0] : threadsOf(pid)) setPriority(thread, Number(usual));
   } catch {
-    // It has ended already.
+    // The process has already exited.
   }
 }
 
-/** To the system a priority belongs to a thread. */
+/** Lists the threads of a process. On Linux each thread has its own priority. */
 function threadsOf(pid: number): number[] {
   return readdirSync(`/proc/${pid}/task`).map(Number);
 }

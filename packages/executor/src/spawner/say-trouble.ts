@@ -1,10 +1,10 @@
 import { writeSync } from 'node:fs';
 
-/** Tells people on standard error. That may be a file on the very disk that is full, and must not end this process. */
+/** Writes a warning to stderr. Never throws, since stderr may be a file on the disk that is full. */
 export function sayTrouble(text: string): void {
   try {
     writeSync(2, `${text}\n`);
   } catch {
-    // There is nobody else to tell.
+    // There is nowhere else to report the error.
   }
 }

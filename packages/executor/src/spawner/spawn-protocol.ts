@@ -1,6 +1,6 @@
 /**
- * Language between the daemon and its spawner: one JSON object per line, over the spawner's standard
- * input and output. Both ends come from the same release, so the protocol has no version.
+ * Protocol between the daemon and its spawner: one JSON object per line on the spawner's stdin and stdout. It has no
+ * version because both sides come from the same release.
  */
 
 /** A program to run. All times in milliseconds. */
@@ -16,16 +16,16 @@ export interface SpawnRequest {
   /** Written to standard input, which is then closed. Absent: /dev/null. */
   readonly input?: string;
   readonly cwd?: string;
-  /** A process of this agent that stays may answer instead. */
+  /** Whether a long-lived process of this agent may serve the request. */
   readonly hosted?: boolean;
-  /** A process of this agent that was started in advance may run it. */
+  /** Whether a prestarted process of this agent may run the request. */
   readonly prestarted?: boolean;
   readonly timeoutMs: number;
-  /** From TERM to KILL. */
+  /** Delay from SIGTERM to SIGKILL. */
   readonly graceMs: number;
-  /** From KILL until the program is given up as not killable. */
+  /** Time after SIGKILL until the program is considered unkillable. */
   readonly killWaitMs: number;
-  /** Bytes kept of each of the two outputs. */
+  /** Maximum bytes kept of stdout and of stderr. */
   readonly maxOutputBytes: number;
 }
 
@@ -33,37 +33,37 @@ export type ToSpawner =
   | {
       readonly type: 'base';
       readonly env: Readonly<Record<string, string>>;
-      /** Folder for notes of the operations in flight. Absent: none are made. */
+      /** Directory that records in-flight operations. If absent, they are not recorded. */
       readonly notesFolder?: string;
     }
   | SpawnRequest
   | { readonly type: 'cancel'; readonly id: number }
   | { readonly type: 'reap'; readonly marks: readonly string[] }
-  /** Tell the end of the process that this file names. */
+  /** Requests a report when the process named in the pid file exits. */
   | { readonly type: 'watch'; readonly resource: string; readonly pidFile: string }
   | { readonly type: 'unwatch'; readonly resource: string };
 
-/** Ending of a program. */
+/** Result of running a program. */
 export interface SpawnReport {
   readonly type: 'done';
   readonly id: number;
-  /** Exit code; absent when it was ended by a signal, could not be run, or is still there. */
+  /** Exit code; absent if the program was killed by a signal, could not be run, or is still running. */
   readonly code?: number;
   readonly signal?: string;
   /** Error code of a failed spawn, for instance ENOENT. */
   readonly error?: string;
   readonly timedOut?: boolean;
   readonly cancelled?: boolean;
-  /** KILL was sent. */
+  /** Whether SIGKILL was sent. */
   readonly killed?: boolean;
-  /** Something of it survived KILL, or its fate is unknown. */
+  /** Whether a process survived SIGKILL or the outcome is otherwise unknown. */
   readonly unknown?: boolean;
-  /** Its spawner died, and the next one has ended all that was left of it: it can be run again. */
+  /** Whether the spawner died and its successor killed all of the run's processes, so a retry is safe. */
   readonly cutShort?: boolean;
   readonly execTimeMs: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** Text of the last line of standard error that began with `ocf-exit-reason:`. */
+  /** Text of the last `ocf-exit-reason:` line on stderr. */
   readonly exitReason?: string;
 }
 
@@ -73,36 +73,36 @@ export type FromSpawner =
   | { readonly type: 'reaped'; readonly survivors: number }
   | EndedProcess;
 
-/** The end of a process that is watched. */
+/** Notification that a watched process has exited. */
 export interface EndedProcess {
   readonly type: 'processEnded';
   readonly resource: string;
-  /** Its id, if its file still names it: nothing has taken its place. Absent, too, where the file could not be read. */
+  /** The pid, if the pid file still names it. Absent if the process was replaced or the file was not read. */
   readonly pid?: number;
 }
 
-/** Environment variable that names the operation a process belongs to, inherited by all it starts. */
+/** Environment variable that identifies the operation a process belongs to. Descendants inherit it. */
 export const OPERATION_MARK = 'HOLDFAST_OPERATION';
 
-/** Mark of what a process that stays has started for an operation, which may be run again beside it. */
+/** Returns the mark for children of a hosted run. It differs because a retry may run concurrently. */
 export function hostedMark(mark: string): string {
   return `${mark}-hosted`;
 }
 
-/** Mark of the processes that stay, by that of any operation of the same daemon. */
+/** Returns the mark of the long-lived agent processes, given any operation mark of the same daemon. */
 export function hostMark(mark: string): string {
   return mark.replace(/-\d+$/, '-host');
 }
 
 /**
- * Mark of the prestarted processes, by that of any operation of the same daemon. The kernel shows the environment that
- * a process was started with, so only the children of such a process carry the mark of its operation.
+ * Returns the mark of the prestarted processes, given any operation mark of the same daemon. /proc shows only the
+ * initial environment, so only the children of such a process have the operation's mark.
  */
 export function prestartMark(mark: string): string {
   return mark.replace(/-\d+$/, '-prestarted');
 }
 
-/** Marks of all that may go on of an operation when its spawner is lost. */
+/** Returns the marks of all processes that may still be running an operation after its spawner died. */
 export function marksOf({ mark, hosted, prestarted }: SpawnRequest): readonly string[] {
   return [
     mark,

@@ -12,18 +12,18 @@ import {
   type ToSpawner,
 } from './spawn-protocol.ts';
 
-/** A program to run; the client gives it its id and mark. */
+/** A program to run. `SpawnerClient` assigns the id and the mark. */
 export type ProgramRun = Omit<SpawnRequest, 'type' | 'id' | 'mark'>;
 
 export interface SpawnerClientOptions {
-  /** Environment of every program, before what the run adds. */
+  /** Environment of every program, to which each run adds its own variables. */
   readonly baseEnvironment: Readonly<Record<string, string>>;
   readonly logger: Logger;
-  /** Script of the spawner. @default the one beside this module; a bundled daemon names its own */
+  /** Path of the spawner script, set by a bundled daemon. @default the one next to this module */
   readonly spawnerPath?: string;
-  /** Folder for the spawner's notes of the operations in flight, for the one after it. @default none */
+  /** Directory in which the spawner records in-flight operations for its successor. @default none */
   readonly notesFolder?: string;
-  /** Added to all that a run may take by itself before the spawner counts as hung. @default 10000 */
+  /** Extra time, beyond a run's own time limits, before the spawner is considered hung. @default 10000 */
   readonly overdueMarginMs?: number;
   /** Node flags of the spawner. @default a heap of at most 32 MiB */
   readonly nodeFlags?: readonly string[];
@@ -31,10 +31,10 @@ export interface SpawnerClientOptions {
 
 interface InFlight {
   readonly request: SpawnRequest;
-  /** The request as it is sent. */
+  /** The serialized request. */
   readonly line: string;
   readonly onDone: (report: SpawnReport) => void;
-  /** The spawner itself answers before this; later means that it hangs. */
+  /** Deadline for the spawner's report. If it passes, the spawner is considered hung. */
   readonly overdueAtMs: number;
 }
 
@@ -44,9 +44,9 @@ const DEFAULT_FLAGS = [
   '--v8-pool-size=0',
   '--no-warnings',
 ];
-/** Without the compiler it takes a fifth less memory and the same time; Node's own type stripping needs it, though. */
+/** `--jitless` saves a fifth of the memory at no cost in speed, but Node's type stripping needs the JIT. */
 const BUILT_FLAGS = [...DEFAULT_FLAGS, '--jitless'];
-/** Longest request, well below what the spawner accepts; no kernel would take such an environment anyway. */
+/** Maximum request size, well below the spawner's limit. No kernel accepts an environment this large. */
 const MAX_REQUEST_LENGTH = 2 * 1024 * 1024;
 const MAX_FRAME_LENGTH = 64 * 1024 * 1024;
 const GUARD_INTERVAL_MS = 1000;
@@ -55,8 +55,8 @@ const RESTART_DELAY_MS = 500;
 const STOP_WAIT_MS = 4000;
 
 /**
- * The daemon's end of the spawner. Starts it, restarts it when it dies or hangs, and gives every run exactly one
- * report: runs that were in flight when it died are ended by their mark, and reported as cut short.
+ * The daemon's client of the spawner process. Starts it, restarts it if it dies or hangs, and gives every run exactly
+ * one report. Runs in flight when it dies are killed by their mark and reported as `cutShort`.
  */
 export class SpawnerClient {
   readonly #options: SpawnerClientOptions;
@@ -70,15 +70,15 @@ export class SpawnerClient {
   #guard: NodeJS.Timeout | undefined;
   #restartTimer: NodeJS.Timeout | undefined;
   #startedAtMs = 0;
-  /** True once the spawner has said that it takes runs. */
+  /** Whether the spawner has reported that it accepts runs. */
   #ready = false;
-  /** Runs that wait until it does. */
+  /** Runs queued until the spawner is ready. */
   readonly #waiting = new Map<number, InFlight>();
-  /** Pid files that are watched, by resource. */
+  /** Watched pid files, by resource. */
   readonly #watched = new Map<string, string>();
-  /** Told of each process that is watched and has ended. */
+  /** Called when a watched process exits. */
   onProcessEnded: ((ended: EndedProcess) => void) | undefined;
-  /** Runs of the spawner that died, waiting until the new one has ended them. */
+  /** Runs of a dead spawner, kept until the new spawner has killed their processes. */
   #orphans: InFlight[] = [];
 
   constructor(options: SpawnerClientOptions) {
@@ -90,12 +90,12 @@ export class SpawnerClient {
     return this.#child?.pid;
   }
 
-  /** Environment of every program, before what its run adds. */
+  /** Environment of every program, to which each run adds its own variables. */
   get baseEnvironment(): Readonly<Record<string, string>> {
     return this.#options.baseEnvironment;
   }
 
-  /** Starts the spawner for the first of its users. */
+  /** Adds a user of the spawner. The first one starts the process. */
   start(): void {
     assert(!this.#stopping, 'a stopped spawner is not started again');
     this.#users += 1;
@@ -121,7 +121,7 @@ export class SpawnerClient {
     return id;
   }
 
-  /** Ends a run early; it still gets its report. Unknown ids are ignored. */
+  /** Cancels a run, which still gets its report. Unknown ids are ignored. */
   cancel(id: number): void {
     if (this.#inFlight.has(id)) this.#send({ type: 'cancel', id });
     const waiting = this.#waiting.get(id);
@@ -131,8 +131,8 @@ export class SpawnerClient {
   }
 
   /**
-   * Watches the process that a file names: its end is told once, to `onProcessEnded`. To be repeated now and then, since
-   * a service may get a new process while it runs. Without a file, nothing is watched any more.
+   * Watches the process named in a pid file and reports its exit once to `onProcessEnded`. Call it periodically, since
+   * a service may replace its process. An undefined file removes the watch.
    */
   watch(resource: string, pidFile: string | undefined): void {
     if (pidFile !== undefined) {
@@ -141,7 +141,7 @@ export class SpawnerClient {
     } else if (this.#watched.delete(resource) && this.#ready) this.#send({ type: 'unwatch', resource });
   }
 
-  /** Ends the spawner when its last user stops; operations in flight are ended and reported with unknown outcome. */
+  /** Removes a user. The last one stops the spawner, and runs in flight are reported as unknown. */
   async stop(): Promise<void> {
     this.#users -= 1;
     if (this.#users > 0) return;
@@ -169,7 +169,7 @@ export class SpawnerClient {
     const script = this.#options.spawnerPath ?? defaultSpawnerPath();
     const flags = this.#options.nodeFlags ?? (script.endsWith('.ts') ? DEFAULT_FLAGS : BUILT_FLAGS);
     const { NODE_OPTIONS: _dropped, ...environment } = process.env;
-    // A session of its own, so that the terminal's signals to the daemon do not reach it.
+    // Use a separate session so that terminal signals sent to the daemon do not reach the spawner.
     const child = spawn(process.execPath, [...flags, script], {
       stdio: ['pipe', 'pipe', 'inherit'],
       detached: true,
@@ -207,7 +207,7 @@ export class SpawnerClient {
       this.#launch();
       return;
     }
-    // It dies at once, so there is no telling when it will be able to end its predecessor's operations.
+    // The spawner is crash-looping, so it may never be able to kill its predecessor's operations.
     this.#reportLost(this.#orphans, 'the process that runs agents cannot be kept running', true);
     this.#orphans = [];
     this.#restartTimer = setTimeout(() => this.#launch(), RESTART_DELAY_MS);
@@ -286,7 +286,7 @@ export class SpawnerClient {
 }
 
 function defaultSpawnerPath(): string {
-  // From sources or from the build, the spawner has this module's own ending.
+  // The spawner script has the same extension as this module: `.ts` in the sources, `.js` in a build.
   const ending = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
   return fileURLToPath(new URL(`./spawner-main.${ending}`, import.meta.url));
 }
@@ -295,7 +295,7 @@ function lost(id: number, reason: string, unknown: boolean): SpawnReport {
   return { ...ending(id), error: 'SPAWNER_LOST', exitReason: reason, ...(unknown ? { unknown: true } : {}) };
 }
 
-/** Report of a run that was never begun. */
+/** Builds an empty report for a run that produced no result. */
 function ending(id: number): SpawnReport {
   return { type: 'done', id, execTimeMs: 0, stdout: '', stderr: '' };
 }

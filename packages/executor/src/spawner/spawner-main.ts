@@ -1,7 +1,7 @@
 /**
- * The spawner: a small process that runs programs for a large daemon, so that the daemon never blocks in fork. It
- * keeps time and kills on its own; a daemon that is busy or stopped delays no timeout. When its standard input ends
- * the daemon is gone: it ends the operations in flight, leaves started services alone, and exits.
+ * The spawner: a small process that runs programs for the daemon, so that the much larger daemon never blocks in fork.
+ * It enforces timeouts itself, even while the daemon is busy or stopped. When stdin closes, the daemon is gone: it
+ * kills the operations in flight, leaves started services running, and exits.
  */
 import { dirname } from 'node:path';
 import { BACKGROUND_EXIT } from '@holdfast/model';
@@ -45,7 +45,7 @@ let notes: OperationNotes | undefined;
 let pending = '';
 
 function send(frame: FromSpawner): void {
-  // Frames of one turn leave in one write.
+  // Batch the frames of one event loop turn into a single write.
   if (pending === '') setImmediate(flush);
   pending += `${JSON.stringify(frame)}\n`;
 }
@@ -106,7 +106,7 @@ function fork(request: SpawnRequest, onDone: (report: SpawnReport) => void): Run
   });
 }
 
-/** The agent's launcher discards most notifications, and asks for the others to be handled in the background. */
+/** Runs a notify. The agent's launcher discards most of them and defers the others to the background. */
 function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
   const env = { ...request.env, [BACKGROUND_EXIT.variable]: String(BACKGROUND_EXIT.code) };
   return fork({ ...request, env, prestarted: false }, (report) => {
@@ -116,7 +116,7 @@ function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): R
   });
 }
 
-/** Nothing is run before what an earlier spawner has left in flight is gone, or cannot be killed. */
+/** Kills the orphans of an earlier spawner, and reports ready once they are gone or prove unkillable. */
 function endLeftRunning(rounds: number): void {
   const marks = notes?.leftRunning() ?? [];
   if (marks.length === 0 || rounds === 0) {
@@ -150,7 +150,7 @@ giveUpPriority(process.pid);
 const kept = giveUpMemoryProtection();
 if (kept !== undefined) sayTrouble(kept);
 
-// The terminal's signals are for the daemon, which decides what happens to operations in flight.
+// Ignore terminal signals: the daemon decides what happens to operations in flight.
 process.on('SIGINT', () => {});
 process.on('SIGTERM', () => {});
 process.on('SIGHUP', () => {});

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { assert, type Logger, type Watchdog } from '@holdfast/ports';
 import { type WatchdogFolders, watchdogDriver } from './watchdog-driver.ts';
 
-/** The device, and where the kernel tells about it. */
+/** The watchdog device and the sysfs directories that describe it. */
 export interface LinuxWatchdogOptions extends WatchdogFolders {
   readonly logger: Logger;
   /** @default /dev/watchdog */
@@ -14,20 +14,20 @@ export interface LinuxWatchdogOptions extends WatchdogFolders {
 }
 
 const WDCTL_TIMEOUT_MS = 5000;
-/** Written just before the device is closed, it says that closing is meant and the timer must stop. */
+/** Written just before closing the device to stop the timer (the kernel's "magic close"). */
 const MAGIC_CLOSE = 'V';
 
 /**
- * The kernel's watchdog device. Node has no ioctl, so the timeout is set by `wdctl` before the device is opened, and
- * the one in force is read back from /sys: only that one may be announced to other members. Closing the device
- * without the magic letter, as when the daemon is killed, lets the timer run out and reset the host.
+ * The kernel's watchdog device. Node has no ioctl, so `wdctl` sets the timeout before the device is opened. The
+ * effective timeout is read back from /sys, and only that value may be announced to other nodes. If the device is
+ * closed without the magic character, as when the daemon is killed, the timer expires and resets the host.
  */
 export class LinuxWatchdog implements Watchdog {
   readonly #options: LinuxWatchdogOptions;
   #descriptor: number | undefined;
-  /** The timeout of a device that cannot be stopped (`nowayout`). Milliseconds. */
+  /** Timeout in milliseconds, set only if the device cannot be stopped (`nowayout`). */
   #unstoppableMs: number | undefined;
-  /** Feeds such a device while it counts as disarmed. */
+  /** Timer that keeps petting a `nowayout` device while it is nominally disarmed. */
   #feeder: NodeJS.Timeout | undefined;
 
   constructor(options: LinuxWatchdogOptions) {
@@ -49,7 +49,7 @@ export class LinuxWatchdog implements Watchdog {
     const { name, timeoutMs: inForceMs, problem, forEver } = watchdogDriver(device, this.#options);
     this.#unstoppableMs = forEver ? (inForceMs ?? timeoutMs) : undefined;
     if (inForceMs === undefined || problem !== undefined) {
-      // Watchdogs that may not end this host, or at an unknown time, prove nothing to others.
+      // Other nodes cannot rely on a watchdog that might not reset this host or whose timeout is unknown.
       const reason = problem ?? 'does not say which timeout is in force';
       this.#log('warn', 'watchdog-unavailable', `${device} cannot be used: ${name} ${reason}`);
       await this.disarm();
@@ -69,7 +69,7 @@ export class LinuxWatchdog implements Watchdog {
   }
 
   pet(): void {
-    // A failed write is not repaired here: the timer then does what it is for.
+    // A failed write is not retried: the watchdog then expires and resets the host, as intended.
     if (this.#descriptor !== undefined) writeSync(this.#descriptor, '\0');
   }
 

@@ -1,6 +1,6 @@
 import type { Watchdog } from '@holdfast/ports';
 
-/** For hosts that have no watchdog, or are not to use it: arming says so, nothing else happens. */
+/** A no-op watchdog for hosts that have none or must not use it. `arm` returns undefined. */
 export class NoWatchdog implements Watchdog {
   async arm(): Promise<undefined> {
     return undefined;

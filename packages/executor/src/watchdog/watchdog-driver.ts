@@ -1,18 +1,18 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-/** Answers of the kernel about the driver behind a watchdog device that is open. */
+/** Properties of the driver behind an open watchdog device, read from sysfs. */
 export interface WatchdogDriver {
   readonly name: string;
-  /** The timeout in force; undefined: it does not tell. */
+  /** The effective timeout; undefined if the driver does not report it. */
   readonly timeoutMs: number | undefined;
-  /** Why its silence would not end this host; undefined: it does. */
+  /** Why the driver would not reset this host when the daemon dies; undefined if it would. */
   readonly problem: string | undefined;
-  /** Once open it cannot be stopped any more (`nowayout`). */
+  /** Whether the watchdog cannot be stopped once it is opened (`nowayout`). */
   readonly forEver: boolean;
 }
 
-/** Folders in which the kernel tells about watchdogs and their modules. */
+/** The sysfs directories that describe watchdogs and kernel modules. */
 export interface WatchdogFolders {
   /** @default /sys/class/watchdog */
   readonly sysFolder?: string;
@@ -26,12 +26,12 @@ const ALARM_ONLY = 0x0400;
 const SOFTDOG = 'Software Watchdog';
 
 /**
- * Looks at the driver of a device. Its timer has to reset the host when the daemon is killed, which closes the device
- * without a word: a driver that knows no magic close stops then, and one may only raise an alarm.
+ * Inspects the driver of a device. The watchdog must reset the host when the daemon is killed, which closes the device.
+ * A driver without magic close stops its timer instead, and some drivers only raise an alarm.
  */
 export function watchdogDriver(device: string, folders: WatchdogFolders = {}): WatchdogDriver {
   const { sysFolder = '/sys/class/watchdog', moduleFolder = '/sys/module' } = folders;
-  // The old name belongs to the first device, or to a driver that is older than this class.
+  // /dev/watchdog is either an alias of watchdog0 or a legacy driver that predates the watchdog class.
   const isOldName = basename(device) === 'watchdog';
   const folder = join(sysFolder, isOldName ? 'watchdog0' : basename(device));
   const ipmi = join(moduleFolder, 'ipmi_watchdog', 'parameters');
@@ -42,7 +42,7 @@ export function watchdogDriver(device: string, folders: WatchdogFolders = {}): W
 function classDriver(folder: string, moduleFolder: string): WatchdogDriver {
   const identity = read(folder, 'identity') ?? 'the watchdog';
   const forEver = read(folder, 'nowayout') === '1';
-  // Kernels before 5.14 do not show them.
+  // Kernels before 5.14 do not expose `options`.
   const options = Number(read(folder, 'options') ?? MAGIC_CLOSE);
   const isSilent =
     identity === SOFTDOG && /^[1Y]/.test(read(moduleFolder, 'softdog/parameters/soft_noboot') ?? '');
@@ -55,7 +55,7 @@ function classDriver(folder: string, moduleFolder: string): WatchdogDriver {
   return { name: identity, timeoutMs: milliseconds(read(folder, 'timeout')), problem, forEver };
 }
 
-/** ipmi_watchdog is no member of the class: its module's parameters say what is in force. */
+/** Reads the module parameters of ipmi_watchdog, which is not in the sysfs watchdog class. */
 function ipmiDriver(parameters: string): WatchdogDriver {
   const action = read(parameters, 'action');
   return {

@@ -36,7 +36,7 @@ function program(path: string, text: string): void {
 
 const DOCUMENT = '<resource-agent name="web"></resource-agent>';
 
-test('an agent is asked once, until its file changes', async () => {
+test('caches the metadata of an agent until its file changes', async () => {
   program('ocf/acme/web', `echo asked >> ${folder}/asked; echo '${DOCUMENT}'`);
   const { descriptions } = executor;
   const told = {
@@ -52,7 +52,7 @@ test('an agent is asked once, until its file changes', async () => {
   expect(readFileSync(join(folder, 'asked'), 'utf8')).toBe('asked\nasked\n');
 });
 
-test('what an agent or its library reads without describing it is told', async () => {
+test('lists the parameters and actions that an agent or its library uses without declaring them', async () => {
   writeFileSync(join(folder, 'root/lib/heartbeat/db.sh'), ': ${OCF_RESKEY_socket=/run/db}\n');
   program(
     'ocf/acme/db',
@@ -69,7 +69,7 @@ esac`,
   expect(db?.reads).toEqual(['demote', 'notify', 'port', 'promote', 'socket']);
 });
 
-test('a fence agent that takes its action on standard input only is understood', async () => {
+test('gets the metadata of a fence agent that reads its action only from standard input', async () => {
   program(
     'fence/fence_acme',
     `[ $# = 0 ] || exit 1; read action; [ "$action" = action=metadata ] && echo '${DOCUMENT}'`,
@@ -79,7 +79,7 @@ test('a fence agent that takes its action on standard input only is understood',
   expect([acme?.metadata, mute?.metadata]).toEqual([expect.stringContaining('resource-agent'), null]);
 });
 
-test('an agent that an upgrade takes away in this moment is not installed', async () => {
+test('treats an agent whose file disappears during an upgrade as not installed', async () => {
   const locator = { ocf: () => join(folder, 'gone') } as unknown as AgentLocator;
   const spawner = {} as SpawnerClient;
   const descriptions = new AgentDescriptions({ spawner, locator, ocfRoot: folder, fenceFolders: [] });

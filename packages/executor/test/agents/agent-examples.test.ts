@@ -1,4 +1,4 @@
-/** The check of parameters against metadata, over every agent that Debian installs. */
+/** Tests parameter validation against the metadata of every agent that Debian installs. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -14,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createHostExecutor } from '../../src/index.ts';
 
 const AGENTS = '/usr/lib/ocf/resource.d/heartbeat';
-/** Configurations for tests that come with the agents, and use them with parameters that work. */
+/** The ocft test configurations that ship with the agents. Their parameters are known to work. */
 const CASES = '/usr/share/resource-agents/ocft/configs';
 const isInstalled = existsSync(AGENTS) && existsSync(CASES);
 if (!isInstalled) console.log('skipped, as there is no resource-agents of Debian: their examples');
@@ -22,7 +22,7 @@ if (!isInstalled) console.log('skipped, as there is no resource-agents of Debian
 const executor = createHostExecutor({ logger: { log: () => undefined }, systemctl: null });
 let known: KnownAgents;
 
-/** Errors that some statements are refused with. */
+/** Returns the validation errors for the statements. */
 function refused(statements: readonly string[]): string[] {
   const draft = new ConfigurationDraft();
   for (const each of parseStatements(statements.join('\n'))) draft.put(each);
@@ -30,7 +30,7 @@ function refused(statements: readonly string[]): string[] {
   return findings.filter(({ level }) => level === 'error').map(({ problem }) => problem);
 }
 
-/** A value as the manual pages of the agents have it in their examples. */
+/** Returns a sample value like those in the examples of the agents' manual pages. */
 function exampleValue({ type, default: standard, options }: AgentParameter): string {
   return standard || (type === 'integer' ? '7' : type === 'boolean' ? 'true' : (options[0] ?? 'string'));
 }
@@ -44,7 +44,7 @@ function example(id: string, agent: string, { parameters, actions }: AgentMetada
   return `primitive ${id} ${agent}${text} ${operations.map((name) => `op ${name} timeout=60s`).join(' ')}`;
 }
 
-describe.skipIf(!isInstalled)('of all installed agents nothing right is refused', () => {
+describe.skipIf(!isInstalled)('valid configurations of all installed agents are accepted', () => {
   beforeAll(async () => {
     await executor.agentRunner.start(() => undefined);
     const names = executor.locator.listOcf().map((name) => `ocf:${name}`);
@@ -52,7 +52,7 @@ describe.skipIf(!isInstalled)('of all installed agents nothing right is refused'
   });
   afterAll(() => executor.agentRunner.stop());
 
-  test('each has metadata that can be read, and its own example passes', () => {
+  test('every agent has parsable metadata, and an example built from it passes', () => {
     const unread = [...known].filter(([, agent]) => agent === undefined);
     expect(unread.map(([name]) => name)).toEqual([]);
     const examples = [...known].flatMap(([name, agent], at) =>
@@ -62,7 +62,7 @@ describe.skipIf(!isInstalled)('of all installed agents nothing right is refused'
     expect(refused(examples)).toEqual([]);
   });
 
-  test('the configurations that come with them pass', () => {
+  test('the ocft configurations that ship with the agents pass', () => {
     const statements = readdirSync(CASES).flatMap((file, at) => {
       const text = readFileSync(join(CASES, file), 'utf8');
       const agent = /^\s*Agent (\S+)/m.exec(text)?.[1] ?? '';

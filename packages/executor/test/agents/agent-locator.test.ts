@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { AgentLocator } from '../../src/index.ts';
 
-test('agents are found in order of the folders; hidden, plain and foreign files are not agents', () => {
+test('agents are searched in directory order, ignoring hidden files, non-executables and paths outside', () => {
   const root = mkdtempSync(join(tmpdir(), 'locator-'));
   const file = (path: string, mode: number) => {
     mkdirSync(join(root, path, '..'), { recursive: true });

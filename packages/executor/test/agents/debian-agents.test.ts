@@ -1,4 +1,4 @@
-/** Debian's resource agents, unmodified, run by the executor in a network namespace of their own. */
+/** Runs Debian's unmodified resource agents through the executor, in a private network namespace. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ const missing = [
 ].filter((each) => each !== undefined);
 if (missing.length > 0) console.log(`skipped, as there is no ${missing.join(', no ')}: Debian's agents`);
 
-/** Network namespace for the whole file. Agents enter it by wrappers that exec the unmodified agent inside. */
+/** The network namespace of all tests in this file. Wrapper scripts exec the unmodified agents inside it. */
 const NAMESPACE = `hf-exec-${process.pid}`;
 let folder = '';
 let host: TestExecutor;
@@ -40,7 +40,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
       const script = `#!/bin/sh\nexec ip netns exec ${NAMESPACE} ${HEARTBEAT}/${name} "$@"\n`;
       writeFileSync(join(folder, 'ocf', 'netns', name), script, { mode: 0o755 });
     }
-    // Filesystem asks for modprobe before anything else; a container without kernel modules may lack it.
+    // The Filesystem agent requires modprobe, which a container without kernel modules may lack.
     mkdirSync(join(folder, 'bin'));
     if (!existsSync('/sbin/modprobe'))
       writeFileSync(join(folder, 'bin', 'modprobe'), '#!/bin/sh\n', { mode: 0o755 });
@@ -59,7 +59,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** Start, monitor and stop, each twice, with the results an idempotent agent gives. */
+  /** Runs start, monitor and stop repeatedly and expects the results of an idempotent agent. */
   async function lifeCycle(
     agent: string,
     attributes: Record<string, string>,
@@ -87,7 +87,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
     await lifeCycle('ocf:pacemaker:Dummy', {}, () => {});
   });
 
-  test('Dummy describes itself', async () => {
+  test('Dummy returns its metadata', async () => {
     const { output = '' } = await host.run('ocf:heartbeat:Dummy', 'meta-data');
     const parsed = parseAgentMetadata(output);
     expect(parsed.ok && parsed.metadata.parameters.map((parameter) => parameter.name)).toEqual([
@@ -96,7 +96,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
     ]);
   });
 
-  test('IPaddr2 puts an address on the interface and takes it off', async () => {
+  test('IPaddr2 adds a virtual IP to the interface and removes it', async () => {
     await lifeCycle(
       'ocf:netns:IPaddr2',
       { ip: '10.9.0.50', cidr_netmask: '24', nic: 'eth0', arp_count: '1' },
@@ -107,14 +107,14 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
     expect(inside('ip -o addr show dev eth0')).not.toContain('10.9.0.50');
   });
 
-  test('IPaddr2 with a wrong address tells why', async () => {
+  test('IPaddr2 gives an exit reason for an invalid address', async () => {
     const result = await host.run('ocf:netns:IPaddr2', 'start', { attributes: { ip: 'nonsense' } });
     expect(result.rcCode).not.toBe(0);
     expect(result.exitReason).toBeTruthy();
   });
 
   test.skipIf(!existsSync('/dev/loop-control') || !existsSync('/sbin/mkfs.ext4'))(
-    'Filesystem mounts and unmounts, ending its users',
+    'Filesystem mounts and unmounts, killing the processes that use the mount',
     async () => {
       const image = join(folder, 'image');
       const directory = join(folder, 'mount');
@@ -122,7 +122,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
       sh(`truncate -s 16M ${image} && mkfs.ext4 -q ${image}`);
       const device = sh(`losetup --find --show ${image}`).trim();
       try {
-        // A mount inside `ip netns exec` would be private to it, so this agent runs outside.
+        // A mount inside `ip netns exec` would be private to that command, so this agent runs outside it.
         await lifeCycle('ocf:heartbeat:Filesystem', { device, directory, fstype: 'ext4' }, () => {
           expect(sh('cat /proc/mounts')).toContain(directory);
           sh(`cd ${directory} && (sleep 60 >/dev/null 2>&1 &)`);

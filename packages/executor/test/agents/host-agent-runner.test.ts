@@ -90,7 +90,7 @@ describe('the environment of an OCF agent', () => {
     expect(env.PATH).toContain('/usr/sbin');
   });
 
-  test('gives each operation a mark of its own', async () => {
+  test('gives each operation a unique marker', async () => {
     agent('mark', `echo $HOLDFAST_OPERATION >> ${folder}/marks`);
     await host.run('ocf:test:mark', 'start');
     await host.run('ocf:test:mark', 'stop');
@@ -100,7 +100,7 @@ describe('the environment of an OCF agent', () => {
 });
 
 describe('a result', () => {
-  test('carries exit code, exit reason and times', async () => {
+  test('carries the exit code, exit reason and timings', async () => {
     agent('fail', 'echo ocf-exit-reason:no such disk >&2; sleep 0.1; exit 5');
     const result = await host.run('ocf:test:fail', 'start');
     expect(result).toMatchObject({ rcCode: 5, opStatus: 0, exitReason: 'no such disk' });
@@ -108,7 +108,7 @@ describe('a result', () => {
     expect(result.output).toBeUndefined();
   });
 
-  test('of a timeout is status 2 and says what happened', async () => {
+  test('of a timeout has status 2 and an explanatory exit reason', async () => {
     agent('hang', 'trap "" TERM; while :; do sleep 0.1; done');
     const result = await host.run('ocf:test:hang', 'stop', { timeoutMs: 1000 });
     expect(result).toMatchObject({
@@ -119,13 +119,13 @@ describe('a result', () => {
     expect(result.unknown).toBeUndefined();
   });
 
-  test('of an agent ended by a signal is an error', async () => {
+  test('of an agent killed by a signal is an error', async () => {
     agent('crash', 'kill -SEGV $$');
     const result = await host.run('ocf:test:crash', 'monitor');
     expect(result).toMatchObject({ rcCode: 1, opStatus: 4, exitReason: 'the agent was ended by SIGSEGV' });
   });
 
-  test('of a missing, not executable or broken agent is "not installed"', async () => {
+  test('of a missing, non-executable or broken agent is "not installed"', async () => {
     agent('plain', 'exit 0', 0o644);
     writeFileSync(join(folder, 'ocf', 'test', 'broken'), '#!/no/such/interpreter\n', { mode: 0o755 });
     for (const name of ['missing', 'plain', 'broken', '../../../../bin/true']) {
@@ -133,7 +133,7 @@ describe('a result', () => {
     }
   });
 
-  test('says when nothing was executed, and which parameter is too long for that', async () => {
+  test('reports that the agent was not executed, and names a parameter that is too long', async () => {
     agent('fine', 'exit 0');
     const longest = 131_071 - 'OCF_RESKEY_text='.length;
     const run = (length: number) =>
@@ -150,7 +150,7 @@ describe('a result', () => {
     expect((await host.run('ocf:test:about', 'meta-data')).output).toBe('<resource-agent/>\n');
   });
 
-  test('of a cancelled run is status 1, whether it waits or runs', async () => {
+  test('of a cancelled operation has status 1, whether it was queued or running', async () => {
     agent('slow', 'sleep 20');
     const first = host.begin('ocf:test:slow', 'monitor', { intervalMs: 1000 });
     const second = host.begin('ocf:test:slow', 'monitor', { intervalMs: 1000 });
@@ -161,7 +161,7 @@ describe('a result', () => {
     expect(await first.result).toMatchObject({ opStatus: 1 });
   });
 
-  test('comes for every run in flight or waiting when the runner stops', async () => {
+  test('is delivered for every running or queued operation when the runner stops', async () => {
     agent('slow', 'sleep 20');
     const runs = Array.from({ length: 40 }, (_, index) =>
       host.begin('ocf:test:slow', 'start', { resource: `r${index}` }),
@@ -175,8 +175,8 @@ describe('a result', () => {
   });
 });
 
-describe('runs of one resource', () => {
-  test('go one after the other, those of others beside them', async () => {
+describe('operations of one resource', () => {
+  test('run sequentially, while those of other resources run in parallel', async () => {
     const note = (word: string) => `echo "$OCF_RESOURCE_INSTANCE $1 ${word}" >> ${folder}/note`;
     const awaitOther = `until grep -q "b start begin" ${folder}/note; do sleep 0.05; done`;
     agent('note', `${note('begin')}; ${awaitOther}; sleep 0.2; ${note('end')}`);
@@ -193,14 +193,14 @@ describe('runs of one resource', () => {
   });
 });
 
-describe('other classes', () => {
-  test('systemd without systemd is "not installed"', async () => {
+describe('other resource classes', () => {
+  test('a systemd resource on a host without systemd is "not installed"', async () => {
     expect(await host.run('systemd:nginx', 'start')).toMatchObject({ rcCode: 5, opStatus: 7 });
     expect(await host.run('service:no-such-thing', 'monitor')).toMatchObject({ rcCode: 5 });
     expect(await host.run('upstart:nginx', 'start')).toMatchObject({ rcCode: 5 });
   });
 
-  test('systemd goes through systemctl and reads the state of the unit', async () => {
+  test('a systemd resource is controlled through systemctl and monitored by its unit state', async () => {
     const systemctl = join(folder, 'systemctl');
     writeFileSync(
       systemctl,
@@ -224,7 +224,7 @@ esac
     expect((await systemd.run('systemd:web', 'monitor')).rcCode).toBe(7);
     expect((await systemd.run('systemd:web', 'start')).rcCode).toBe(0);
     expect((await systemd.run('systemd:web', 'monitor')).rcCode).toBe(0);
-    // Nobody but the cluster starts it again, or stops it before the cluster has moved it away.
+    // The drop-in keeps systemd from restarting the unit, or stopping it before the cluster has moved it.
     const dropIn = readFileSync(join(unitFolder, 'web.service.d/50-holdfast.conf'), 'utf8');
     expect(dropIn).toMatch(/^\[Unit\]\n.*\nBefore=holdfastd\.service\n\n\[Service\]\nRestart=no\n$/);
     writeFileSync(join(folder, 'state'), 'failed');
@@ -233,7 +233,7 @@ esac
     expect((await systemd.run('systemd:web', 'monitor')).rcCode).toBe(1);
     writeFileSync(join(folder, 'state'), 'activating\nSubState=start');
     expect((await systemd.run('systemd:web', 'monitor')).rcCode).toBe(0);
-    // Its file was removed while it ran.
+    // A unit whose file was removed while it was active still counts as running.
     expect((await systemd.run('systemd:other', 'monitor')).rcCode).toBe(0);
     writeFileSync(join(folder, 'state'), 'inactive');
     expect((await systemd.run('systemd:other', 'monitor')).rcCode).toBe(5);
@@ -247,7 +247,7 @@ esac
   });
 
   test.skipIf(!existsSync('/etc/init.d/cron') && !existsSync('/etc/init.d/nginx'))(
-    'lsb reads the status codes of the standard base',
+    'an lsb resource maps LSB status codes to OCF codes',
     async () => {
       const name = existsSync('/etc/init.d/nginx') ? 'nginx' : 'cron';
       expect((await host.run(`lsb:${name}`, 'monitor')).rcCode).toBe(7);
@@ -257,14 +257,14 @@ esac
   );
 });
 
-test('what is cut short by the death of the spawner is begun again, but for a start, which has failed', async () => {
+test('an operation interrupted by a spawner crash is retried, except for a start, which fails', async () => {
   agent('slow', `echo "$1" >> ${folder}/calls; while [ ! -e ${folder}/go ]; do sleep 0.05; done`);
   const calls = () => (existsSync(join(folder, 'calls')) ? readFileSync(join(folder, 'calls'), 'utf8') : '');
   const cutShort = async (operation: string) => {
     for (const name of ['calls', 'go']) rmSync(join(folder, name), { force: true });
     const { result } = host.begin('ocf:test:slow', operation);
     await vi.waitFor(() => expect(calls()).toBe(`${operation}\n`), 20_000);
-    // One that dies within half a second counts as one that cannot be started.
+    // Wait, because a spawner that dies within half a second is treated as having failed to start.
     await new Promise((resolve) => setTimeout(resolve, 600));
     process.kill(host.spawner, 'SIGKILL');
     return { result };

@@ -5,7 +5,9 @@ import type { AgentResult } from '@holdfast/ports';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { TestExecutor } from './run-agents.ts';
 
-/** Speaks as the SDK does; notes the process of each monitor, and does as its parameter says. */
+/**
+ * An agent that implements the SDK's hosting protocol, logs each monitor's pid, and behaves as its `do` parameter says.
+ */
 const PROGRAM = `
 import { appendFileSync, writeSync } from 'node:fs';
 import { spawn } from 'node:child_process';
@@ -53,7 +55,7 @@ beforeEach(async () => {
     graceMs: 200,
   });
   await host.start({ asks: true });
-  // Until there are many monitors, and while a process begins to stay, they are answered as ever.
+  // Monitors are forked as usual until they are frequent and the long-lived host process has started.
   await expect
     .poll(
       async () => {
@@ -82,15 +84,15 @@ function runsOf(resource: string): string[] {
     .split('\n');
 }
 
-describe('monitors of an agent that may be hosted', () => {
-  test('are answered by one process, with their codes and reasons', async () => {
+describe('monitors of an agent that supports hosting', () => {
+  test('are served by one process, with their exit codes and reasons', async () => {
     const results = await Promise.all([monitor('a'), monitor('b', 'fail'), monitor('a')]);
     expect(results.map(({ rcCode }) => rcCode)).toEqual([0, 1, 0]);
     expect(results[1]).toMatchObject({ opStatus: 0, exitReason: 'it is ill' });
     expect(new Set([...runsOf('a'), ...runsOf('b'), runsOf('first').at(-1)]).size).toBe(1);
   });
 
-  test('are run again apart when one of them keeps the process busy for ever', async () => {
+  test('are retried in separate processes if one of them spins forever', async () => {
     const spinning = monitor('spinner', 'spin', 2500);
     const others = await Promise.all(['a', 'b', 'c'].map((name) => monitor(name)));
     expect(others.map(({ rcCode, opStatus }) => [rcCode, opStatus])).toEqual([
@@ -100,7 +102,7 @@ describe('monitors of an agent that may be hosted', () => {
     ]);
     expect(await spinning).toMatchObject({ rcCode: 1, opStatus: 2 });
     expect(runsOf('spinner').map((line) => line.split(' ')[1])).toEqual(['hosted', 'forked']);
-    // Of the next ones only that resource needs a process of its own.
+    // Afterwards only the spinning resource needs its own process.
     await monitor('spinner');
     await expect
       .poll(async () => (await monitor('a')) && runsOf('a').at(-1), { timeout: 20_000 })
@@ -108,28 +110,28 @@ describe('monitors of an agent that may be hosted', () => {
     expect(runsOf('spinner').at(-1)).toMatch(/forked/);
   });
 
-  test('are run again apart when one of them ends the process', async () => {
+  test('are retried in separate processes if one of them crashes the host process', async () => {
     const [crashed, other] = await Promise.all([monitor('crasher', 'crash'), monitor('a')]);
     expect(crashed).toMatchObject({ rcCode: 9, opStatus: 0 });
     expect(other.rcCode).toBe(0);
   });
 
-  test('that hang leave nothing behind', async () => {
+  test('that hang leave no processes behind', async () => {
     expect(await monitor('hanger', 'hang', 2500)).toMatchObject({ rcCode: 1, opStatus: 2 });
     const living = () => host.processes('sleep 77.7');
     await expect.poll(living).toEqual([]);
   });
 
-  test('that hang leave nothing behind when the process that runs agents is lost, either', async () => {
+  test('that hang leave no processes behind even if the spawner dies', async () => {
     const lost = host.spawner;
-    // The monitor is hosted for only half a second, which a test that watches from outside may miss.
+    // The monitor kills the spawner itself, because the test could miss the half second for which it is hosted.
     expect(await monitor('hanger', 'hang-and-kill-spawner', 2500)).toMatchObject({ rcCode: 1, opStatus: 2 });
     expect(runsOf('hanger')[0]).toMatch(/hosted/);
     expect(host.spawner).not.toBe(lost);
     await expect.poll(() => host.processes('sleep 77.7')).toEqual([]);
   });
 
-  test('nor does one that would keep a processor busy for ever', async () => {
+  test('that spin forever leave no host process behind if the spawner dies', async () => {
     const spinning = monitor('spinner', 'spin', 2500);
     await expect.poll(() => existsSync(join(folder, 'run', 'spinner')), { interval: 5 }).toBe(true);
     process.kill(host.spawner, 'SIGKILL');

@@ -11,7 +11,7 @@ function file(path: string, mode: number): void {
   writeFileSync(join(root, path), '#!/bin/sh\n', { mode });
 }
 
-test('agents of every class are looked for where the host has them', () => {
+test('agents of every class are looked up in the directories for that class', () => {
   file('ocf/resource.d/acme/web', 0o755);
   file('ocf/resource.d/acme/notes', 0o644);
   file('init.d/old', 0o755);

@@ -15,7 +15,7 @@ const RUN = {
   attributes: { OCF_CHECK_LEVEL: '10', trace_ra: '1', trace_file: '/x' },
 };
 
-test('the guide names every variable that agents get', () => {
+test('docs/agents.md documents every environment variable that agents receive', () => {
   const guide = readFileSync(new URL('../../../../docs/agents.md', import.meta.url), 'utf8');
   const base = baseEnvironment({ ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandFolder: '/c' }, {});
   const names = [...Object.keys(base), ...Object.keys(ocfEnvironment(RUN)), OPERATION_MARK];
@@ -23,7 +23,7 @@ test('the guide names every variable that agents get', () => {
   expect(general.filter((name) => !guide.includes(`\`${name}\``))).toEqual([]);
 });
 
-test('the cluster commands come first in the path, the system folders are always in it, none twice', () => {
+test('PATH starts with the cluster commands, always includes the system directories and has no duplicates', () => {
   const host = { ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandFolder: '/c' };
   expect(baseEnvironment(host, { PATH: '/own:/usr/bin' }).PATH).toBe(
     '/c:/own:/usr/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/bin',
@@ -36,7 +36,7 @@ test.each([
   ['3.19.7', '3.20.5'],
   ['3.20.1', '3.20.1'],
   ['4.0', '4.0'],
-])('feature set %s is shown to agents as %s', (given, shown) => {
+])('feature set %s is reported to agents as %s', (given, shown) => {
   const env = ocfEnvironment({ ...RUN, attributes: { crm_feature_set: given } });
   expect(env.OCF_RESKEY_crm_feature_set).toBe(shown);
 });

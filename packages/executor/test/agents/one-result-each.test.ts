@@ -18,7 +18,7 @@ esac
 const WAYS = ['quick', 'slow', 'hang', 'away', 'loud', 'crash', 'missing'];
 const RUNS = 210;
 
-/** Pids of living processes with the mark in their environment. */
+/** Returns the pids of live processes that have `mark` in their environment. */
 function survivors(mark: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     try {
@@ -30,7 +30,7 @@ function survivors(mark: string): string[] {
   });
 }
 
-test('every run gets one result, and nothing of it lives on, whatever agents, cancels and the spawner do', async () => {
+test('every operation gets exactly one result and leaves no process, despite agent faults, cancellations and spawner crashes', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'one-result-'));
   mkdirSync(join(folder, 'ocf/test'), { recursive: true });
   writeFileSync(join(folder, 'ocf/test/agent'), AGENT, { mode: 0o755 });
@@ -46,7 +46,7 @@ test('every run gets one result, and nothing of it lives on, whatever agents, ca
   await agentRunner.start((result) =>
     results.set(result.runId, [...(results.get(result.runId) ?? []), result]),
   );
-  // The spawner is the only child of this process that was just started.
+  // The spawner is found among the children of this process by its command line.
   const spawner = () =>
     readdirSync('/proc').filter((pid) => {
       try {
@@ -68,7 +68,7 @@ test('every run gets one result, and nothing of it lives on, whatever agents, ca
       provider: 'test',
       type: way === 'missing' ? 'nothing' : 'agent',
       resource: `r${runId % 50}`,
-      // What only looks is begun again when the spawner dies.
+      // Monitors are read-only, so they are retried if the spawner dies.
       operation: runId % 2 === 0 ? 'start' : 'monitor',
       intervalMs: runId % 3 === 0 ? 1000 : 0,
       timeoutMs: 100 + (runId % 5) * 150,

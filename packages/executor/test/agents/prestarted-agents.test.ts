@@ -9,7 +9,7 @@ import { listProcesses } from '../../src/spawner/marked-processes.ts';
 import { TestExecutor } from './run-agents.ts';
 
 const SDK = new URL('../../../agent-sdk/src/index.ts', import.meta.url).pathname;
-/** An agent made with the SDK, which records how each of its processes was started. */
+/** An agent built with the SDK that records how each of its processes was started. */
 const PROGRAM = `
 import { spawn } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
@@ -72,13 +72,13 @@ function runsOf(resource: string): Run[] {
   return lines.split('\n').map((line) => JSON.parse(line) as Run);
 }
 
-/** Waits until the pool is full and each process in it reads its input. */
+/** Waits until the pool is full and each of its processes is blocked reading standard input. */
 async function awaitPool(): Promise<void> {
   const isReading = (pid: number) => /^\d+ 0x0 /.test(readFileSync(`/proc/${pid}/syscall`, 'utf8'));
   await expect.poll(() => waiting().filter(isReading).length, { timeout: 20_000 }).toBe(3);
 }
 
-/** Starts a monitor that hangs in a prestarted process, with a child in a session of its own. */
+/** Starts a monitor that hangs in a prestarted process and has a child in a separate session. */
 async function hang(timeoutMs: number): Promise<{ result: Promise<AgentResult>; hung: Run }> {
   await awaitPool();
   const result = run('monitor', 'hung', { behavior: 'hang' }, timeoutMs);
@@ -101,7 +101,7 @@ describe('prestarted processes of an agent', { timeout: 60_000 }, () => {
   test('handle the notifications that the launcher defers, however many there are', async () => {
     await run('notify', 'own');
     expect(runsOf('own')).toMatchObject([{ startedAs: 'notify' }]);
-    // More than the pool has. The result does not wait for the handler, which fails.
+    // Send more notifications than the pool has processes. The result does not wait for the failing handler.
     for (let count = 0; count < 5; count++)
       expect(await run('notify', 'deferred', { defer: 'yes', behavior: 'fail' })).toMatchObject({
         rcCode: 0,
@@ -110,7 +110,7 @@ describe('prestarted processes of an agent', { timeout: 60_000 }, () => {
     await expect.poll(() => runsOf('deferred'), { timeout: 30_000 }).toMatchObject(expected);
   });
 
-  test('are killed with their children at the timeout', async () => {
+  test('are killed with their children on timeout', async () => {
     const { result, hung } = await hang(2000);
     expect(await result).toMatchObject({ opStatus: 2 });
     expect([hung.pid, hung.child].filter(isAlive)).toEqual([]);
@@ -128,7 +128,7 @@ describe('prestarted processes of an agent', { timeout: 60_000 }, () => {
     expect(runsOf('a').map(({ startedAs }) => startedAs)).toEqual(['monitor', 'monitor']);
   });
 
-  test('are killed before their action is repeated when the spawner is lost', async () => {
+  test('are killed before their action is retried if the spawner dies', async () => {
     const { result, hung } = await hang(6000);
     process.kill(host.spawner, 'SIGKILL');
     await expect.poll(() => runsOf('hung'), { timeout: 10_000 }).toHaveLength(2);
@@ -136,7 +136,7 @@ describe('prestarted processes of an agent', { timeout: 60_000 }, () => {
     await result;
   });
 
-  test('are killed by the next daemon if they outlive theirs in the middle of an action', async () => {
+  test('are killed by the next daemon if they outlive their own daemon during an action', async () => {
     const env = { HOLDFAST_OPERATION: 'old-prestarted' };
     const left = spawn(launcher(), ['prestart'], { detached: true, env });
     await once(left.stdout, 'data');

@@ -9,7 +9,7 @@ const folder = mkdtempSync(join(tmpdir(), 'process-watch-'));
 const pidFile = join(folder, 'run', 'sleeper-web.pid');
 let host: TestExecutor;
 
-/** Describes itself with an instruction or a parameter, and keeps a process that sleeps. */
+/** Writes an agent that runs `sleep` and declares its pid file by a processing instruction or a parameter. */
 function agent(name: string, note: string, parameter = ''): void {
   const path = join(folder, 'ocf', 'test', name);
   const file = '${OCF_RESKEY_pidfile:-$HA_RSCTMP/sleeper-$OCF_RESOURCE_INSTANCE.pid}';
@@ -34,7 +34,7 @@ function kill(): void {
   process.kill(Number(readFileSync(pidFile, 'utf8')), 'SIGKILL');
 }
 
-/** Keeps monitors from ending until the returned function is called. */
+/** Blocks monitors until the returned function is called. */
 function holdMonitors(): () => void {
   writeFileSync(`${pidFile}.hold`, '');
   return () => rmSync(`${pidFile}.hold`);
@@ -60,7 +60,7 @@ const HOSTED_NOTE = NOTE.replace('?>', ' hosted="1"?>');
 const web = { resource: 'web' };
 
 describe('the process of a service', () => {
-  test('whose agent notes its pid file is watched from its start, and its exit is reported without a monitor', async () => {
+  test('with a declared pid file is watched from its start, and its exit is reported without a monitor', async () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
@@ -69,13 +69,13 @@ describe('the process of a service', () => {
     await expect.poll(() => host.endedProcesses, { interval: 5 }).toHaveLength(1);
     expect(host.endedProcesses[0]?.resource).toBe('web');
     expect(existsSync(`${pidFile}.monitors`)).toBe(false);
-    // Its file still names the process that is gone.
+    // The pid file still names the dead process, which must not be reported again.
     await host.run('ocf:test:noted', 'monitor', { ...web, intervalMs: 10_000 });
     await sleep(200);
     expect(host.endedProcesses).toHaveLength(1);
   });
 
-  test('is found by the parameter that agents have for it', async () => {
+  test('is found through a conventional pid file parameter', async () => {
     agent('usual', '', '<parameter name="pidfile"><content type="string"/></parameter>');
     const attributes = { pidfile: pidFile };
     await host.run('ocf:test:usual', 'start', { ...web, attributes });
@@ -84,7 +84,7 @@ describe('the process of a service', () => {
     await expect.poll(() => host.endedProcesses).toHaveLength(1);
   });
 
-  test('may end with the service', async () => {
+  test('is not reported when it exits because of a stop', async () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
@@ -93,7 +93,7 @@ describe('the process of a service', () => {
     expect(host.endedProcesses).toEqual([]);
   });
 
-  test('that ends while a monitor is under way is told after that', async () => {
+  test('that exits during a monitor is reported after the monitor finishes', async () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
@@ -108,33 +108,36 @@ describe('the process of a service', () => {
     await expect.poll(() => host.endedProcesses).toHaveLength(1);
   });
 
-  test('is still watched after the process that runs agents was lost', async () => {
+  test('is still watched after the spawner has died', async () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
     process.kill(host.spawner, 'SIGKILL');
-    // The next one answers before it is asked to watch anything.
+    // Run an operation, so that the new spawner is up before it has to watch anything.
     await host.run('ocf:test:noted', 'meta-data');
     await sleep(200);
     kill();
     await expect.poll(() => host.endedProcesses).toHaveLength(1);
   });
 
-  test.each(['monitor', 'notify'])('is still watched after a %s that gave no answer', async (operation) => {
-    agent('noted', NOTE);
-    await host.run('ocf:test:noted', 'start', web);
-    await sleep(200);
-    holdMonitors();
-    const run = host.begin('ocf:test:noted', operation, web);
-    await sleep(100);
-    host.executor.agentRunner.cancel(run.runId);
-    await run.result;
-    await sleep(200);
-    kill();
-    await expect.poll(() => host.endedProcesses).toHaveLength(1);
-  });
+  test.each(['monitor', 'notify'])(
+    'is still watched after a %s that returned no result',
+    async (operation) => {
+      agent('noted', NOTE);
+      await host.run('ocf:test:noted', 'start', web);
+      await sleep(200);
+      holdMonitors();
+      const run = host.begin('ocf:test:noted', operation, web);
+      await sleep(100);
+      host.executor.agentRunner.cancel(run.runId);
+      await run.result;
+      await sleep(200);
+      kill();
+      await expect.poll(() => host.endedProcesses).toHaveLength(1);
+    },
+  );
 
-  test('that ends while a monitor is cancelled is told after that', async () => {
+  test('that exits while a monitor is being cancelled is reported afterwards', async () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
@@ -148,7 +151,7 @@ describe('the process of a service', () => {
   });
 });
 
-describe('a monitor that comes with the end of the process', () => {
+describe('the monitor that follows a process exit', () => {
   const monitor = { ...web, intervalMs: 10_000 };
   const monitors = () => readFileSync(`${pidFile}.monitors`, 'utf8').length;
 
@@ -161,7 +164,7 @@ describe('a monitor that comes with the end of the process', () => {
     await expect.poll(() => host.endedProcesses, { interval: 5 }).toHaveLength(1);
   }
 
-  test('needs no agent, if its monitors only look and the process is the service', async () => {
+  test('does not run a hosted agent, whose monitors are read-only and whose process is the service', async () => {
     await endOf(HOSTED_NOTE);
     const { rcCode, exitReason } = await host.run('ocf:test:noted', 'monitor', monitor);
     expect({ rcCode, exitReason }).toEqual({
@@ -169,12 +172,12 @@ describe('a monitor that comes with the end of the process', () => {
       exitReason: expect.stringMatching(/^its process \d+ has ended$/),
     });
     expect(monitors()).toBe(1);
-    // The next one may find what somebody has started by hand.
+    // The next monitor runs the agent, because the service may have been started manually.
     await host.run('ocf:test:noted', 'monitor', monitor);
     expect(monitors()).toBe(2);
   });
 
-  test('is run where the agent promises nothing', async () => {
+  test('runs the agent if that does not declare hosting', async () => {
     await endOf(NOTE);
     const { exitReason } = await host.run('ocf:test:noted', 'monitor', monitor);
     expect(exitReason).toBeUndefined();

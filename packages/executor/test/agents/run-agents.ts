@@ -2,11 +2,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import type { AgentResult, AgentRun, LogRecord } from '@holdfast/ports';
 import { createHostExecutor, type HostExecutor, type HostExecutorOptions } from '../../src/index.ts';
 
-/** An executor for tests: runs one operation and waits for its result. */
+/** Wraps a host executor so that tests can run an operation and await its result. */
 export class TestExecutor {
   readonly executor: HostExecutor;
   readonly log: LogRecord[] = [];
-  /** Resources whose process has ended. */
+  /** The resources whose process has exited. */
   readonly endedProcesses: { readonly resource: string }[] = [];
   readonly #waiting = new Map<number, (result: AgentResult) => void>();
   #nextRunId = 1;
@@ -18,7 +18,7 @@ export class TestExecutor {
     });
   }
 
-  /** `asks`: agents are asked for their meta-data once they have been run, as in a daemon. */
+  /** Starts the executor. With `asks`, it fetches each agent's metadata after the first run, as in a daemon. */
   async start({ asks = false } = {}): Promise<void> {
     const onEnded = (resource: string) => this.endedProcesses.push({ resource });
     await this.executor.agentRunner.start(
@@ -31,18 +31,18 @@ export class TestExecutor {
     await this.executor.agentRunner.stop();
   }
 
-  /** Id of the process that runs agents. */
+  /** The pid of the spawner, the process that runs agents. */
   get spawner(): number {
     const isSpawner = (pid: number) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('spawner-main');
     return Number(this.children(process.pid).find(isSpawner));
   }
 
-  /** Ids of the children of a process, including those that it has not yet reaped. */
+  /** Returns the pids of the children of a process, including zombies. */
   children(pid: number): number[] {
     return (readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? []).map(Number);
   }
 
-  /** Ids of living processes with this command line. */
+  /** Returns the pids of live processes with this command line. */
   processes(command: string): number[] {
     return readdirSync('/proc').flatMap((name) => {
       try {
@@ -54,7 +54,7 @@ export class TestExecutor {
     });
   }
 
-  /** Runs an operation of `class:provider:type` or `class:type`. */
+  /** Runs an operation of the agent `class:provider:type` or `class:type`. */
   run(agent: string, operation: string, more: Partial<AgentRun> = {}): Promise<AgentResult> {
     return this.begin(agent, operation, more).result;
   }

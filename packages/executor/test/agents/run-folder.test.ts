@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { prepareRunFolder } from '../../src/agents/run-folder.ts';
 
-test("agents' state outlives the daemon, but not the boot of the host", async () => {
+test('agent state survives a daemon restart but not a reboot', async () => {
   const root = mkdtempSync(join(tmpdir(), 'run-folder-'));
   const folder = join(root, 'agents');
   const bootId = join(root, 'boot_id');
@@ -20,7 +20,7 @@ test("agents' state outlives the daemon, but not the boot of the host", async ()
   rmSync(root, { recursive: true, force: true });
 });
 
-test('a folder that others used before is not emptied', async () => {
+test('a directory that was in use before Holdfast is not emptied', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'run-folder-'));
   writeFileSync(join(folder, 'theirs'), '');
   await prepareRunFolder(folder);

@@ -10,7 +10,7 @@ interface Run {
   readonly recurring: boolean;
 }
 
-test('recurring runs let the others go first, and runs of one key keep their order', () => {
+test('recurring runs yield to other runs, and runs with the same key keep their order', () => {
   const queue = new RunQueue<Run>({ maxParallel: 2 });
   const runs: Run[] = [
     { id: 1, key: 'a', recurring: true },
@@ -31,7 +31,7 @@ test('recurring runs let the others go first, and runs of one key keep their ord
   expect(queue.length).toBe(0);
 });
 
-test('every run goes once, never two of one key nor too many at once', () => {
+test('every run is dequeued once, with at most one per key and at most maxParallel at a time', () => {
   const run = fc.record({ key: fc.option(fc.constantFrom('a', 'b', 'c')), recurring: fc.boolean() });
   fc.assert(
     fc.property(fc.array(run, { maxLength: 40 }), fc.integer({ min: 1, max: 4 }), (specs, maxParallel) => {

@@ -20,7 +20,7 @@ describe('an alert agent', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** Runs a script as an agent, and returns what it says while it fails. */
+  /** Runs a script as an alert agent and returns its error message, or undefined on success. */
   function run(script: string, timestampFormat?: string, timeoutMs = 20_000): Promise<string | undefined> {
     const file = join(folder, 'my agent');
     writeFileSync(file, `#!/bin/sh\n${script}\n`);
@@ -29,7 +29,7 @@ describe('an alert agent', () => {
     return runner.run({ file, environment, timeoutMs, ...format });
   }
 
-  test('gets the time of the event as it is wanted, or none', async () => {
+  test('receives the event timestamp in the configured format, or no timestamp', async () => {
     const say = 'echo "<$CRM_alert_timestamp>"; exit 3';
     expect(await run(say, '%H:%M:%S.%06N')).toBe('<22:13:20.042000> (exit code 3)');
     expect(await run(say, '%A, %e %b "$(id)"')).toBe('<Tuesday, 14 Nov "$(id)"> (exit code 3)');
@@ -38,7 +38,7 @@ describe('an alert agent', () => {
     expect(await run('true', '%s')).toBeUndefined();
   });
 
-  test('that hangs is ended, and one that is missing is told', async () => {
+  test('is killed if it hangs, and reported if it is missing', async () => {
     expect(await run('sleep 1000', '%s', 500)).toBe('it did not finish within 0.5 s');
     const gone = { file: join(folder, 'gone'), environment, timeoutMs: 20_000 };
     expect(await runner.run({ ...gone, timestampFormat: '%s' })).toMatch(

@@ -36,7 +36,7 @@ function begin(more: Partial<FenceRun> & { agent: string; action: string }): {
 
 const run = (more: Partial<FenceRun> & { agent: string; action: string }) => begin(more).result;
 
-/** An agent that writes what it was told to a file, and has the parameters named. */
+/** Writes a fence agent that declares the given parameters and saves its standard input to a file. */
 function agent(
   name: string,
   parameters: readonly string[],
@@ -67,7 +67,7 @@ ${act}
 const input = () => readFileSync(join(folder, 'input'), 'utf8').trim().split('\n');
 
 describe('a fence agent', () => {
-  test('is told action, options and the target by the argument its metadata names', async () => {
+  test('receives the action, the options, and the target in the parameter that its metadata declares', async () => {
     agent('fence_port', ['ip', 'port', 'plug', 'nodename']);
     const parameters = { ip: '10.0.0.1', pcmk_host_list: 'n1 n2', provides: 'unfencing', password: 'a=b c' };
     const result = await run({ agent: 'fence_port', action: 'off', target: 'outlet7', parameters });
@@ -84,7 +84,7 @@ describe('a fence agent', () => {
     expect(input()).toEqual(['action=reboot', 'plug=n1']);
   });
 
-  test('gets the node by its name and the port by what the device calls it', async () => {
+  test("receives the node name as nodename and the device's name for the target as port", async () => {
     agent('fence_both', ['port', 'nodename']);
     await run({ agent: 'fence_both', action: 'off', target: '7', nodeName: 'n1' });
     expect(input()).toEqual(['action=off', 'port=7', 'nodename=n1']);
@@ -99,14 +99,14 @@ describe('a fence agent', () => {
     expect(input()).toEqual(['action=off', 'nodename=7']);
   });
 
-  test('gets the target where a configuration says port=dynamic', async () => {
+  test('receives the target if the configuration has port=dynamic', async () => {
     agent('fence_dynamic', ['port', 'ip']);
     const parameters = { port: 'dynamic', ip: 'a' };
     await run({ agent: 'fence_dynamic', action: 'off', target: 'n1', parameters });
     expect(input()).toEqual(['action=off', 'ip=a', 'port=n1']);
   });
 
-  test('is run again within its time while it fails, and told that others keep the time', async () => {
+  test('is retried within its timeout, and sees PCMK_service so that it leaves timeouts to the cluster', async () => {
     agent(
       'fence_busy',
       [],
@@ -118,7 +118,7 @@ describe('a fence agent', () => {
     expect(readFileSync(join(folder, 'runs'), 'utf8')).toBe('pacemaker-fenced\npacemaker-fenced\n');
   });
 
-  test('is asked for its metadata once, and not at all when the argument is given', async () => {
+  test('is queried for its metadata once, and never if the target argument is configured', async () => {
     agent('fence_port', ['port']);
     await run({ agent: 'fence_port', action: 'off', target: 'n1', targetArgument: 'host' });
     expect(input()).toEqual(['action=off', 'host=n1']);
@@ -130,7 +130,7 @@ describe('a fence agent', () => {
     expect(readFileSync(join(folder, 'asked'), 'utf8')).toBe('metadata\n');
   });
 
-  test('that is monitored is asked ahead, so that fencing need not wait for the answer', async () => {
+  test('has its metadata prefetched by a monitor, so that fencing does not wait for it', async () => {
     agent('fence_port', ['port']);
     await run({ agent: 'fence_port', action: 'monitor' });
     await expect.poll(() => existsSync(join(folder, 'asked'))).toBe(true);
@@ -139,13 +139,13 @@ describe('a fence agent', () => {
     expect(readFileSync(join(folder, 'asked'), 'utf8')).toBe('metadata\n');
   });
 
-  test('that knows no arguments is asked by its input', async () => {
+  test('that accepts no arguments is queried for metadata on standard input', async () => {
     agent('fence_old', ['plug'], 'exit 0', { byArgument: false });
     expect(await run({ agent: 'fence_old', action: 'off', target: 'n1' })).toMatchObject({ rcCode: 0 });
     expect(input()).toEqual(['action=off', 'plug=n1']);
   });
 
-  describe('for a target that the configuration does not vouch for', () => {
+  describe('for a target that is not in the configured host list', () => {
     const act = `echo "$input" >> ${'$'}{0%/*}/acts
 case "$input" in
   *action=list*) printf 'n1,\\n7,n2,on\\n';;
@@ -154,7 +154,7 @@ case "$input" in
 esac`;
     const acts = () => readFileSync(join(folder, 'acts'), 'utf8').trim().split('\n');
 
-    test('acts once its list names the target', async () => {
+    test('acts only if its list action includes the target', async () => {
       agent('fence_lists', ['port'], act, { actions: ['off', 'list'] });
       const listed = { agent: 'fence_lists', action: 'off', target: 'n2', targetCheck: 'list' as const };
       expect(await run(listed)).toMatchObject({ rcCode: 0 });
@@ -165,7 +165,7 @@ esac`;
       expect(acts().slice(3)).toEqual(['action=list']);
     });
 
-    test('does nothing if it cannot list its targets: it may act on one machine whatever it is told', async () => {
+    test('does nothing if it cannot list its targets, since it might fence a fixed host regardless of the target', async () => {
       agent('fence_one', ['port'], act, { actions: ['off', 'status'] });
       const result = await run({ agent: 'fence_one', action: 'off', target: 'n2', targetCheck: 'list' });
       expect(result.rcCode).toBeUndefined();
@@ -173,7 +173,7 @@ esac`;
       expect(existsSync(join(folder, 'acts'))).toBe(false);
     });
 
-    test('acts once it tells the state of the target, where that is asked for', async () => {
+    test('with a status check acts only if it can report the status of the target', async () => {
       agent('fence_states', ['port'], act);
       const known = { agent: 'fence_states', action: 'off', target: 'n2', targetCheck: 'status' as const };
       expect(await run(known)).toMatchObject({ rcCode: 0 });
@@ -183,19 +183,22 @@ esac`;
     });
   });
 
-  test.each(['>&2', '>&1'])('that fails gives its exit code and the reason it printed (%s)', async (to) => {
-    agent('fence_fail', ['port'], `echo "Failed: unable to connect" ${to}; exit 1`);
-    const result = await run({ agent: 'fence_fail', action: 'off', target: 'n1' });
-    expect(result).toMatchObject({
-      rcCode: 1,
-      timedOut: false,
-      reason: 'exit code 1: Failed: unable to connect',
-    });
-  });
+  test.each(['>&2', '>&1'])(
+    'that fails returns its exit code and the reason that it printed (%s)',
+    async (to) => {
+      agent('fence_fail', ['port'], `echo "Failed: unable to connect" ${to}; exit 1`);
+      const result = await run({ agent: 'fence_fail', action: 'off', target: 'n1' });
+      expect(result).toMatchObject({
+        rcCode: 1,
+        timedOut: false,
+        reason: 'exit code 1: Failed: unable to connect',
+      });
+    },
+  );
 
-  test('that hangs is killed, and the result is never a success', async () => {
+  test('that hangs is killed and never counts as successful', async () => {
     agent('fence_hang', ['port'], 'trap "exit 0" TERM; while :; do sleep 0.1; done');
-    // With the argument given, the time is not spent on the start of the spawner and the agent's metadata.
+    // Passing the target argument avoids spending the timeout on spawner startup and agent metadata.
     const result = await run({
       agent: 'fence_hang',
       action: 'off',
@@ -207,7 +210,7 @@ esac`;
     expect(result.rcCode).toBeUndefined();
   });
 
-  test('that crashes or is missing or has unreadable metadata fails', async () => {
+  test('fails if it crashes, is missing or has invalid metadata', async () => {
     agent('fence_crash', ['port'], 'kill -SEGV $$');
     expect(await run({ agent: 'fence_crash', action: 'off', target: 'n1' })).toMatchObject({
       reason: 'ended by SIGSEGV',
@@ -236,7 +239,7 @@ esac`;
   });
 });
 
-test('an option with a line break is refused, as it would smuggle in another one', async () => {
+test('an option with a line break is rejected, because it could inject another option', async () => {
   const bad = { runId: 1, agent: 'x', action: 'off', timeoutMs: 1, parameters: { password: 'x\naction=on' } };
   expect(fenceInput(bad, [])).toHaveProperty('refused');
   agent('fence_port', ['port']);
@@ -245,7 +248,7 @@ test('an option with a line break is refused, as it would smuggle in another one
 });
 
 describe.skipIf(!existsSync('/usr/sbin/fence_dummy'))("Debian's fence agents", () => {
-  test('describe themselves', async () => {
+  test('return their metadata', async () => {
     for (const name of ['fence_ipmilan', 'fence_scsi', 'fence_dummy']) {
       const { output } = await run({ agent: name, action: 'metadata', timeoutMs: 20_000 });
       const parsed = parseAgentMetadata(output);
@@ -256,7 +259,7 @@ describe.skipIf(!existsSync('/usr/sbin/fence_dummy'))("Debian's fence agents", (
     }
   }, 60_000);
 
-  test('fence_dummy switches off and tells the status', async () => {
+  test('fence_dummy powers off and reports its status', async () => {
     const parameters = { type: 'file', status_file: join(folder, 'status') };
     const common = { agent: 'fence_dummy', target: 'n1', parameters, timeoutMs: 20_000 };
     expect(await run({ ...common, action: 'on' })).toMatchObject({ rcCode: 0 });

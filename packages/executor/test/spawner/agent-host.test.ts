@@ -7,7 +7,7 @@ import { AgentHost } from '../../src/spawner/agent-host.ts';
 const folder = mkdtempSync(join(tmpdir(), 'agent-host-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Says that it is there, and answers the first question with something else. */
+/** Starts an agent host that reports ready and then runs the shell command `answer` on the first request. */
 function hostWith(answer: string): AgentHost {
   const path = join(folder, 'agent');
   const ready = `echo '{"id":0,"code":0,"errorOutput":""}' >&3`;
@@ -16,12 +16,12 @@ function hostWith(answer: string): AgentHost {
   return new AgentHost(path, { PATH: process.env.PATH ?? '' });
 }
 
-describe('a process that answers for an agent', () => {
+describe('an agent host process', () => {
   test.each([
     ['no answer', 'echo debug >&3'],
     ['an answer without a code', `echo '{"id":1}' >&3`],
     ['an answer without an end', 'head -c 5000000 /dev/zero >&3'],
-  ])('ends when it gives %s, and whoever asked is told', async (_, answer) => {
+  ])('is terminated if it sends %s, and the caller is notified', async (_, answer) => {
     const host = hostWith(answer);
     await expect.poll(() => host.state).toBe('open');
     const answered = await new Promise((resolve) =>
@@ -30,7 +30,7 @@ describe('a process that answers for an agent', () => {
     expect([answered, host.state]).toEqual([undefined, 'ended']);
   });
 
-  test('is no process where the machine cannot start one', () => {
+  test('counts as exited if it cannot be spawned', () => {
     expect(new AgentHost('/bin/true', { LONG: 'x'.repeat(200_000) }).state).toBe('ended');
   });
 });

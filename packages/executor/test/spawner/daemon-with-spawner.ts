@@ -1,4 +1,4 @@
-/** A daemon for tests that stops or kills it: starts a service in its folder, then an agent that hangs. */
+/** A test daemon to be stopped or killed. It starts a service and then an agent that hangs. */
 import { writeFileSync } from 'node:fs';
 import { SpawnerClient } from '../../src/spawner/spawner-client.ts';
 

@@ -12,7 +12,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Tells its process with each answer. */
+/** An agent host that includes its pid in each response. */
 const AGENT = `#!/bin/sh
 echo '{"id":0,"code":0,"errorOutput":""}' >&3
 while read -r question; do
@@ -21,7 +21,7 @@ while read -r question; do
 done
 `;
 
-test('a process that stays is followed by a new one after an hour', async () => {
+test('a long-lived agent host process is replaced after an hour', async () => {
   writeFileSync(file, AGENT);
   chmodSync(file, 0o755);
   const done = { type: 'done', code: 0, execTimeMs: 1, stdout: '', stderr: '' } as const;
@@ -39,7 +39,7 @@ test('a process that stays is followed by a new one after an hour', async () => 
       const env = { OCF_RESOURCE_INSTANCE: 'a' };
       agents.run({ type: 'run', id: ++id, mark: `m${id}`, file, args: ['monitor'], env, ...limits }, resolve);
     });
-  /** The process that answers, once one does. */
+  /** Runs monitors until a host process serves one, and returns its pid. */
   const answering = async (): Promise<string> => {
     for (;;) {
       const { stderr } = await monitor();
@@ -51,7 +51,7 @@ test('a process that stays is followed by a new one after an hour', async () => 
   const now = performance.now.bind(performance);
   let aheadMs = 0;
   vi.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
-  // Forty a minute: where they are few, none stays.
+  // Advances the clock with 40 monitors per minute, because no host process is kept for infrequent monitors.
   const pass = async (minutes: number) => {
     for (let quarter = 0; quarter < 4 * minutes; quarter++) {
       aheadMs += 15_000;

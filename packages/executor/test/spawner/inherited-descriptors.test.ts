@@ -16,9 +16,9 @@ console.log(JSON.stringify({ left, given }));
 `;
 
 test.runIf(existsSync('/proc/self/fdinfo') && existsSync('/bin/bash'))(
-  'a process that was started with files, pipes and gaps between them keeps none and hands on its three',
+  'closes all inherited files and pipes despite gaps in their numbers, and passes only stdio to children',
   () => {
-    // Node itself marks what it inherits, but only up to the first gap above 15.
+    // Node sets close-on-exec on inherited descriptors itself, but only up to the first gap above 15.
     const open = 'exec 3</etc/passwd 9< <(sleep 1) 16</etc/passwd 40</etc/passwd 200< <(sleep 1)';
     const script = `${open}; exec "$0" --input-type=module -e "$1"`;
     const output = execFileSync('/bin/bash', ['-c', script, process.execPath, PROGRAM], { encoding: 'utf8' });

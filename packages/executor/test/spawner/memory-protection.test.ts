@@ -11,13 +11,13 @@ test.each([
   ['-900\n', '0'],
   ['0\n', '0\n'],
   ['300\n', '300\n'],
-])('a score of %j becomes %j', (before, after) => {
+])('an OOM score adjustment of %j becomes %j', (before, after) => {
   const file = join(folder, 'score');
   writeFileSync(file, before);
   expect(giveUpMemoryProtection(file)).toBeUndefined();
   expect(readFileSync(file, 'utf8')).toBe(after);
 });
 
-test('where there is no such thing it says so and goes on', () => {
+test('returns a warning instead of throwing if the OOM score file is missing', () => {
   expect(giveUpMemoryProtection(join(folder, 'missing'))).toContain('out-of-memory');
 });

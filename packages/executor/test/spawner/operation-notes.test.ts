@@ -8,8 +8,8 @@ import { OperationNotes } from '../../src/spawner/operation-notes.ts';
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-notes-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-describe('notes of operations on a damaged disk keep no agent from running', () => {
-  test('one that can neither be read nor removed hides no other one', () => {
+describe('the operation journal does not keep agents from running when', () => {
+  test('one entry can be neither read nor removed', () => {
     const folder = join(directory, 'damaged');
     mkdirSync(join(folder, 'unreadable/x'), { recursive: true });
     const notes = new OperationNotes(folder);
@@ -19,7 +19,7 @@ describe('notes of operations on a damaged disk keep no agent from running', () 
     expect(readdirSync(folder)).toEqual(['unreadable']);
   });
 
-  test('no folder can be made for them', () => {
+  test('its directory cannot be created', () => {
     const folder = join(directory, 'file');
     writeFileSync(folder, '');
     const notes = new OperationNotes(folder);
@@ -28,7 +28,7 @@ describe('notes of operations on a damaged disk keep no agent from running', () 
     expect(notes.leftRunning()).toEqual([]);
   });
 
-  test('the disk is full, and with it the file that standard error goes to', () => {
+  test('the disk is full, including the file that receives standard error', () => {
     const folder = join(directory, 'full');
     writeFileSync(folder, '');
     const module = new URL('../../src/spawner/operation-notes.ts', import.meta.url).href;

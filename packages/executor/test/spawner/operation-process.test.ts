@@ -29,7 +29,7 @@ function run(script: string, control: ProcessControl, timeoutMs = 100): Promise<
 
 const isSu = existsSync('/usr/bin/su') || existsSync('/bin/su');
 test.skipIf(process.getuid?.() !== 0 || !isSu)(
-  'a program that su runs with a session and an environment of its own ends with the operation',
+  'a program that su runs in its own session and environment is killed with the operation',
   async () => {
     const time = `77.${process.pid}`;
     const script = `su - nobody -s /bin/sh -c "trap '' TERM; sleep ${time} & sleep ${time}; sleep ${time}"; true`;
@@ -40,8 +40,8 @@ test.skipIf(process.getuid?.() !== 0 || !isSu)(
   },
 );
 
-test('a program that survives KILL is reported as unknown, not as ended', async () => {
-  // Nothing a test may start is immune to KILL, so the signals are withheld.
+test('a program that survives SIGKILL is reported as unknown, not as exited', async () => {
+  // No process that a test can start is immune to SIGKILL, so the signals are intercepted instead.
   const sent: string[] = [];
   const report = await run('exec sleep 3', {
     ...hostProcesses,
@@ -52,12 +52,12 @@ test('a program that survives KILL is reported as unknown, not as ended', async 
   expect(sent.slice(0, 3)).toEqual(['SIGTERM', 'SIGCONT', 'SIGKILL']);
 });
 
-test('a program that ended while something it started survives KILL is unknown as well', async () => {
+test('a program that exited is also reported as unknown if a descendant survives SIGKILL', async () => {
   const report = await run('exec sleep 3', { ...hostProcesses, members: () => [1] });
   expect(report).toMatchObject({ timedOut: true, killed: true, unknown: true, signal: 'SIGTERM' });
 });
 
-test('a timeout of a month is not over at once', async () => {
+test('a timeout of a month does not expire immediately', async () => {
   const report = await run('sleep 0.2', hostProcesses, 30 * 86_400_000);
   expect(report.code).toBe(0);
   expect(report.timedOut).toBeUndefined();

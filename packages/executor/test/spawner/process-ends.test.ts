@@ -24,7 +24,7 @@ const kernel = kernelEnds();
 describe.each([
   { how: 'told by the kernel', ends: kernel, isSupported: hasPidfds },
   { how: 'looked for', ends: new PolledEnds(), isSupported: true },
-])('ends of processes that are $how', ({ ends: created, isSupported }) => {
+])('process exits that are $how', ({ ends: created, isSupported }) => {
   beforeEach(({ skip }) => skip(!isSupported, 'pidfd_open(2) needs Linux 5.3'));
 
   function watcher() {
@@ -32,7 +32,7 @@ describe.each([
     return created;
   }
 
-  test('are heard of once, of those that are still watched', async () => {
+  test('are reported once, and only for processes that are still watched', async () => {
     const ends = watcher();
     const ended: string[] = [];
     const [first, second, third] = [sleeper(), sleeper(), sleeper()];
@@ -48,7 +48,7 @@ describe.each([
     await expect.poll(() => ended, { interval: 5 }).toEqual(['first', 'second']);
   });
 
-  test('are heard of when they were before', async () => {
+  test('are reported even if they precede the watch', async () => {
     const ends = watcher();
     const gone = sleeper();
     gone.end();
@@ -59,6 +59,6 @@ describe.each([
   });
 });
 
-test('the kernel tells where it can', () => {
+test('the pidfd watcher is available on Linux', () => {
   expect(kernel !== undefined).toBe(process.platform === 'linux');
 });

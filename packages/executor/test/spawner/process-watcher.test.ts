@@ -7,7 +7,7 @@ import { ProcessWatcher } from '../../src/spawner/process-watcher.ts';
 
 let folder = '';
 let pidFile = '';
-/** Watched processes, with what says that they have ended. */
+/** The watched processes, each with the callback that reports its exit. */
 const watched: { readonly pid: number; readonly end: () => void }[] = [];
 const ended: string[] = [];
 let isAtHand = true;
@@ -33,7 +33,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a pid file is not looked at while its process lives: its disk may hang', () => {
+test('a pid file is not read again while its process is alive, because its disk may hang', () => {
   isAtHand = false;
   writeFileSync(pidFile, '1001\n');
   watcher.watch('db', pidFile);
@@ -46,13 +46,13 @@ test('a pid file is not looked at while its process lives: its disk may hang', (
   expect(watched.map(({ pid }) => pid)).toEqual([1001, 1002]);
 });
 
-test('a pipe in place of a pid file is left alone', () => {
+test('a FIFO in place of a pid file is not opened', () => {
   execFileSync('mkfifo', [pidFile]);
   watcher.watch('db', pidFile);
   expect(watched).toEqual([]);
 });
 
-test('an end names the process only if its file does: otherwise another one has taken its place', () => {
+test('an exit includes the pid only if the pid file still names it, since the process may have been replaced', () => {
   isAtHand = true;
   writeFileSync(pidFile, '1001\n');
   watcher.watch('db', pidFile);

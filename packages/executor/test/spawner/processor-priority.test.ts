@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 
 const MODULE = fileURLToPath(new URL('../../src/spawner/processor-priority.ts', import.meta.url));
 
-/** In a process of its own, which begins with room above and below; prints the nice values of all threads, sorted. */
+/** Runs in a separate process at nice 5, so that it can move both ways, and prints the nice values of all threads. */
 const SCRIPT = `
 const { spawn } = await import('node:child_process');
 const { readdirSync } = await import('node:fs');
@@ -26,7 +26,7 @@ console.log(JSON.stringify(told));
 `;
 
 test.runIf(process.getuid?.() === 0)(
-  'the daemon goes before what it starts, which has the priority of before',
+  'the daemon raises its CPU priority, and its children return to the original priority',
   () => {
     const flags = ['--no-warnings', '--input-type=module', '--eval', SCRIPT];
     const told = execFileSync(process.execPath, flags, { encoding: 'utf8' });
@@ -34,7 +34,7 @@ test.runIf(process.getuid?.() === 0)(
   },
 );
 
-/** Prints what the kernel says of its group for a session, before and after. There are sessions without one. */
+/** Prints the session's autogroup before and after raising the priority. Some sessions have no autogroup. */
 const GROUP_SCRIPT = `
 const { readFileSync } = await import('node:fs');
 const { takePriority } = await import(${JSON.stringify(MODULE)});
@@ -58,12 +58,12 @@ async function sessionOf({ detached }: { readonly detached: boolean }) {
 describe.runIf(process.getuid?.() === 0 && existsSync('/proc/self/autogroup'))(
   'the session of the daemon',
   () => {
-    test('goes before others where the daemon leads it', async () => {
+    test('gets a higher priority if the daemon is the session leader', async () => {
       const { after } = await sessionOf({ detached: true });
       expect(after).toMatch(/nice -10$/);
     });
 
-    test('stays as it is where others share it', async () => {
+    test('is left unchanged if other processes share it', async () => {
       const { before, after } = await sessionOf({ detached: false });
       expect(after).toBe(before);
       expect(after).not.toMatch(/nice -10$/);

@@ -64,8 +64,8 @@ async function pidFrom(name: string): Promise<number> {
   return Number(readFileSync(path, 'utf8'));
 }
 
-describe('a program that ends by itself', () => {
-  test('is reported with exit code, both outputs, environment and the last exit reason', async () => {
+describe('a program that exits on its own', () => {
+  test('is reported with its exit code, stdout, stderr and last exit reason, and receives its environment', async () => {
     const report = await sh(
       'echo "$BASE $MORE"; echo ocf-exit-reason:first >&2; echo ocf-exit-reason:no disk >&2; exit 6',
       {
@@ -76,17 +76,17 @@ describe('a program that ends by itself', () => {
     expect(report.timedOut).toBeUndefined();
   });
 
-  test('gets its standard input', async () => {
+  test('receives its standard input', async () => {
     const report = await sh('cat', { input: 'action=off\nplug=n1\n' });
     expect(report.stdout).toBe('action=off\nplug=n1\n');
   });
 
-  test('that does not read its input is not an error', async () => {
+  test('may leave its input unread', async () => {
     const report = await sh('exit 0', { input: 'x'.repeat(1_000_000) });
     expect(report.code).toBe(0);
   });
 
-  test('with 10 MB of output is reported with the beginning, the end and the exit reason from the middle', async () => {
+  test('with 10 MB of output is reported with head, tail and an exit reason from the middle', async () => {
     const report = await sh(
       'echo BEGIN; head -c 5000000 /dev/zero | tr "\\0" a; echo; ' +
         'echo BEGIN >&2; head -c 5000000 /dev/zero | tr "\\0" b >&2; echo >&2; echo ocf-exit-reason:middle >&2; ' +
@@ -101,17 +101,17 @@ describe('a program that ends by itself', () => {
     expect(report.stdout.length).toBeLessThan(66_000);
   });
 
-  test('by a signal is reported with the signal', async () => {
+  test('because of a signal is reported with that signal', async () => {
     expect(await sh('kill -SEGV $$')).toMatchObject({ signal: 'SIGSEGV' });
   });
 
-  test('and cannot be found is reported with the error', async () => {
+  test('because it cannot be executed is reported with the error code', async () => {
     expect(await sh('', { file: '/nowhere/agent' })).toMatchObject({ error: 'ENOENT' });
     writeFileSync(join(folder, 'plain'), 'no program', { mode: 0o644 });
     expect(await sh('', { file: join(folder, 'plain') })).toMatchObject({ error: 'EACCES' });
   });
 
-  test('and leaves a service that holds its output is reported at once, the service lives', async () => {
+  test('is reported immediately even if it leaves a service that holds its output open, and the service survives', async () => {
     const report = await sh(`sleep 30 & echo $! > ${folder}/service`);
     const service = await pidFrom('service');
     expect(report.code).toBe(0);
@@ -121,14 +121,14 @@ describe('a program that ends by itself', () => {
   });
 });
 
-describe('a program that takes too long', () => {
-  test('is ended by TERM when it obeys', async () => {
+describe('a program that exceeds its timeout', () => {
+  test('is terminated with SIGTERM if it honours that signal', async () => {
     const report = await sh('exec sleep 30', { timeoutMs: 200 });
     expect(report).toMatchObject({ timedOut: true, signal: 'SIGTERM' });
     expect(report.killed).toBeUndefined();
   });
 
-  test('is killed with its child in another process group although both ignore TERM', async () => {
+  test('is killed together with its child in another process group if both ignore SIGTERM', async () => {
     const child = `trap '' TERM; echo \\$\\$ > ${folder}/child; while :; do sleep 0.1; done`;
     const report = await sh(`trap "" TERM; setsid sh -c "${child}" & while :; do sleep 0.1; done`, {
       timeoutMs: 1000,
@@ -139,7 +139,7 @@ describe('a program that takes too long', () => {
     expect(isAlive(pid)).toBe(false);
   });
 
-  test('is killed when it obeys TERM but its child in another process group does not', async () => {
+  test('is killed if it honours SIGTERM but its child in another process group does not', async () => {
     const child = `trap '' TERM; echo \\$\\$ > ${folder}/child; while :; do sleep 0.1; done`;
     const report = await sh(`setsid sh -c "${child}" & sleep 30`, { timeoutMs: 1000 });
     const pid = await pidFrom('child');
@@ -147,13 +147,13 @@ describe('a program that takes too long', () => {
     expect(isAlive(pid)).toBe(false);
   });
 
-  test('is killed when it is stopped', async () => {
+  test('is killed even if it is suspended by SIGSTOP', async () => {
     const report = await sh('kill -STOP $$; sleep 30', { timeoutMs: 300 });
     expect(report.timedOut).toBe(true);
     expect(report.unknown).toBeUndefined();
   });
 
-  test('does not take a service of an earlier operation with it', async () => {
+  test('is killed without affecting a service started by an earlier operation', async () => {
     await sh(`setsid sleep 30 >/dev/null 2>&1 & echo $! > ${folder}/service`);
     const service = await pidFrom('service');
     await sh('sleep 30', { timeoutMs: 200 });
@@ -161,7 +161,7 @@ describe('a program that takes too long', () => {
     process.kill(service, 'SIGKILL');
   });
 
-  test('can be cancelled before', async () => {
+  test('can be cancelled before the timeout', async () => {
     await sh('true');
     const done = new Promise<SpawnReport>((resolve) => {
       const id = client.run({ ...BASE, args: ['-c', 'exec sleep 30'] }, resolve);
@@ -172,7 +172,7 @@ describe('a program that takes too long', () => {
 });
 
 describe('the spawner', () => {
-  test('that is killed ends its operations, reports them as cut short, and is started anew', async () => {
+  test('is restarted after being killed, and its operations are killed and reported as interrupted', async () => {
     const first = client.pid!;
     const hanging = sh(`echo $$ > ${folder}/agent; exec sleep 30`);
     const agent = await pidFrom('agent');
@@ -187,7 +187,7 @@ describe('the spawner', () => {
     expect(log.map((record) => record.event)).toContain('spawner-lost');
   });
 
-  test('that cannot be started fails the runs that wait for it in time, and serves them when it can', async () => {
+  test('that cannot start fails waiting runs at their timeout, and serves the others once it starts', async () => {
     const broken = join(folder, 'spawner-main.ts');
     writeFileSync(broken, 'process.exit(1);');
     const failing = new SpawnerClient({
@@ -211,20 +211,20 @@ describe('the spawner', () => {
     await failing.stop();
   });
 
-  test('is not given a request that is too large', async () => {
+  test('is not sent a request that is too large', async () => {
     expect(await sh('true', { env: { BIG: 'x'.repeat(3_000_000) } })).toMatchObject({ error: 'E2BIG' });
     expect(await sh('true', { env: { BIG: 'x'.repeat(1_000_000) } })).toMatchObject({ error: 'E2BIG' });
     expect((await sh('exit 3')).code).toBe(3);
   });
 
-  test('that hangs is killed and started anew, and what it should have ended is ended', async () => {
+  test('is killed and restarted if it hangs, and its overdue operations are killed', async () => {
     const impatient = new SpawnerClient({
       baseEnvironment: { PATH: process.env.PATH ?? '/bin:/usr/bin' },
       logger: { log: () => {} },
       overdueMarginMs: 500,
     });
     impatient.start();
-    // The time of a run includes the start of the spawner, unless an earlier run has waited for that.
+    // Warm up first, because the timeout of the first run includes the startup of the spawner.
     await new Promise<SpawnReport>((resolve) => impatient.run({ ...BASE, args: ['-c', 'true'] }, resolve));
     const hung = impatient.pid!;
     const run = {
@@ -241,7 +241,7 @@ describe('the spawner', () => {
     await impatient.stop();
   });
 
-  test('kills operations in flight when the daemon is killed, but not the services', async () => {
+  test('kills in-flight operations but not services when the daemon is killed', async () => {
     const script = new URL('./daemon-with-spawner.ts', import.meta.url).pathname;
     const daemon = spawn(process.execPath, ['--conditions=source', script, folder], { stdio: 'ignore' });
     const service = await pidFrom('service');
@@ -255,8 +255,8 @@ describe('the spawner', () => {
     process.kill(service, 'SIGKILL');
   });
 
-  // A start in progress would go on, and end after the next daemon's probe.
-  test('ends what a spawner that was killed with its daemon left in flight, and no service', async () => {
+  // Otherwise an in-flight start could finish after the next daemon's probe.
+  test('kills operations but not services left by a spawner that was killed together with its daemon', async () => {
     const script = new URL('./daemon-with-spawner.ts', import.meta.url).pathname;
     const daemon = spawn(process.execPath, ['--conditions=source', script, folder], { stdio: 'ignore' });
     const service = await pidFrom('service');
@@ -281,7 +281,7 @@ describe('the spawner', () => {
     process.kill(service, 'SIGKILL');
   });
 
-  test('ends what a spawner that was killed could not yet note the process of', async () => {
+  test('kills an operation whose pid the previous spawner had not yet recorded', async () => {
     const notesFolder = join(folder, 'notes');
     mkdirSync(notesFolder);
     writeFileSync(join(notesFolder, 'm1'), '');
@@ -297,7 +297,7 @@ describe('the spawner', () => {
     expect(readdirSync(notesFolder)).toEqual([]);
   });
 
-  test('keeps time while the daemon is stopped', async () => {
+  test('enforces timeouts while the daemon is suspended', async () => {
     const script = new URL('./daemon-with-spawner.ts', import.meta.url).pathname;
     const daemon = spawn(process.execPath, ['--conditions=source', script, folder, '1500'], {
       stdio: 'ignore',
@@ -310,7 +310,7 @@ describe('the spawner', () => {
     process.kill(service, 'SIGKILL');
   });
 
-  test('runs 200 programs at once and loses none', async () => {
+  test('runs 200 programs concurrently and loses no result', async () => {
     const reports = await Promise.all(
       Array.from({ length: 200 }, (_, index) => sh(`exit ${index % 100}`, { timeoutMs: 60_000 })),
     );
@@ -319,11 +319,11 @@ describe('the spawner', () => {
     );
   });
 
-  test('takes little memory', async () => {
+  test('uses little memory', async () => {
     await sh('exit 0');
     const rollup = execFileSync('cat', [`/proc/${client.pid}/smaps_rollup`], { encoding: 'utf8' });
     const privateKb = Number(/^Private_Dirty:\s+(\d+)/m.exec(rollup)![1]);
-    // From sources it carries the type stripper; the built one has about 10 MiB.
+    // Run from source, the spawner also loads the type stripper. The built one uses about 10 MiB.
     expect(privateKb).toBeLessThan(40_000);
   });
 });

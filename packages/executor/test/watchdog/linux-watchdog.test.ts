@@ -14,7 +14,7 @@ beforeEach(() => {
   mkdirSync(join(folder, 'sys', 'watchdog0'), { recursive: true });
   writeFileSync(join(folder, 'sys', 'watchdog0', 'timeout'), '60\n');
   writeFileSync(join(folder, 'watchdog'), '');
-  // As wdctl does: sets the timeout that the kernel then shows, here with a device that knows even numbers only.
+  // Fake wdctl: it sets the timeout that sysfs then shows, for a device that supports only even values.
   const script = `#!/bin/sh\necho $(( ($2 + 1) / 2 * 2 )) > ${folder}/sys/watchdog0/timeout\n`;
   writeFileSync(join(folder, 'wdctl'), script, { mode: 0o755 });
 });
@@ -30,7 +30,7 @@ const watchdog = (more: { device?: string; sysFolder?: string; moduleFolder?: st
     ...more,
   });
 
-test('arming tells the timeout in force, petting writes, disarming closes with the magic letter', async () => {
+test('arm returns the effective timeout, pet writes to the device, and disarm sends the magic close character', async () => {
   const device = watchdog();
   expect(await device.arm(4500)).toBe(6000);
   device.pet();
@@ -40,7 +40,7 @@ test('arming tells the timeout in force, petting writes, disarming closes with t
   expect(readFileSync(join(folder, 'watchdog'), 'latin1')).toBe('\0\0\0V');
 });
 
-test('a host without the device, or with one of unknown timeout, is not armed', async () => {
+test('arming fails if the device is missing or its timeout is unknown', async () => {
   expect(await watchdog({ device: join(folder, 'none', 'watchdog') }).arm(5000)).toBeUndefined();
   expect(await watchdog({ sysFolder: join(folder, 'nothing') }).arm(5000)).toBeUndefined();
   expect(readFileSync(join(folder, 'watchdog'), 'latin1')).toBe('V');
@@ -51,7 +51,7 @@ const SETTIMEOUT = 0x80;
 const MAGICCLOSE = 0x100;
 const ALARMONLY = 0x400;
 
-/** Writes what the kernel shows of the first device. */
+/** Writes the fake sysfs attributes of watchdog0. */
 function kernelShows(files: Record<string, string>): void {
   for (const [name, text] of Object.entries(files))
     writeFileSync(join(folder, 'sys/watchdog0', name), `${text}\n`);
@@ -61,7 +61,7 @@ test.each([
   ['raises an alarm', { options: SETTIMEOUT | MAGICCLOSE | ALARMONLY }, /only raises an alarm/],
   ['stops when its device is closed', { options: SETTIMEOUT }, /no magic close/],
   ['was told not to reset', { identity: 'Software Watchdog', options: MAGICCLOSE }, /only raises an alarm/],
-])('a driver that %s proves nothing, and is let go', async (_what, shown, reason) => {
+])('a driver that %s is unfit for fencing and is released', async (_what, shown, reason) => {
   const moduleFolder = join(folder, 'module');
   mkdirSync(join(moduleFolder, 'softdog/parameters'), { recursive: true });
   writeFileSync(join(moduleFolder, 'softdog/parameters/soft_noboot'), '1\n');
@@ -71,7 +71,7 @@ test.each([
   expect(log.at(-2)?.message).toMatch(reason);
 });
 
-test('a driver that knows magic close, or no way out, counts', async () => {
+test('a driver with magic close or nowayout is accepted', async () => {
   kernelShows({ identity: 'iTCO_wdt', options: '0x8180' });
   expect(await watchdog().arm(5000)).toBe(6000);
   kernelShows({ options: '0x8080', nowayout: '1' });
@@ -79,7 +79,7 @@ test('a driver that knows magic close, or no way out, counts', async () => {
   expect(log.map(({ event }) => event)).toContain('watchdog-for-ever');
 });
 
-test('a device that cannot be stopped is fed while it is disarmed, and can be armed again', async () => {
+test('a nowayout device keeps being petted while disarmed, and can be armed again', async () => {
   kernelShows({ nowayout: '1' });
   const device = join(folder, 'watchdog');
   const unstoppable = watchdog();
@@ -91,7 +91,7 @@ test('a device that cannot be stopped is fed while it is disarmed, and can be ar
   expect(await unstoppable.arm(1000)).toBe(2000);
 });
 
-test('ipmi_watchdog tells its timeout by its module, beside another device or without', async () => {
+test('reads the timeout of ipmi_watchdog from its module parameters, with or without another device', async () => {
   const moduleFolder = join(folder, 'module');
   const parameters = join(moduleFolder, 'ipmi_watchdog/parameters');
   mkdirSync(parameters, { recursive: true });
@@ -107,7 +107,7 @@ test('ipmi_watchdog tells its timeout by its module, beside another device or wi
   expect(await watchdog({ moduleFolder }).arm(5000)).toBeUndefined();
 });
 
-test('no watchdog is never armed', async () => {
+test('NoWatchdog is never armed', async () => {
   const none = new NoWatchdog();
   expect(await none.arm()).toBeUndefined();
   none.pet();

@@ -1,18 +1,18 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 
-/** Time between two questions. Milliseconds. */
+/** Interval between probes. Milliseconds. */
 const INTERVAL_MS = 50;
-/** Questions without an answer yet. With more, a busy machine would answer none of them in time. */
+/** Maximum number of probes in flight. With more, a busy host would complete none of them in time. */
 const MOST_OPEN = 10;
 
-/** Asks a service all the time, each question by a process of its own, whether the one before was answered or not. */
+/** Probes a service at a fixed interval, with one process per probe, without waiting for earlier probes. */
 export class AskingClient {
-  /** Times of good answers, in `performance.now()`. */
+  /** Completion times of the successful probes, from `performance.now()`. */
   readonly #answers: number[] = [];
   readonly #open = new Set<ChildProcess>();
   readonly #timer: NodeJS.Timeout;
 
-  /** @param command its first word is the program; it succeeds when it has the answer */
+  /** @param command the program and its arguments; it must exit with 0 if the service responded */
   constructor([program = '', ...words]: readonly string[]) {
     this.#timer = setInterval(() => {
       if (this.#open.size >= MOST_OPEN) return;
@@ -31,12 +31,12 @@ export class AskingClient {
     for (const question of this.#open) question.kill('SIGKILL');
   }
 
-  /** So many answers came since then. */
+  /** Returns the number of successful probes since a given time. */
   answersSince(atMs: number): number {
     return this.#answers.filter((each) => each >= atMs).length;
   }
 
-  /** The longest time without an answer since then, up to now. Milliseconds. */
+  /** Returns the longest gap between successful probes from `sinceMs` until now. Milliseconds. */
   longestSilenceMs(sinceMs: number): number {
     const times = [sinceMs, ...this.#answers.filter((atMs) => atMs >= sinceMs), performance.now()];
     return Math.round(Math.max(...times.slice(1).map((atMs, at) => atMs - (times[at] ?? atMs))));

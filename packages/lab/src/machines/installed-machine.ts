@@ -6,8 +6,8 @@ import { waitUntil } from '../wait-until.ts';
 import { runProgram } from './run-program.ts';
 
 /**
- * Makes a folder a machine's root, and runs a program as its process 1. Words: layers, folder, name, shared folder, disk
- * and folders, separated by colons. What the kernel has only once is out of the machine's reach.
+ * Script that sets up a container's root file system and runs a program as PID 1. Arguments: layers, directory, name,
+ * shared directory, disk, and colon-separated bind mounts. Host-wide kernel settings are write-protected.
  */
 const INIT = `
 set -e
@@ -43,12 +43,12 @@ pivot_root . mnt/before
 exec chroot . sh -c 'umount -l /mnt/before; exec "$@"' sh "$@" < /dev/null`;
 
 /**
- * Where people on the machine find programs. Who started this may have others first: npm adds a project's own, among them
- * a `crm` that is not the machine's.
+ * The PATH inside a container. The caller's PATH is not used because npm prepends the project's own programs, including
+ * a `crm` that is not the container's.
  */
 const LOGIN_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** Traces of this host that a fresh machine has not: what is switched on here, and a cluster of before. */
+/** Script that removes this host's enabled units and any previous cluster state from the image. */
 const FRESH = `
 forget() {
   rm -rf /etc/systemd/system/*.wants /etc/systemd/system/default.target /etc/holdfast /var/lib/holdfast /root/.cache
@@ -60,21 +60,21 @@ rm -f /etc/fstab /var/lib/man-db/auto-update
 : > /etc/machine-id
 ln -s /lib/systemd/system/multi-user.target /etc/systemd/system/default.target`;
 
-/** Root file systems of a few machines. */
+/** The root file systems of a set of containers. */
 export interface Disks {
-  /** On a file system of its own: layers may not lie in each other. */
+  /** Must be on a separate file system, because overlayfs layers cannot be nested. */
   readonly directory: string;
-  /** Root of a Debian that every machine begins with. */
+  /** The Debian root file system that is every container's lowest layer. */
   readonly base: string;
-  /** All machines have it as /mnt/shared. */
+  /** Directory that every container mounts as /mnt/shared. */
   readonly shared: string;
-  /** Folders that they have where this host has them. @default none */
+  /** Host directories to bind-mount at the same path in every container. @default none */
   readonly folders?: readonly string[];
-  /** Number of a loop device that all of them have as /dev/shared-disk. @default none */
+  /** Number of the loop device that every container has as /dev/shared-disk. @default none */
   readonly loopDevice?: number | undefined;
 }
 
-/** A machine with a root file system and an init system of its own, as installed from an image. */
+/** A container with its own root file system and systemd, which stands in for a freshly installed host. */
 export class InstalledMachine {
   readonly name: string;
   readonly #disks: Disks;
@@ -90,15 +90,15 @@ export class InstalledMachine {
     return this.#pid !== undefined;
   }
 
-  /** Process 1 as the host sees it. */
+  /** The host PID of the container's init process. */
   get pid(): number {
     if (this.#pid === undefined) throw new Error(`${this.name} is powered off`);
     return this.#pid;
   }
 
   /**
-   * Boots. @param plugIn connects its network as soon as there is a process to connect it to; `ended` resolves with the
-   * end of that process, however it comes
+   * Boots the container. @param plugIn connects the network once the init process exists; its argument resolves when
+   * that process exits for any reason
    */
   async powerOn(plugIn: (ended: Promise<void>) => Promise<void>): Promise<void> {
     const { directory } = this.#disks;
@@ -124,7 +124,7 @@ export class InstalledMachine {
       return Number(children.split(' ')[0]) || undefined;
     });
     await waitUntil({ operation: `the root of ${this.name}`, timeoutMs: 10_000 }, async () => {
-      // Until then its root is that of this host, which may have a systemd that runs.
+      // Until systemd runs, the process still has this host's root, where the test could find the host's systemd.
       if (readFileSync(`/proc/${this.pid}/comm`, 'utf8').trim() !== 'systemd') return undefined;
       await this.exec('test', '-d', '/run/systemd/system');
       return true;
@@ -135,7 +135,7 @@ export class InstalledMachine {
     );
   }
 
-  /** Cuts the power: everything on the machine is gone at once. */
+  /** Simulates a power cut by killing all of the container's processes at once. */
   async powerOff(): Promise<void> {
     const init = this.#init;
     if (!init || this.#pid === undefined) return;
@@ -148,15 +148,15 @@ export class InstalledMachine {
     );
   }
 
-  /** Runs a program on the machine to its end. */
+  /** Runs a program in the container and returns its output. */
   exec(command: string, ...args: string[]): Promise<string> {
     const into = ['-t', String(this.pid), '-n', '-m', '-p', '-u', '-i', '-C', '-r', '-w'];
-    // The machine has a daemon of its own, whichever socket the host's shell names.
+    // Unset HOLDFAST_SOCKET so that commands use the container's daemon and not the host's.
     const login = ['env', '-u', 'HOLDFAST_SOCKET', `PATH=${LOGIN_PATH}`];
     return runProgram('nsenter', [...into, ...login, command, ...args], 120_000);
   }
 
-  /** Runs what a person types there. */
+  /** Runs a shell command line as root in the container. */
   type(line: string): Promise<string> {
     return this.exec('sh', '-c', `cd /root; export HOME=/root; { ${line}\n} 2>&1`);
   }
@@ -166,23 +166,23 @@ export class InstalledMachine {
   }
 }
 
-/** Folder of a machine's control group; it is there while the machine is on. */
+/** Returns the path of a container's cgroup, which exists while the container is running. */
 export function groupOf({ directory }: Pick<Disks, 'directory'>, name: string): string {
   const mark = createHash('sha256').update(directory).digest('hex').slice(0, 8);
   return join(ownGroup() ?? '', `holdfast-${mark}-${name}`);
 }
 
-/** Removes what the kernel keeps of a machine that was killed and not switched off. @throws HoldfastError TIMEOUT */
+/** Removes the cgroup of a container that was killed instead of powered off. @throws HoldfastError TIMEOUT */
 export async function removeMachineGroup(disks: Pick<Disks, 'directory'>, name: string): Promise<void> {
   const group = groupOf(disks, name);
-  // Its last processes may still be ending.
+  // Retry, because the container's last processes may still be exiting.
   await waitUntil(
     { operation: `the end of ${name}`, timeoutMs: 10_000 },
     () => !existsSync(group) || removeGroup(group),
   );
 }
 
-/** Runs a script in the image that all machines boot from, on a fresh system. It has `$0` and so on. */
+/** Runs a script in the image that all containers boot from, after resetting it. Extra arguments start at `$0`. */
 export function changeImage(disks: Disks, script: string, ...words: string[]): Promise<string> {
   const [command = '', ...args] = unshared(disks.base, 'image', disks);
   return runProgram(command, [...args, 'sh', '-c', `set -e\n${FRESH}\n${script}`, ...words], 120_000);
@@ -195,7 +195,7 @@ function unshared(layers: string, name: string, disks: Disks): string[] {
   return ['unshare', ...flags, 'sh', '-c', INIT, 'init', ...words];
 }
 
-/** Why machines with an init system of their own cannot be had here; undefined when they can. */
+/** Returns why systemd containers cannot run on this host, or undefined if they can. */
 export function noInstalledMachines(): string | undefined {
   if (process.getuid?.() !== 0) return 'root is needed';
   for (const program of ['/lib/systemd/systemd', '/usr/bin/nsenter'])
@@ -206,7 +206,7 @@ export function noInstalledMachines(): string | undefined {
     : 'this root may not make namespaces';
 }
 
-/** Folder of the group that this process is in, in the hierarchy of version 2: machines have theirs below it. */
+/** Returns this process's cgroup v2 directory, if writable. The containers' cgroups are created below it. */
 function ownGroup(): string | undefined {
   const [, mount] =
     /^(?:\S+ ){4}(\S+) .* - cgroup2 /m.exec(readFileSync('/proc/self/mountinfo', 'utf8')) ?? [];
@@ -217,12 +217,12 @@ function ownGroup(): string | undefined {
     accessSync(path, constants.W_OK);
     return path;
   } catch {
-    // In most containers it may only be read.
+    // Inside most containers the cgroup is read-only.
     return undefined;
   }
 }
 
-/** Groups go from the innermost outwards, each once its last process is gone. */
+/** Removes a cgroup tree from the leaves upwards. Throws while a cgroup still has processes. */
 function removeGroup(path: string): boolean {
   for (const entry of readdirSync(path, { withFileTypes: true }))
     if (entry.isDirectory()) removeGroup(join(path, entry.name));

@@ -3,16 +3,16 @@ import { dirname, join } from 'node:path';
 import { addressOf } from './switch.ts';
 
 export interface ImageOptions {
-  /** Folder of the cluster, with the configuration of each machine's daemon. */
+  /** The cluster's directory, which contains each daemon's configuration. */
   readonly directory: string;
   /** Root of the installation. */
   readonly root: string;
   readonly names: readonly string[];
-  /** Command of the service to try things with. */
+  /** The command line of the demo web server. */
   readonly hello: readonly string[];
 }
 
-/** Says who answers, and what `index.html` in its folder has. Words: port, name. */
+/** Source of a demo web server that responds with its name and `index.html`. Arguments: port, name. */
 const HELLO = `import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
@@ -21,14 +21,14 @@ const read = () => { try { return readFileSync('index.html', 'utf8'); } catch { 
 createServer((_, response) => response.end(name + ' answers\\n' + read())).listen(port);
 `;
 
-/** Writes a service to try things with, which machines have as the unit `hello@PORT`. Returns its command. */
+/** Writes the demo web server, which containers run as the unit `hello@PORT`. Returns its command line. */
 export function writeHello(directory: string): string[] {
   const file = join(directory, 'hello.mjs');
   writeFileSync(file, HELLO);
   return [process.execPath, file];
 }
 
-/** Script that makes a system of this host's, on which a member of the cluster starts at boot. */
+/** Returns a script that turns this host's system into an image that starts the Holdfast daemon at boot. */
 export function machineImage({ directory, root, names, hello }: ImageOptions): string {
   const path = `${dirname(process.execPath)}:/usr/sbin:/usr/bin:/sbin:/bin`;
   const hosts = names.map((name, at) => `${addressOf('link0', at + 1)} ${name}\n`);
@@ -64,7 +64,7 @@ ln -s ../holdfastd.service ${units}/multi-user.target.wants/
 ln -sf ${join(root, 'packages/cli/dist/bundle/holdfast')} /usr/local/bin/holdfast`;
 }
 
-/** Folders that machines need from this host, beside its root file system: what lies on others is not there. */
+/** Returns the host directories to bind-mount, because the overlay includes only the root file system. */
 export function neededFolders({ directory, root }: ImageOptions): string[] {
   const base = statSync('/').dev;
   const isElsewhere = (folder: string): boolean =>

@@ -4,7 +4,7 @@ import { HoldfastError } from '@holdfast/model';
 import { clientOf } from '../dev-faults.ts';
 import type { Trial } from './read-trial.ts';
 
-/** Status as the first member that answers and has a quorum sees it. */
+/** Returns the status from the first node that responds and has quorum. */
 export async function statusOf({ members }: DevRecord): Promise<StatusReport> {
   let last: unknown = new HoldfastError('NO_QUORUM', {});
   for (const member of members) {
@@ -18,22 +18,22 @@ export async function statusOf({ members }: DevRecord): Promise<StatusReport> {
   throw last;
 }
 
-/** True if all machines are there, everything runs, and nothing is under way. */
+/** Returns true if all nodes are online, all resources run, and no transition is in progress. */
 export function isSettled({ nodes, resources, transition }: StatusReport, count: number): boolean {
   const online = nodes.filter(({ state, voter }) => state === 'online' && voter).length;
   const isIdle = !transition || transition.state === 'idle';
   return online === count && isIdle && resources.every(({ nodes: at }) => at.length > 0);
 }
 
-/** The machine whose loss clients would notice; undefined while there is none. */
+/** Returns the node that runs the client-facing service, or undefined if it is not started. */
 export function activeMachine({ resources }: StatusReport, { active }: Trial): string | undefined {
   const service = resources.find(({ id }) => id === active);
   return service?.role === 'Started' ? service.nodes[0] : undefined;
 }
 
 /**
- * True if the active service would go on elsewhere without a machine, as the cluster foresees it. A database that has
- * just begun has no replica yet that can be promoted.
+ * Returns true if the forecast shows that the service would fail over from a node. A database that has just started has
+ * no promotable replica yet.
  */
 export function canBeLost({ forecast = [] }: StatusReport, machine: string, { active }: Trial): boolean {
   const loss = forecast.find(({ member }) => member === machine);

@@ -2,29 +2,29 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 
-/** Facts by which a design is tried on this host: `dev.sh` in its folder. */
+/** How to run and test an example on this host, as declared in the `dev.sh` in its directory. */
 export interface Trial {
   readonly file: string;
-  /** Values for the words in braces of the configuration. */
+  /** Values for the placeholders of the example's configuration. */
   readonly values: ReadonlyMap<string, string>;
-  /** Programs without which it cannot be tried, `needs`. */
+  /** The programs that the example requires (`needs`). */
   readonly needs: readonly string[];
-  /** A service whose machine is the active one, `active`. */
+  /** The resource whose node counts as the active node (`active`). */
   readonly active: string;
-  /** Command by which a client asks the service for something, `ask`. It succeeds when it has got that. */
+  /** The client command that probes the service (`ask`). It exits with 0 if the service responded. */
   readonly question: string;
-  /** `machines` @default three, or as many as the design allows */
+  /** The number of nodes (`machines`). @default three, or fewer if the example allows no more */
   readonly machines?: number;
-  /** Size of a disk that all machines have as /dev/shared-disk, `disk`. MiB. @default 0: none */
+  /** Size in MiB of the disk that all nodes have as /dev/shared-disk (`disk`). @default 0, for no disk */
   readonly diskMib: number;
 }
 
 const FILE = 'dev.sh';
 const FACTS = ['needs', 'active', 'ask', 'machines', 'disk'];
-/** An assignment at the beginning of a line. */
+/** Matches a shell variable assignment at the start of a line. */
 const ASSIGNMENT = /^(\w+)=(?:'([^']*)'|"([^"]*)"|(\S*))$/gm;
 
-/** Reads how a design is tried. @throws HoldfastError NO_MACHINES where its folder does not say that */
+/** Reads an example's `dev.sh`. @throws HoldfastError NO_MACHINES if the example has none */
 export function readTrial(folder: string): Trial {
   const file = join(folder, FILE);
   if (!existsSync(file))
@@ -51,8 +51,9 @@ export function readTrial(folder: string): Trial {
 }
 
 /**
- * Command line that calls a function of the file, where it has that: `around` in the client's place, with the command of
- * a web server; `prepare` on each machine, with its number; `begin` on the active machine once the service runs there.
+ * Returns the command line that calls a hook in `dev.sh`, if defined. `around` runs in the client's namespace with the
+ * web server's command; `prepare` runs on each node with its number; `begin` runs on the active node once the service
+ * has started.
  */
 export function trialCall(
   { file }: Trial,

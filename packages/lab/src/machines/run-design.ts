@@ -7,13 +7,13 @@ import { readTrial } from './read-trial.ts';
 import type { TriedDesign } from './start-design.ts';
 import { clientPlace, machinePlace, orderMachine } from './start-machines.ts';
 
-/** Folder of an example: one of the user's own, or one that comes with the installation. @throws HoldfastError USAGE */
+/** Returns the directory of a user's own example, or else of a bundled one. @throws HoldfastError USAGE */
 export function findExample(nameOrFolder: string): string {
   const own = resolve(nameOrFolder);
   return existsSync(join(own, 'cluster.crm')) ? own : exampleFolder(nameOrFolder);
 }
 
-/** The design in a folder; undefined where its configuration is for daemons with loopback addresses. */
+/** Reads an example that runs on containers. Returns undefined if it is meant for loopback daemons. */
 export function readDesign(folder: string): TriedDesign | undefined {
   const text = readFileSync(join(folder, 'cluster.crm'), 'utf8');
   if (!/^# +\{machine\}/m.test(text)) return undefined;
@@ -21,10 +21,10 @@ export function readDesign(folder: string): TriedDesign | undefined {
   return { design: readExample(name, text), trial: readTrial(folder) };
 }
 
-/** Faults of a machine, by the word for them; the rest is done on the machine itself. */
+/** Maps each `dev` fault command to its power control action. Other faults are injected inside the container. */
 const ORDERS: Readonly<Record<string, string>> = { kill: 'off', cut: 'cut', heal: 'heal' };
 
-/** Breaks a machine, or its network. @throws HoldfastError NO_SUCH_OBJECT, USAGE for what only the machine can do */
+/** Powers off, partitions or heals a container. @throws HoldfastError NO_SUCH_OBJECT, USAGE for other faults */
 export async function breakMachine(
   record: DevRecord,
   directory: string,
@@ -40,7 +40,7 @@ export async function breakMachine(
 }
 
 /**
- * Runs a command, or a shell, on a machine or in the place of a client. Returns its exit code.
+ * Runs a command, or a shell, in a container or in the client's namespace. Returns its exit code.
  * @throws HoldfastError USAGE, NO_SUCH_OBJECT
  */
 export async function enterPlace(

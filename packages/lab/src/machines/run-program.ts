@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 
-/** Runs a program to its end and gives its standard output. @throws Error with what it printed when it fails */
+/** Runs a program and returns its standard output. @throws Error with the program's output if it fails */
 export function runProgram(command: string, args: readonly string[], timeoutMs = 20_000): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(command, args, { timeout: timeoutMs, maxBuffer: 16 * 1024 * 1024 }, (error, stdout, stderr) => {
@@ -11,7 +11,7 @@ export function runProgram(command: string, args: readonly string[], timeoutMs =
   });
 }
 
-/** The same for a command whose first words tell where it runs. */
+/** Runs a command given as one array, typically with an `nsenter` prefix, and returns its standard output. */
 export function runPlaced([program = '', ...words]: readonly string[], timeoutMs?: number): Promise<string> {
   return runProgram(program, words, timeoutMs);
 }

@@ -5,40 +5,40 @@ import { changeImage, type Disks, InstalledMachine } from './installed-machine.t
 import { runProgram } from './run-program.ts';
 import { addressOf, CLIENT_ADDRESS, NETWORKS, Switch } from './switch.ts';
 
-/** Everything about the machines of a development cluster that its processes have to agree on. */
+/** The description of a development cluster's containers, passed to the process that runs them. */
 export interface MachinesPlan {
-  /** Folder of the cluster. */
+  /** The cluster's directory. */
   readonly directory: string;
-  /** Folders of this host that the machines need as well. */
+  /** Additional host directories to bind-mount in the containers. */
   readonly folders: readonly string[];
   readonly names: readonly string[];
-  /** Script that makes the image they boot from. */
+  /** Script that builds the image that the containers boot from. */
   readonly image: string;
-  /** Size of a disk that all of them reach. MiB; 0: none. */
+  /** Size of the shared disk in MiB, or 0 for none. */
   readonly diskMib: number;
 }
 
-/** Descriptor on which the process that wants the machines is heard to end. */
+/** File descriptor of a pipe from the parent process. It closes when the parent exits. */
 export const LIFELINE = 3;
 
-/** Path of the socket that switches machines and their network; fence_dev and people ask there. */
+/** Returns the path of the socket through which fence_dev and `holdfast dev` control power and network. */
 export function switchboardOf(directory: string): string {
   return join(directory, 'switchboard.sock');
 }
 
-/** Folder of the machines' disks, in memory. */
+/** Returns the tmpfs directory that holds the containers' disks. */
 export function disksOf(directory: string): string {
   return join(directory, 'disks');
 }
 
-/** File with the number of a machine's process 1, as the others of the host's namespace see it. */
+/** Returns the file with the PID of a container's init process, as seen in the enclosing PID namespace. */
 export function pidFileOf(directory: string, name: string): string {
   return join(directory, name, 'machine.pid');
 }
 
 /**
- * Runs machines in the namespaces of this process, until whoever started it ends. Their disks, networks and processes
- * are gone with it, however it ends.
+ * Runs the containers in this process's namespaces until the parent process exits. Their disks, networks and processes
+ * disappear with this process, however it exits.
  */
 export async function serveMachines(plan: MachinesPlan): Promise<void> {
   const ended = new Promise<void>((resolve) => {
@@ -48,7 +48,7 @@ export async function serveMachines(plan: MachinesPlan): Promise<void> {
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
   const machines = new Machines(plan);
-  // Nobody may be there to read it.
+  // The parent may have exited already, so ignore write errors.
   process.stdout.on('error', () => undefined);
   await Promise.race([machines.open().then(() => process.stdout.write('ready\n')), ended]);
   await ended;
@@ -60,7 +60,7 @@ class Machines {
   readonly #network = new Switch();
   readonly #machines = new Map<string, InstalledMachine>();
   readonly #boots = new Map<string, Promise<void>>();
-  /** Tells the cluster's folder from a later one of the same name. */
+  /** Creation time of the cluster's directory, to distinguish it from a later one with the same name. */
   readonly #birth: number | undefined;
 
   constructor(plan: MachinesPlan) {
@@ -84,20 +84,20 @@ class Machines {
     await Promise.all([...this.#machines.values()].map((machine) => this.#boot(machine)));
   }
 
-  /** Leaves nothing, also where whoever started this was killed and cannot clean up. */
+  /** Removes the containers and their files, even if the parent was killed and cannot clean up. */
   async close(): Promise<void> {
     const { directory, names } = this.#plan;
     await Promise.allSettled(names.map((name) => this.#obey('off', name)));
     await runProgram('umount', ['--lazy', disksOf(directory)]).catch(() => undefined);
-    // Another cluster may have begun there meanwhile.
+    // Another cluster may have been created in the same directory meanwhile.
     if (birthOf(directory) === this.#birth) rmSync(directory, { recursive: true, force: true });
   }
 
-  /** A disk that is gone with the last process that uses it. Returns the number of its loop device. */
+  /** Creates a loop device that disappears with its last user. Returns the device number. */
   async #makeDisk(file: string, sizeMib: number): Promise<number> {
     await runProgram('truncate', ['-s', `${sizeMib}M`, file]);
     const device = (await runProgram('losetup', ['--find', '--show', file])).trim();
-    // Held open, so that it stays until the end of this process.
+    // Keep the device open so that the detach is deferred until this process exits.
     openSync(device, 'r');
     await runProgram('losetup', ['--detach', device]);
     return Number(device.replace('/dev/loop', ''));
@@ -132,9 +132,9 @@ class Machines {
         this.#boot(machine).catch((error: Error) => console.error(error.message));
         return 'ok';
       case 'off':
-        // One that boots would go on with it.
+        // Wait for a boot in progress, which would otherwise continue after the power-off.
         await this.#boots.get(name)?.catch(() => undefined);
-        // The kernel answers for the addresses up to a second longer than the last process lives.
+        // Disconnect first: the kernel responds on the addresses for up to a second after the last process exits.
         await this.#network.disconnect(machine);
         await machine.powerOff();
         return 'ok';
@@ -142,7 +142,7 @@ class Machines {
         await this.#network.cut(machine, NETWORKS);
         return 'ok';
       case 'heal':
-        // After the loss of most machines nobody else may switch them on.
+        // Also power the container on, because after the loss of a majority no other node may do so.
         await this.#boot(machine);
         await this.#network.heal(machine, NETWORKS);
         return 'ok';
@@ -151,7 +151,7 @@ class Machines {
     }
   }
 
-  /** Presses the power button. A machine that is on, or boots, stays as it is. */
+  /** Powers a container on. A no-op if it is already running or booting. */
   async #boot(machine: InstalledMachine): Promise<void> {
     const { directory, names } = this.#plan;
     const { name } = machine;
@@ -161,16 +161,16 @@ class Machines {
     const boot = machine
       .powerOn(async (ended) => {
         writeFileSync(file, `${machine.pid}\n`);
-        // The number may be given to a process that has this host's files.
+        // Remove the PID file on exit, because the PID could be reused by a process with access to the host's files.
         void ended.then(() => rmSync(file, { force: true }));
         const index = names.indexOf(name) + 1;
         await this.#network.connect(machine, index);
-        // As on real machines: no resource may take away an address that the system has written down as its own.
+        // Declare the addresses in networkd, as on a real host, so that no resource may remove them.
         const own = NETWORKS.map((network) => `Address=${addressOf(network, index)}/24\n`).join('');
         const write =
           'mkdir -p /run/systemd/network && printf "[Network]\\n%s" "$1" > /run/systemd/network/own.network';
         await machine.exec('sh', '-c', write, 'sh', own);
-        // Programs take its network for that where their clients are.
+        // Programs assume that their clients are on the network of the default route.
         await machine.exec('ip', 'route', 'add', 'default', 'via', CLIENT_ADDRESS);
       })
       .finally(() => this.#boots.delete(name));

@@ -9,17 +9,17 @@ import { runPlaced } from './run-program.ts';
 import { clientPlace, demandMachines, machinePlace } from './start-machines.ts';
 import { POWER, PREPARE_MS, startTrialMachines, type TrialMachines } from './trial-machines.ts';
 
-/** Machines of a design that leaves their number open. */
+/** Default number of nodes for an example that does not specify one. */
 const USUAL_MACHINES = 3;
 
-/** A design for machines, and how it is tried on this one. */
+/** An example that runs on containers, together with its `dev.sh` settings. */
 export interface TriedDesign {
   readonly design: Example;
   readonly trial: Trial;
 }
 
 export interface DesignOptions extends TriedDesign {
-  /** Folder for what the machines share with this host; it is emptied. */
+  /** Directory that the containers share with this host. It is emptied first. */
   readonly directory: string;
   /** Root of the installation. */
   readonly root: string;
@@ -29,8 +29,8 @@ export interface DesignOptions extends TriedDesign {
 }
 
 /**
- * Boots machines and runs a design on them.
- * @throws HoldfastError NO_MACHINES, USAGE, TIMEOUT; nothing is left running then
+ * Boots containers and runs an example on them.
+ * @throws HoldfastError NO_MACHINES, USAGE, TIMEOUT; nothing is left running in that case
  */
 export async function startDesign(options: DesignOptions): Promise<TrialMachines> {
   const { design, trial } = options;
@@ -51,8 +51,8 @@ export async function startDesign(options: DesignOptions): Promise<TrialMachines
 type LoadOptions = TriedDesign & Pick<DesignOptions, 'progress' | 'signal'>;
 
 /**
- * Prepares machines as a design wants it, and loads its configuration as `holdfast example` writes it; the power control
- * is theirs. Returns once the service runs.
+ * Runs an example's setup hooks and loads its configuration as `holdfast example` renders it, keeping the containers'
+ * own fence device. Returns once the service runs.
  */
 export async function loadDesign(machines: TrialMachines, options: LoadOptions): Promise<void> {
   const { design, trial, progress, signal } = options;
@@ -66,14 +66,14 @@ export async function loadDesign(machines: TrialMachines, options: LoadOptions):
   await loadConfiguration(clientOf(record.members[0]!), text, design.name);
   const wait = { operation: `the start of ${trial.active}`, timeoutMs: PREPARE_MS, signal };
   const active = await waitUntil(wait, async () => activeMachine(await statusOf(record), trial));
-  // A database opens its port a moment after its start.
+  // Retry, because a database opens its port shortly after it starts.
   const begin = trialCall(trial, 'begin');
   await waitUntil({ ...wait, operation: 'its first data' }, () => on(active, begin));
 }
 
 /**
- * Takes a design away from machines that run it, also while one of them boots. Returns once all are there and nothing
- * runs any more.
+ * Removes an example from the cluster, even while a node is booting. Returns once all nodes are online and only the
+ * fence device is left.
  */
 export async function unloadDesign(machines: TrialMachines, options: LoadOptions): Promise<void> {
   const { record, names } = machines;
@@ -89,7 +89,7 @@ export async function unloadDesign(machines: TrialMachines, options: LoadOptions
   });
 }
 
-/** The design's own configuration. */
+/** Renders the example's configuration without a fence device. */
 async function textOf({ design, trial }: TriedDesign, names: readonly string[]): Promise<string> {
   const given = new Map([...trial.values, ['power', 'none']]);
   const values = await collectValues(design, { machines: names, given, tell: () => undefined });

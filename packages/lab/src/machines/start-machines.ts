@@ -7,23 +7,23 @@ import { HoldfastError } from '@holdfast/model';
 import { noInstalledMachines, removeMachineGroup } from './installed-machine.ts';
 import { disksOf, LIFELINE, type MachinesPlan, pidFileOf, switchboardOf } from './serve-machines.ts';
 
-/** Machines boot in seconds; a host that is busy with other things takes its time. */
+/** Boot timeout. Containers boot in seconds, but take much longer on a busy host. */
 const BOOT_MS = 120_000;
-/** Time to switch all of them off. */
+/** Timeout for powering off all containers. */
 const STOP_MS = 15_000;
 
-/** Machines that this process has started. */
+/** The containers that this process has started. */
 export interface RunningMachines {
-  /** Process in whose namespaces they and their clients are. */
+  /** The process that owns the namespaces of the containers and their clients. */
   readonly pid: number;
-  /** Switches them off and waits for the end of everything that belongs to them. */
+  /** Powers the containers off and waits until all their processes and cgroups are gone. */
   stop(): Promise<void>;
 }
 
 /**
- * Boots machines with systemd, a network, and power control, in namespaces of this host. They end with this process.
+ * Boots systemd containers with a network and a power switch in namespaces of this host. They exit with this process.
  * @param program the bundle `holdfast-dev.mjs`
- * @throws HoldfastError NO_MACHINES when they do not boot
+ * @throws HoldfastError NO_MACHINES if they do not boot
  */
 export async function startMachines(
   program: string,
@@ -32,7 +32,7 @@ export async function startMachines(
 ): Promise<RunningMachines> {
   const flags = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
   const words = [process.execPath, program, 'machines', JSON.stringify(plan)];
-  // Ctrl-C in the terminal is for this process: the machines go when it has stopped their services.
+  // Detach so that Ctrl-C reaches only this process, which stops the services before the containers.
   const outer = spawn('unshare', [...flags, ...words], {
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     detached: true,
@@ -57,7 +57,7 @@ export async function startMachines(
   }
 }
 
-/** @throws HoldfastError NO_MACHINES where machines cannot be made, or programs that they need are missing */
+/** @throws HoldfastError NO_MACHINES if this host cannot run containers or lacks a required program */
 export function demandMachines(needs: readonly string[]): void {
   const missing = missingPrograms(needs);
   const install = missing.length > 0 ? `install ${missing.join(', ')} first` : undefined;
@@ -65,7 +65,7 @@ export function demandMachines(needs: readonly string[]): void {
   if (problem) throw new HoldfastError('NO_MACHINES', { problem });
 }
 
-/** Those of some programs, named alone or by their paths, that this host has not. */
+/** Returns the programs, given by name or absolute path, that are not installed on this host. */
 export function missingPrograms(names: readonly string[]): string[] {
   const folders = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'];
   return names.filter((name) =>
@@ -73,7 +73,7 @@ export function missingPrograms(names: readonly string[]): string[] {
   );
 }
 
-/** Waits for the word that all have booted. */
+/** Waits until the child process reports that all containers have booted. */
 function ready({ stdout, stderr }: ChildProcess, signal?: AbortSignal): Promise<void> {
   let said = '';
   stderr?.on('data', (data) => {
@@ -90,12 +90,12 @@ function ready({ stdout, stderr }: ChildProcess, signal?: AbortSignal): Promise<
   });
 }
 
-/** Words before a command that is to run where clients are, outside of the machines. */
+/** Returns the command prefix that enters the client's namespace, outside the containers. */
 export function clientPlace(pid: number): string[] {
   return ['nsenter', '-t', String(pid), '-n', '-m', '-p'];
 }
 
-/** Words before a command that is to run on a machine. @throws HoldfastError NO_SUCH_OBJECT, or USAGE when it is off */
+/** Returns the command prefix that enters a container. @throws HoldfastError NO_SUCH_OBJECT, USAGE if it is off */
 export function machinePlace(pid: number, directory: string, name: string): string[] {
   const file = pidFileOf(directory, name);
   if (!existsSync(join(directory, name, 'holdfast.json')))
@@ -104,11 +104,11 @@ export function machinePlace(pid: number, directory: string, name: string): stri
     throw new HoldfastError('USAGE', { problem: `${name} has no power (dev heal ${name})` });
   const its = readFileSync(file, 'utf8').trim();
   const enter = ['nsenter', '-t', its, '-n', '-m', '-p', '-u', '-i', '-C', '-r', '-w'];
-  // The caller's variable names a daemon outside of the machine.
+  // The caller's HOLDFAST_SOCKET would name a daemon outside the container.
   return [...clientPlace(pid), ...enter, 'env', '-u', 'HOLDFAST_SOCKET'];
 }
 
-/** Gives an order to the machines' switchboard. @throws HoldfastError NOT_CONNECTED with its answer if that is no yes */
+/** Sends a power or network action for a container. @throws HoldfastError NOT_CONNECTED unless it returns `ok` */
 export function orderMachine(directory: string, action: string, name: string): Promise<void> {
   const path = switchboardOf(directory);
   return new Promise((resolve, reject) => {

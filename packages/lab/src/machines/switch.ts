@@ -1,42 +1,42 @@
 import { runPlaced } from './run-program.ts';
 
-/** Networks between machines of a host: two cluster links and the one where clients are. */
+/** The networks between the containers: two cluster links and one client network. */
 export const NETWORKS = ['link0', 'link1', 'public'] as const;
 export type Network = (typeof NETWORKS)[number];
 
-/** Something with network cards: its name, its process 1, and a way to run a program there. */
+/** A container that can be attached to the switch: its name, its init PID, and a way to run programs in it. */
 export interface Plugged {
   readonly name: string;
   readonly pid: number;
   exec(command: string, ...args: string[]): Promise<string>;
 }
 
-/** Address of machine `index` (from 1) in a network. */
+/** Returns the address of a node on a network. `index` starts at 1. */
 export function addressOf(network: Network, index: number): string {
   return `10.77.${NETWORKS.indexOf(network)}.${index}`;
 }
 
-/** Address from which the client asks. */
+/** The source address of the test client. */
 export const CLIENT_ADDRESS = addressOf('public', 254);
 
 /**
- * The network between the machines: a namespace with one bridge per network, in which the client lives too. Cables are
- * unplugged without the machines noticing (no loss of carrier), as when a switch fails.
+ * The network between the containers: a namespace with one bridge per network, which also hosts the client. Links are
+ * cut without loss of carrier, as when a switch fails.
  */
 export class Switch {
-  /** Makes the bridges, in a namespace that has no network yet. */
+  /** Creates the bridges in a namespace that has no network yet. */
   async lay(): Promise<void> {
     await this.#ip('link', 'set', 'lo', 'up');
     for (const network of NETWORKS) {
       await this.#ip('link', 'add', network, 'type', 'bridge', 'forward_delay', '0', 'mcast_snooping', '0');
-      // A bridge without an address of its own takes that of one of its ports, and changes it as they come and go.
+      // Set a fixed MAC address. Otherwise the bridge adopts that of a port and changes it as ports come and go.
       const mac = `02:77:00:00:0${NETWORKS.indexOf(network)}:fe`;
       await this.#ip('link', 'set', network, 'address', mac, 'up');
     }
     await this.#ip('address', 'add', `${CLIENT_ADDRESS}/24`, 'dev', 'public');
   }
 
-  /** Gives a machine that was powered on its network cards and plugs them in. */
+  /** Creates the interfaces of a container that has just been powered on, and attaches them to the bridges. */
   async connect(machine: Plugged, index: number): Promise<void> {
     for (const [number, network] of NETWORKS.entries()) {
       const port = portOf(machine, network);
@@ -50,29 +50,29 @@ export class Switch {
     }
   }
 
-  /** Takes away the network cards of a machine. */
+  /** Deletes a container's network interfaces. */
   async disconnect(machine: Plugged): Promise<void> {
     for (const network of NETWORKS)
       await this.#ip('link', 'delete', portOf(machine, network)).catch(() => undefined);
   }
 
-  /** Unplugs a machine from some networks. */
+  /** Detaches a container from the given networks. */
   async cut(machine: Plugged, networks: readonly Network[]): Promise<void> {
     for (const network of networks) await this.#ip('link', 'set', portOf(machine, network), 'nomaster');
   }
 
-  /** Plugs it in again. A machine that lost its power has no cable to plug in. */
+  /** Reattaches a container to the given networks. A no-op if it is powered off and has no interfaces. */
   async heal(machine: Plugged, networks: readonly Network[]): Promise<void> {
     for (const network of networks)
       await this.#ip('link', 'set', portOf(machine, network), 'master', network).catch(() => undefined);
   }
 
-  /** Runs a program in the client's place to its end. */
+  /** Runs a program in the client's namespace and returns its output. */
   run(command: string, ...args: string[]): Promise<string> {
     return runPlaced([...this.enter(), command, ...args]);
   }
 
-  /** Words before a command that is to run in the client's place; none where this process is there itself. */
+  /** Returns the command prefix that enters the client's namespace; empty if this process is already in it. */
   protected enter(): readonly string[] {
     return [];
   }

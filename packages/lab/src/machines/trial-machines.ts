@@ -21,40 +21,40 @@ import { runPlaced } from './run-program.ts';
 import { switchboardOf } from './serve-machines.ts';
 import { machinePlace, startMachines } from './start-machines.ts';
 
-/** Longest time for what is done on a machine; a database may be made. */
+/** Timeout of a setup step in a container, which may include initializing a database. */
 export const PREPARE_MS = 120_000;
 
 export interface TrialMachinesOptions {
-  /** Folder for what the machines share with this host; it is emptied. */
+  /** Directory that the containers share with this host. It is emptied first. */
   readonly directory: string;
   /** Root of the installation. */
   readonly root: string;
   readonly clusterName: string;
-  /** Number of machines. */
+  /** Number of containers. */
   readonly nodes: number;
-  /** Size of a disk that all of them reach. MiB; 0: none. */
+  /** Size of the shared disk in MiB, or 0 for none. */
   readonly diskMib: number;
   readonly progress?: (line: string) => void;
   readonly signal?: AbortSignal;
 }
 
-/** The only resource of machines that run no design. */
+/** Id of the fence device, which is the only resource until an example is loaded. */
 export const POWER = 'power';
 
-/** A cluster of machines in namespaces of this host, that has power control and runs nothing yet. */
+/** A cluster of containers on this host, with fencing configured and no services yet. */
 export interface TrialMachines {
   readonly record: DevRecord & { readonly machinesPid: number };
   readonly directory: string;
   readonly names: readonly string[];
-  /** Command of a web server to try things with; port and name follow. */
+  /** The command line of the demo web server. Its arguments are a port and a name. */
   readonly hello: readonly string[];
-  /** Ends everything, and leaves nothing of it. */
+  /** Stops the containers and deletes their files. */
   stop(): Promise<void>;
 }
 
 /**
- * Boots machines and forms a cluster of them as people do.
- * @throws HoldfastError NO_MACHINES, USAGE, TIMEOUT; nothing is left running then
+ * Boots containers and forms a cluster from them with the usual init and join steps.
+ * @throws HoldfastError NO_MACHINES, USAGE, TIMEOUT; nothing is left running in that case
  */
 export async function startTrialMachines(options: TrialMachinesOptions): Promise<TrialMachines> {
   const { directory, root, signal, diskMib, progress = () => undefined } = options;
@@ -119,7 +119,7 @@ function powerOf(directory: string, names: readonly string[]): string {
   );
 }
 
-/** Resets each of two machines, as docs/two-machines.md wants it: the cluster learns how long that takes. */
+/** Fences each of two nodes once, as docs/two-machines.md requires, so the cluster learns how long it takes. */
 async function testPower(
   record: TrialMachines['record'],
   { directory, signal, progress }: TrialMachinesOptions,
@@ -130,7 +130,7 @@ async function testPower(
     [second, first],
   ] as const) {
     progress?.(`${from}: holdfast node fence ${target}`);
-    /** Its present life, once all members are there. */
+    /** Waits until all nodes are online and the target's incarnation exceeds `after`, and returns it. */
     const life = (after: number) =>
       waitUntil({ operation: `the return of ${target}`, timeoutMs: PREPARE_MS, signal }, async () => {
         const { nodes } = await statusOf(record);
@@ -142,7 +142,7 @@ async function testPower(
     const before = await life(0);
     const command = ['holdfast', 'node', 'fence', target, '--yes'];
     const place = machinePlace(record.machinesPid, directory, from);
-    // The answer is lost when the machine that was to give it is the one that is reset.
+    // The response is lost if the node that should send it is the one being reset.
     const answer = runPlaced([...place, ...command], PREPARE_MS);
     const problem = await answer.then(() => undefined).catch((error: unknown) => error);
     await life(before).catch((error) => {

@@ -6,23 +6,23 @@ import { type DesignOptions, startDesign } from './start-design.ts';
 import { clientPlace, machinePlace, orderMachine } from './start-machines.ts';
 import type { TrialMachines } from './trial-machines.ts';
 
-/** Times without an answer to a client that asks all the time. Milliseconds. */
+/** The downtime that a continuously probing client observed. Milliseconds. */
 export interface DesignResult {
-  /** The active machine was put on standby. */
+  /** Downtime when the active node was put in standby. */
   readonly movedMs: number;
-  /** The active machine lost its power. */
+  /** Downtime when the active node lost power. */
   readonly killedMs: number;
 }
 
-/** A database makes its copies first, and takes minutes on a busy machine. */
+/** A database has to build its replicas first, which takes minutes on a busy host. */
 const READY_MS = 180_000;
-/** So many answers lately tell that it works. */
+/** This many recent successful probes show that the service works. */
 const ENOUGH_ANSWERS = 10;
 const LATELY_MS = 2_000;
-/** A change that the cluster has just heard of may not have led to a plan yet. */
+/** Delay before a second check, because the cluster may not have started a transition for a change yet. */
 const REST_MS = 500;
 
-/** Boots a design, and measures from outside what a move on purpose and the loss of the active machine cost. */
+/** Boots an example and measures the client's downtime during a planned move and during a failover. */
 export async function tryDesign(options: DesignOptions, say: (line: string) => void): Promise<DesignResult> {
   const running = await startDesign({ progress: say, ...options });
   try {
@@ -32,7 +32,7 @@ export async function tryDesign(options: DesignOptions, say: (line: string) => v
   }
 }
 
-/** The same for one that runs. The machine that lost its power may still boot when this returns. */
+/** Measures the downtime of a running example. The powered-off node may still be booting on return. */
 export async function measureDesign(
   { record, directory }: TrialMachines,
   { trial, signal }: Pick<DesignOptions, 'trial' | 'signal'>,
@@ -40,7 +40,7 @@ export async function measureDesign(
 ): Promise<DesignResult> {
   const wait = { timeoutMs: READY_MS, signal };
   const active = async (): Promise<string | undefined> => activeMachine(await statusOf(record), trial);
-  /** Resolves with the active machine once another one could take over. */
+  /** Resolves with the active node once another node could take over. */
   const settled = async (): Promise<string> => {
     const look = async (): Promise<string | undefined> => {
       const status = await statusOf(record);

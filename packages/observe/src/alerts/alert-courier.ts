@@ -9,15 +9,15 @@ export interface AlertCourierOptions {
   readonly seen: Cluster;
   readonly clusterName: string;
   readonly runner: AlertRunner;
-  /** Program that is run for `webhook` and `mail`. */
+  /** Path of the program that implements the `webhook` and `mail` alerts. */
   readonly builtInProgram: string;
 }
 
-/** Events that one message holds. */
+/** Maximum number of events in one webhook request or mail. */
 const MOST_TOGETHER = 100;
 const MAILS_EVERY_MS = 10_000;
 
-/** Brings events to a recipient: by the program of the alert, for each event as in Pacemaker, or by a built-in one. */
+/** Delivers events to a recipient through an alert agent (one run per event) or the built-in program. */
 export class AlertCourier {
   readonly #options: AlertCourierOptions;
   #sequence = 0;
@@ -26,17 +26,17 @@ export class AlertCourier {
     this.#options = options;
   }
 
-  /** Number of events that are told together. */
+  /** Returns the maximum number of events per delivery. */
   together({ path }: AlertTarget): number {
     return BUILT_IN_ALERTS.has(path) ? MOST_TOGETHER : 1;
   }
 
-  /** Least time between two messages: a failover would fill the inbox of a person. Milliseconds. */
+  /** Returns the minimum time between deliveries, which keeps a failover from flooding an inbox. */
   gatherMs({ path }: AlertTarget): number {
     return path === 'mail' ? MAILS_EVERY_MS : 0;
   }
 
-  /** Resolves with why they did not reach the recipient, or undefined. */
+  /** Delivers the events. Resolves with an error message, or undefined on success. */
   deliver(target: AlertTarget, events: readonly AlertEvent[]): Promise<string | undefined> {
     return BUILT_IN_ALERTS.has(target.path) ? this.#message(target, events) : this.#call(target, events[0]);
   }
@@ -65,12 +65,12 @@ export class AlertCourier {
       input: JSON.stringify(message),
       timeoutMs,
     });
-    // Our own program has said what was wrong.
+    // The built-in program prints its own error message, so the exit code adds nothing.
     return problem?.replace(/ \(exit code 1\)$/, '');
   }
 }
 
-/** Node's own way to have requests go through a proxy. */
+/** Returns the environment variables that make Node.js send HTTP requests through the proxy. */
 function proxyEnvironment(proxy: string | undefined): Readonly<Record<string, string>> {
   return proxy === undefined ? {} : { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: proxy, HTTPS_PROXY: proxy };
 }

@@ -15,21 +15,21 @@ export interface AlertDeskOptions {
   readonly isLeader: () => boolean;
   readonly publish: (topic: string, payload: unknown) => void;
   readonly logger: Logger;
-  /** Counts how events ended, by alert; 0 of them when an alert is about to tell its first. */
+  /** Counts delivery outcomes per alert. Called with 0 events to create the series before first use. */
   readonly count: (alert: string, result: 'told' | 'given_up', events: number) => void;
 }
 
-/** Pause between two messages to the other members, so that what happens together is told together. */
+/** Minimum time between gossip messages, so that a burst of events is sent as one batch. */
 const SPREAD_MS = 100;
-/** Events in one message; more follow in the next. */
+/** Maximum number of events per gossip message. The rest follow in the next one. */
 const MOST_IN_A_MESSAGE = 500;
-/** Times after a change of the leader at which members ask each other: once they hear each other, and to be sure. */
+/** Delays after a leader change at which a node requests all pending alerts. The second is a retry. */
 const ASK_AFTER_MS = [2_000, 10_000];
-/** Pause after which troubles are told again, for members that have just come. */
+/** Interval at which delivery errors are published again, for nodes that have just joined. */
 const REPEAT_MS = 60_000;
-/** Time for which an event that was given up is shown: until the next morning. */
+/** How long an undeliverable event stays in the status: long enough to be seen the next morning. */
 const SHOWN_MS = 24 * 3_600_000;
-/** A person waits for it. */
+/** Maximum timeout of a test alert, because an operator is waiting for the result. */
 const MOST_TEST_MS = 60_000;
 
 interface Lane {
@@ -38,18 +38,18 @@ interface Lane {
 }
 
 /**
- * Tells people what happens, as the `alert` statements of the configuration say. Each event is told by the member it
- * comes from. The others know what that one has begun, and the leader takes over from one that ends before it was done:
- * so events are told at least once, and mostly once.
+ * Dispatches events to the recipients of the configured alerts. Each event is delivered by the node on which it
+ * originates. Nodes gossip their pending deliveries, and the leader takes over those of a node that dies. Delivery is
+ * therefore at least once, and usually exactly once.
  */
 export class AlertDesk {
   readonly #options: AlertDeskOptions;
   readonly #others = new OthersAlerts();
   readonly #lanes = new Map<string, Lane>();
-  /** Events of this member that a recipient has not been told. */
+  /** Events that this node has yet to deliver, by `openKey`. */
   readonly #open = new Map<string, AlertEvent>();
   #asking: readonly NodeJS.Timeout[] = [];
-  /** Part of the ids: they begin anew with each start of the daemon. */
+  /** Random id of this incarnation. Keeps event ids unique, because the counter restarts with the daemon. */
   readonly #life = randomBytes(4).toString('hex');
   #made = 0;
   #begun: AlertEvent[] = [];
@@ -93,7 +93,7 @@ export class AlertDesk {
     if (notes.asks) this.#answer();
   }
 
-  /** Tells every recipient of one alert, or of all, that this is a test. */
+  /** Sends a test event to every recipient of the given alert, or of all alerts. */
   test(alert: string | undefined): Promise<AlertTest[]> {
     const { seen, courier } = this.#options;
     const facts = nodeAlert(seen.self, 'test', Date.now());
@@ -110,7 +110,7 @@ export class AlertDesk {
     );
   }
 
-  /** Sentences about recipients that are not reached, by any member. */
+  /** Returns a warning for each recipient to which any node fails to deliver. */
   warnings(): string[] {
     const told = new Map<string, string>();
     const online = this.#online();
@@ -132,7 +132,7 @@ export class AlertDesk {
     for (const { queue } of this.#lanes.values()) queue.stop();
   }
 
-  /** Tells what is open here, and what members had begun who are gone. */
+  /** Publishes this node's pending deliveries and those left behind by nodes that are offline. */
   #answer(): void {
     const online = this.#online();
     const left = this.#others.leftBy((teller) => !online.has(teller)).slice(0, MOST_IN_A_MESSAGE);
@@ -150,7 +150,7 @@ export class AlertDesk {
     for (const target of this.#targetsOf(event).filter(isWanted)) {
       const own = { ...event, to: target.key };
       const key = openKey(own);
-      // It may come from several sides when its teller is lost.
+      // Several nodes may hand over the same event when its sender is lost.
       this.#others.forget(key);
       if (this.#open.has(key)) continue;
       this.#open.set(key, own);
@@ -201,11 +201,12 @@ export class AlertDesk {
     this.#spreadSoon(SPREAD_MS);
   }
 
-  /** The configuration is looked at when something happens; who is not named any more is told nothing more. */
+  /** Returns the configured recipients, and drops the queues of those that have been removed. */
   #currentTargets(): readonly AlertTarget[] {
     const seen = this.#options.seen.configuration();
     const { alerts } = seen.configuration;
-    // A member that is ending knows none any more, and leaves to others what it has not told.
+    // A node that is shutting down has an empty configuration. It keeps its queues so that another node takes them
+    // over.
     if (seen === EMPTY_REVISIONED_CONFIGURATION || alerts === this.#alerts) return this.#targets;
     this.#alerts = alerts;
     this.#targets = alertTargets(alerts);
@@ -236,7 +237,7 @@ export class AlertDesk {
 
   #spreadSoon(afterMs: number): void {
     const nowMs = performance.now();
-    // The first of several goes at once: this member may end in the next moment.
+    // The first event of a burst is published at once, because this node may be about to die.
     const dueMs = afterMs > SPREAD_MS ? nowMs + afterMs : Math.max(nowMs, this.#spreadAtMs + afterMs);
     if (dueMs >= this.#spreadDueMs) return;
     clearTimeout(this.#spreading);
@@ -254,7 +255,7 @@ export class AlertDesk {
     else if (troubles.length > 0) this.#spreadSoon(REPEAT_MS);
   }
 
-  /** Returns the troubles that it told with it. */
+  /** Publishes the notes together with this node's delivery errors, and returns those errors. */
   #publish(notes: Partial<AlertNotes>): readonly AlertTrouble[] {
     const troubles = this.#troubles();
     this.#options.publish(ALERTS_TOPIC, { life: this.#life, begun: [], settled: [], troubles, ...notes });

@@ -1,21 +1,21 @@
 import type { AlertEvent } from './alert-event.ts';
 import type { AlertTarget } from './alert-targets.ts';
 
-/** The calling member, as far as agents are told of it. */
+/** Information about the local node that is passed to alert agents. */
 export interface AlertSender {
-  /** Version of Pacemaker whose alerts these are. */
+  /** Pacemaker version reported in `CRM_alert_version`. */
   readonly version: string;
-  /** Calls since the daemon started, from 1. */
+  /** Number of agent runs since the daemon started, counting from 1. */
   readonly sequence: number;
   readonly numberOf: (node: string) => string;
 }
 
-/** Kinds of alerts that say which number the node has. */
+/** Alert kinds for which `CRM_alert_nodeid` is set. */
 const NUMBERED: ReadonlySet<string> = new Set(['node', 'attribute']);
 
 /**
- * Environment of an alert agent: Pacemaker's variables, the attributes of the alert under their own names, and an id by
- * which somebody who is told twice can tell.
+ * Returns the environment of an alert agent: Pacemaker's `CRM_alert_*` variables, the alert's instance attributes, and
+ * an event id with which a recipient can detect duplicates.
  */
 export function alertEnvironment(
   { recipient, attributes }: AlertTarget,

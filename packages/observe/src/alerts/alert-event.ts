@@ -1,37 +1,38 @@
 import { foundCodeText, ocfCodeText, operationStatusText } from '@holdfast/model';
 import type { EventFields, TypedEvent } from '@holdfast/protocol';
 
-/** Kinds of alerts, in Pacemaker's words. */
+/** Alert kinds, as in Pacemaker's `CRM_alert_kind`. */
 export type AlertKind = 'node' | 'fencing' | 'resource' | 'attribute';
 
-/** Something that people are told. Members tell it each other as JSON. */
+/** An event to be delivered to alert recipients. Nodes gossip it as JSON. */
 export interface AlertEvent {
-  /** Unique in the cluster: who gets it twice can tell. */
+  /** Unique in the cluster, so that a recipient can detect duplicates. */
   readonly id: string;
   readonly kind: AlertKind;
   /** Epoch milliseconds. */
   readonly atMs: number;
   /** Affected node. */
   readonly node: string;
-  /** Names of Pacemaker's alert variables without `CRM_alert_`, in its words. */
+  /** Pacemaker's alert variables, named without the `CRM_alert_` prefix. */
   readonly fields: Readonly<Record<string, string>>;
-  /** In a sentence. */
+  /** One-line description of the event. */
   readonly text: string;
-  /** Key of the one recipient that it is for. Absent: whoever wants to know. */
+  /** Key of the only recipient to deliver to. If absent, the event goes to all that select it. */
   readonly to?: string;
 }
 
-/** Tells an event for one recipient from the same for others. */
+/** Returns the key that identifies the delivery of one event to one recipient. */
 export function openKey({ id, to = '' }: AlertEvent): string {
   return `${id} ${to}`;
 }
 
-/** All but the id, which the member that tells it gives. */
+/** An alert event before the sending node has assigned its id. */
 export type AlertFacts = Omit<AlertEvent, 'id'>;
 
 /**
- * Alerts about an event, in the words of Pacemaker's daemons. Each comes from one member: what the leader tells from
- * the leader, what a member has done from that one. Attributes, which every member hears of, are left to the leader.
+ * Converts a cluster event to alerts, worded as Pacemaker words them. Each alert originates on one node: the leader for
+ * cluster-wide events, the executing node for operations. Every node sees attribute changes, so only the leader raises
+ * alerts for them.
  */
 export function alertsOf(event: TypedEvent, isLeader: boolean): AlertFacts[] {
   const { atMs } = event;
@@ -46,7 +47,7 @@ export function alertsOf(event: TypedEvent, isLeader: boolean): AlertFacts[] {
     case 'fencing-failed':
       return [fencingAlert({ ...event.fields, device: null }, event.fields.reason, atMs)];
     case 'sole-voter': {
-      // That the other one is lost this member tells next, as the leader.
+      // This node raises the alert for the lost peer next, once it is the leader.
       const { target, device = null } = event.fields;
       return device === null ? [] : [fencingAlert({ target, device, action: 'reboot' }, undefined, atMs)];
     }
@@ -59,7 +60,7 @@ export function alertsOf(event: TypedEvent, isLeader: boolean): AlertFacts[] {
   }
 }
 
-/** @param state `member` or `lost` */
+/** Builds the alert for a node that is now in the given state, `member` or `lost`. */
 export function nodeAlert(node: string, state: string, atMs: number): AlertFacts {
   return { kind: 'node', atMs, node, fields: { desc: state }, text: `Node ${node} is now ${state}` };
 }

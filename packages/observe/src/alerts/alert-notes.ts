@@ -1,36 +1,36 @@
 import { type AlertEvent, openKey } from './alert-event.ts';
 
-/** Gossip topic on which members tell each other of alerts. */
+/** Gossip topic on which nodes share the state of their alert deliveries. */
 export const ALERTS_TOPIC = 'alerts';
 
-/** Something that did not reach a recipient. */
+/** A failure to deliver alerts to one recipient. */
 export interface AlertTrouble {
   readonly alert: string;
   readonly recipient: string | null;
-  /** Events that were given up. */
+  /** Number of events dropped as undeliverable. */
   readonly givenUp: number;
-  /** Time of the last one. Epoch milliseconds; null: none yet, but it fails now. */
+  /** When the last event was dropped, in epoch milliseconds. Null if delivery is still being retried. */
   readonly atMs: number | null;
   readonly reason: string;
 }
 
-/** One member's word on its alerts. */
+/** The gossip message in which a node publishes the state of its alert deliveries. */
 export interface AlertNotes {
-  /** Random name of its life: a daemon that was started anew has forgotten what it had begun. */
+  /** Random incarnation id of the sender. A restarted daemon has lost its pending deliveries. */
   readonly life: string;
-  /** Events that it has begun to tell, each for one recipient. */
+  /** Deliveries that the sender has started, each addressed to one recipient. */
   readonly begun: readonly AlertEvent[];
-  /** Keys of those that need nobody's care any more: ID RECIPIENT. */
+  /** Keys (`ID RECIPIENT`) of the deliveries that have succeeded or been dropped. */
   readonly settled: readonly string[];
-  /** It has a new leader, or is one, and wants to hear of all that is open. */
+  /** Set after a leader change to request all pending deliveries from the other nodes. */
   readonly asks?: boolean;
-  /** Events that members had begun who are not there any more; for the leader. */
+  /** Pending deliveries of nodes that are gone, for the leader to take over. */
   readonly left?: readonly AlertEvent[];
-  /** Everything that does not reach somebody; in place of what it said before. */
+  /** All current delivery errors of the sender. Replaces the previous list. */
   readonly troubles: readonly AlertTrouble[];
 }
 
-/** Events of others that are kept, in case their teller ends before it is done. */
+/** Maximum number of other nodes' pending deliveries that are kept for a takeover. */
 const MOST_KEPT = 5000;
 
 interface Begun {
@@ -39,17 +39,17 @@ interface Begun {
   readonly event: AlertEvent;
 }
 
-/** Alerts of the other members, by their own word. */
+/** The pending deliveries and delivery errors that other nodes have gossiped. */
 export class OthersAlerts {
   readonly #begun = new Map<string, Begun>();
-  /** Newest life of each member that was heard. */
+  /** Latest incarnation id received from each node. */
   readonly #lives = new Map<string, string>();
   readonly #troubles = new Map<string, readonly AlertTrouble[]>();
 
-  /** Returns the events that are new. */
+  /** Applies a gossip message and returns the events not seen before. */
   heard(from: string, { life, begun, settled, troubles }: AlertNotes): readonly AlertEvent[] {
     const fresh = begun.filter((event) => !this.#begun.has(openKey(event)));
-    // One that was taken over has another teller from now on.
+    // Known events are overwritten too, because a takeover changes their sender.
     for (const event of begun) this.#begun.set(openKey(event), { teller: from, life, event });
     for (const key of settled) this.#begun.delete(key);
     for (const key of this.#begun.keys()) {
@@ -61,19 +61,19 @@ export class OthersAlerts {
     return fresh;
   }
 
-  /** A member, or its life, has ended: what it had not told is somebody else's to tell now. */
+  /** Takes over the undelivered alerts of a node that died or restarted. */
   takeOver(member: string): readonly AlertEvent[] {
     const left = this.leftBy((teller) => teller === member);
     for (const event of left) this.#begun.delete(openKey(event));
     return left;
   }
 
-  /** This member has it now. */
+  /** Stops tracking a delivery that this node has taken over. */
   forget(key: string): void {
     this.#begun.delete(key);
   }
 
-  /** Events that these members, or earlier lives of others, had not told; in the order in which they happened. */
+  /** Returns the undelivered events of nodes that are gone or have restarted, oldest first. */
   leftBy(isGone: (member: string) => boolean): readonly AlertEvent[] {
     const found = [...this.#begun.values()]
       .filter(({ teller, life }) => isGone(teller) || this.#lives.get(teller) !== life)
@@ -81,7 +81,7 @@ export class OthersAlerts {
     return found.sort((a, b) => a.atMs - b.atMs);
   }
 
-  /** Troubles of the others. One that was given up stays so when its teller goes; one that it was trying does not. */
+  /** Returns other nodes' delivery errors. For an absent node, only dropped events are reported. */
   troubles(isPresent: (member: string) => boolean): readonly AlertTrouble[] {
     return [...this.#troubles].flatMap(([member, all]) =>
       all.filter(({ atMs }) => atMs !== null || isPresent(member)),
@@ -89,7 +89,7 @@ export class OthersAlerts {
   }
 }
 
-/** Gossip of other members is looked at before it is used. */
+/** Validates a gossip payload. Returns undefined if it is malformed. */
 export function notesIn(payload: unknown): AlertNotes | undefined {
   const notes = payload as Partial<AlertNotes> | null;
   const isNotes =

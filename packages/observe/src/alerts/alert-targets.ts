@@ -2,31 +2,31 @@ import { createHash } from 'node:crypto';
 import { parseBoolean, parseDurationMs, type RawElement, shownAddress } from '@holdfast/model';
 import type { AlertFacts } from './alert-event.ts';
 
-/** One recipient of an alert; an alert without recipients is one as well. */
+/** One recipient of an alert. An alert without recipients has a single target. */
 export interface AlertTarget {
-  /** The same on every member, and while other things about it change. */
+  /** Hash of alert id, path and recipient. Equal on every node and unaffected by other settings. */
   readonly key: string;
   readonly alert: string;
-  /** Path of a program, or one of those that are built in. */
+  /** Path of the alert agent, or the name of a built-in alert. */
   readonly path: string;
   readonly recipient: string | undefined;
-  /** For the program, under their own names. */
+  /** Instance attributes, passed to the agent as environment variables of the same name. */
   readonly attributes: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
   readonly timestampFormat: string;
-  /** Every member tells it, as in Pacemaker; else one does. */
+  /** Whether every node delivers each event, as in Pacemaker, instead of only one node. */
   readonly everyMember: boolean;
   selects(event: AlertFacts): boolean;
 }
 
-/** Pacemaker's, for both. */
+/** Pacemaker's defaults for `timeout` and `timestamp-format`. */
 const TIMEOUT_MS = 30_000;
 const TIMESTAMP_FORMAT = '%H:%M:%S.%06N';
-/** So that a mistyped time neither ends every run nor keeps one for a day. */
+/** Bounds the timeout so that a typo neither kills every run nor lets one hang for a day. */
 const LEAST_TIMEOUT_MS = 1_000;
 const MOST_TIMEOUT_MS = 600_000;
 
-/** Recipients by the `alert` statements of a configuration. */
+/** Returns the targets of all enabled alerts in the configuration. */
 export function alertTargets(alerts: readonly RawElement[]): AlertTarget[] {
   return alerts.flatMap((alert) => {
     const recipients = alert.children.filter(({ name }) => name === 'recipient');
@@ -56,17 +56,17 @@ function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTa
   ];
 }
 
-/** The recipient for people who read of it. */
+/** Returns the recipient in a form that is safe to display. */
 export function shownRecipient({ recipient }: AlertTarget): string | null {
   return recipient === undefined ? null : shownAddress(recipient);
 }
 
-/** Short, and without the secrets that an address may be. */
+/** Hashes the parts into a short key, because a recipient address may contain a secret. */
 function keyOf(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('base64url').slice(0, 12);
 }
 
-/** Name -> value of all blocks of that kind; what has a rule does not count. The first value of a name does. */
+/** Merges the nvpairs of all sets of the given kind. Sets with a rule are ignored; the first value wins. */
 function pairsOf(element: RawElement | undefined, kind: string): Record<string, string> {
   const blocks = element?.children.filter(({ name }) => name === kind) ?? [];
   const plain = blocks.filter(({ children }) => !children.some(({ name }) => name === 'rule'));
@@ -83,7 +83,7 @@ const KIND_OF: Readonly<Record<string, AlertFacts['kind']>> = {
   select_attributes: 'attribute',
 };
 
-/** Without a `select` everything but attributes; of those the ones that are named, or all. */
+/** Builds an alert's event filter from its `select`. The default is every kind except `attribute`. */
 function selection(alert: RawElement): AlertTarget['selects'] {
   const selects = alert.children.filter(({ name }) => name === 'select').flatMap(({ children }) => children);
   if (selects.length === 0) return ({ kind }) => kind !== 'attribute';

@@ -1,20 +1,17 @@
 import type { AlertEvent } from './alert-event.ts';
 
-/** Pauses before an event is tried again; after the last one it is given up. Together three quarters of an hour. */
+/** Backoff between attempts, about 45 minutes in total. After the last attempt the event is dropped. */
 const PAUSES_MS = [2_000, 10_000, 60_000, 300_000, 900_000, 1_500_000];
-/**
- * Events that wait for one recipient; a further one takes the place of the oldest. The start of a large cluster has as
- * many.
- */
+/** Queue limit per recipient, sized for the start of a large cluster. Overflow drops the oldest event. */
 const MOST_WAITING = 2000;
 
-/** A recipient that was away for a moment is no trouble yet. */
+/** Consecutive failures after which an error is reported, so that a brief outage is not. */
 const FAILURES_THAT_COUNT = 3;
 
-/** Something that a recipient was not told. */
+/** Summary of the events that were dropped as undeliverable. */
 export interface GivenUp {
   readonly count: number;
-  /** Time at which the last one was given up. Epoch milliseconds. */
+  /** When the last event was dropped, in epoch milliseconds. */
   readonly atMs: number;
   readonly reason: string;
 }
@@ -26,25 +23,25 @@ interface Waiting {
 }
 
 export interface DeliveryQueueOptions {
-  /** Tells some events. Resolves with why it failed, or undefined. */
+  /** Delivers a batch. Resolves with an error message, or undefined on success. */
   readonly deliver: (events: readonly AlertEvent[]) => Promise<string | undefined>;
-  /** Most events that are told together. */
+  /** Maximum number of events per delivery. */
   readonly together: number;
-  /** Least time from one telling to the next: what happens meanwhile is told together. Milliseconds. @default 0 */
+  /** Minimum time between deliveries. Events that arrive meanwhile are batched. @default 0 */
   readonly gatherMs?: number;
   readonly onTold: (event: AlertEvent) => void;
-  /** Told or given up: nobody waits for this event any more. */
+  /** Called when an event leaves the queue, whether delivered or dropped. */
   readonly onSettled: (event: AlertEvent) => void;
   /** Called after a failed attempt if `trouble` is set. */
   readonly onTrouble: () => void;
   readonly onGivenUp: (reason: string) => void;
-  /** Epoch milliseconds. */
+  /** Returns the current time in epoch milliseconds. */
   readonly wallMs: () => number;
 }
 
 /**
- * Events on their way to one recipient, told one after the other. One that fails is tried again later while others go
- * on; a recipient that hangs keeps nobody waiting but itself.
+ * The queue of events for one recipient, with one delivery in flight at a time. A failed event is retried with backoff
+ * while later events proceed. A recipient that hangs blocks only its own queue.
  */
 export class DeliveryQueue {
   readonly #options: DeliveryQueueOptions;
@@ -53,7 +50,7 @@ export class DeliveryQueue {
   #stopped = false;
   #timer: NodeJS.Timeout | undefined;
   #gathersUntilMs = 0;
-  /** Attempts that failed since one did not, and why the last one did. */
+  /** Number of consecutive failed attempts. */
   #failures = 0;
   #problem: string | undefined;
   givenUp: GivenUp | undefined;
@@ -62,7 +59,7 @@ export class DeliveryQueue {
     this.#options = options;
   }
 
-  /** Why events wait that were tried; undefined where none does, or where it may have been a moment's trouble. */
+  /** The last error, if events are queued and enough consecutive attempts have failed. */
   get trouble(): string | undefined {
     return this.#waiting.length > 0 && this.#failures >= FAILURES_THAT_COUNT ? this.#problem : undefined;
   }
@@ -76,20 +73,20 @@ export class DeliveryQueue {
     this.#next();
   }
 
-  /** Tries again at once what failed: the way to the recipient may have been put right. */
+  /** Retries all failed events at once, for use when the cause may have been fixed. */
   tryAgain(): void {
     for (const each of this.#waiting) each.dueMs = 0;
     this.#failures = 0;
     this.#next();
   }
 
-  /** Ends this queue; events that wait are told by nobody here any more. */
+  /** Stops delivering. Queued events are not settled, so another node can take them over. */
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);
   }
 
-  /** The recipient is not to be told any more. */
+  /** Stops delivering and discards the queued events, because the recipient has been removed. */
   abandon(): void {
     this.stop();
     this.#settle(this.#waiting);

@@ -2,18 +2,19 @@ import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { NodeReport, TypedEvent } from '@holdfast/protocol';
 import { type AlertFacts, nodeAlert } from './alert-event.ts';
 
-/** An election is over sooner, and so is a leader's restart. */
+/** Delay before the check for missing nodes. Longer than an election or a restart of the leader. */
 const PATIENCE_MS = 10_000;
 
 /**
- * Members that come and go are told by the leader. Where a majority is gone there is none, and then people need to know
- * most of all: after a while the first of those that still hear each other tells who is missing, and later who is back.
+ * Raises node alerts while the cluster has no leader. The leader normally raises them, but without quorum there is
+ * none, which is when operators need them most. After a delay, the reachable node with the lowest name reports the
+ * missing nodes, and later their return.
  */
 export class LeaderlessWatch {
   readonly #seen: Cluster;
   readonly #tell: (facts: AlertFacts) => void;
   readonly #patienceMs: number;
-  /** Members that were told as missing, by name with the life they had. */
+  /** The nodes reported as lost, with the incarnation that each had. */
   readonly #missing = new Map<string, number>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -58,7 +59,7 @@ export class LeaderlessWatch {
     }
   }
 
-  /** Members that are back. One with a new life was told by the leader that let it in. */
+  /** Reports the nodes that are back. The leader has already reported those with a new incarnation. */
   #tellBack(nodes: readonly NodeReport[]): void {
     for (const { name, state, incarnation } of nodes)
       if (state === 'online' && this.#missing.get(name) === incarnation)

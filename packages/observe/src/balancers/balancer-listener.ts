@@ -9,31 +9,31 @@ import { readQuestion, type ServiceQuestion } from './service-question.ts';
 export interface BalancerListenerOptions {
   readonly host: string;
   readonly port: number;
-  /** Null: this daemon is no member now. */
+  /** Resolves with null while this daemon is not a cluster member. */
   readonly view: () => Promise<ServiceView | null>;
   readonly logger: Logger;
-  /** Until the address is tried again where it could not be taken. @default 10,000 */
+  /** Delay before retrying after a failure to listen. @default 10,000 */
   readonly retryMs?: number;
 }
 
-/** One more takes the place of the oldest: a balancer that is not let in takes the service for dead. */
+/** At this limit the oldest connection is closed, because a refused balancer marks the service down. */
 const MOST_CONNECTIONS = 256;
-/** Longer than balancers wait between two checks on a connection that they keep. */
+/** Idle timeout. Longer than the usual interval between health checks on a keep-alive connection. */
 const STILL_MS = 30_000;
-/** Time in which a balancer has asked its whole question. */
+/** Timeout for receiving a complete HTTP request. */
 const HEAD_MS = 3_000;
-/** HAProxy says at once whom it asks about (`agent-send`), or nothing: then it wants to know about the machine. */
+/** How long to wait for HAProxy's `agent-send` string. A check that sends none is about the node. */
 const SILENCE_MS = 200;
-/** Many balancers ask about many servers within a moment: one look at the cluster serves them all. */
+/** How long a view of the cluster is cached, so that a burst of health checks shares one. */
 const SAME_VIEW_MS = 100;
 const LONGEST_QUESTION = 512;
-/** Answers of HAProxy's agent protocol. The first word takes back `drain` of before, the second `down`. */
+/** Replies in HAProxy's agent protocol. `ready` cancels an earlier `drain`, and `up` an earlier `down`. */
 const AGENT_WORDS = { up: 'ready up', drain: 'drain up', down: 'down', unclear: 'down' } as const;
 const HTTP_CODES = { up: 200, drain: 503, down: 503, unclear: 404 } as const;
 
 /**
- * Tells load balancers what runs on this machine, so that they follow promotions, standby and moves. One port answers
- * HTTP (`GET /db/primary`, the paths of Patroni) and HAProxy's agent checks (`agent-send "db/primary\n"`).
+ * Serves health checks to load balancers so that they follow promotions, standby and moves. One port accepts both HTTP
+ * (`GET /db/primary`, with Patroni's paths) and HAProxy agent checks (`agent-send "db/primary\n"`).
  */
 export class BalancerListener {
   readonly #options: BalancerListenerOptions;
@@ -50,7 +50,7 @@ export class BalancerListener {
   constructor(options: BalancerListenerOptions) {
     this.#options = options;
     paceRequests(this.#http);
-    // Node looks at these times only once a server listens, and this one gets its connections from another.
+    // Node.js enforces the request timeouts only after 'listening', and this server is fed by the TCP server.
     this.#http.emit('listening');
     this.#http.keepAliveTimeout = STILL_MS;
     this.#server = createTcpServer((socket) => this.#greet(socket));
@@ -90,7 +90,7 @@ export class BalancerListener {
     const hear = (bytes: Buffer) => {
       clearTimeout(silent);
       const text = bytes.toString('latin1');
-      // Only requests have a version behind the path, and no name of a resource has a space.
+      // An HTTP request starts with a method and a space, and a resource name contains no space.
       if (!/^[A-Z]+ /.test(text)) return void this.#tellAgent(socket, text.slice(0, LONGEST_QUESTION));
       socket.pause();
       socket.unshift(bytes);
@@ -104,7 +104,7 @@ export class BalancerListener {
     const asked = question.split('\n', 1)[0]!.trim();
     const { state, text } = await this.#ask(asked === '' ? {} : readQuestion(asked));
     const reason = state === 'up' ? '' : ` #${text}`;
-    // A client that goes on sending would otherwise be read for as long as it likes.
+    // Destroy the socket, or a client that keeps sending could hold it open indefinitely.
     socket.end(`${AGENT_WORDS[state]}${reason}\n`, () => socket.destroy());
   }
 

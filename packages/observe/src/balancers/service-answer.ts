@@ -3,50 +3,50 @@ import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@hold
 import { isStreaming, type PatroniDocument, patroniDocument } from './patroni-document.ts';
 import type { AskedRole, ServiceQuestion } from './service-question.ts';
 
-/** How far a copy of a replicated database has got, as its agent says. */
+/** Replication state of the local database instance, as reported by its agent. */
 export interface Replication {
-  /** Null: nobody knows. */
+  /** Null if the lag is unknown. */
   readonly lagBytes: number | null;
-  /** True if a commit waits for this copy. */
+  /** Whether commits on the primary wait for this replica. */
   readonly synchronous: boolean;
   /** The agent's report, from which the other fields are derived. */
   readonly report?: DatabaseReport;
 }
 
-/** Facts of one moment that answers are made of. */
+/** A snapshot of the cluster state against which health checks are evaluated. */
 export interface ServiceView {
   readonly status: StatusReport;
-  /** Undefined: its agent says nothing of the kind. */
+  /** Returns undefined if the resource's agent reports no replication state. */
   replicationOf(resource: string): Replication | undefined;
 }
 
 /**
- * Answer to a balancer. `up`: send clients here; `drain`: leave those here that are, the cluster will stop or move it;
- * `down`: send nobody; `unclear`: the question has no answer.
+ * The result of a health check. `up`: send clients here. `drain`: keep existing clients only, because the resource is
+ * about to stop or move. `down`: send no clients. `unclear`: the query is invalid or ambiguous.
  */
 export interface ServiceAnswer {
   readonly state: 'up' | 'drain' | 'down' | 'unclear';
-  /** One line in words. */
+  /** One-line explanation. */
   readonly text: string;
-  /** Resource that was meant. */
+  /** The resource that the query resolved to. */
   readonly resource?: string;
   readonly role?: CopyReport['role'];
   readonly lagBytes?: number | null;
-  /** The body of the HTTP response, in place of this answer. */
+  /** If set, sent as the HTTP response body instead of this object. */
   readonly document?: PatroniDocument;
 }
 
-/** The answer to `/liveness`, which asks only whether the daemon responds. */
+/** The result for `/liveness`, which checks only that the daemon responds. */
 export const ALIVE: ServiceAnswer = { state: 'up', text: 'the daemon responds' };
 
-/** Roles of a copy that clients may use. On its way to another role a copy serves nobody. */
+/** Roles in which an instance serves clients. An instance that is changing role does not. */
 const SERVING: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted']);
 
-/** Answers for the member that gave the status, from what that member knows. */
+/** Evaluates a load balancer's health check for the node that produced the status. */
 export function answerBalancer(view: ServiceView, question: ServiceQuestion): ServiceAnswer {
   const { status } = view;
   const { probe, ...rest } = question;
-  // A resource with the name of a probe keeps its path.
+  // A resource named like a probe path takes precedence over the probe.
   if (probe && question.resource === undefined && typeof resourcesCalled(status, probe) !== 'string')
     return answerBalancer(view, { ...rest, resource: probe });
   if (probe === 'liveness') return ALIVE;
@@ -59,7 +59,7 @@ export function answerBalancer(view: ServiceView, question: ServiceQuestion): Se
   if (probe === 'patroni') return answerPatroni(view, asked);
   const copies = asked.map((resource) => ({ resource, copy: copyOn(resource, status.answeredBy) }));
   const answers = copies.map(({ resource, copy }) => answerCopy({ view, node, question, resource, copy }));
-  // Of a group or a bundle the worst counts: clients need all of it.
+  // A group or bundle gets the worst state of its members, because clients need all of them.
   return answers.reduce((worst, each) =>
     RANK.indexOf(each.state) > RANK.indexOf(worst.state) ? each : worst,
   );
@@ -67,7 +67,7 @@ export function answerBalancer(view: ServiceView, question: ServiceQuestion): Se
 
 const RANK: readonly ServiceAnswer['state'][] = ['up', 'drain', 'down', 'unclear'];
 
-/** Patroni answers this path with 200 whatever the state of the database is. */
+/** Evaluates `/patroni`, which returns 200 in any state of the database, as Patroni does. */
 function answerPatroni(view: ServiceView, resources: readonly ResourceReport[]): ServiceAnswer {
   const resource = resources.find(({ id }) => view.replicationOf(id)) ?? resources[0]!;
   const node = view.status.answeredBy;
@@ -83,7 +83,7 @@ function answerMachine(node: NodeReport): ServiceAnswer {
   return { state: 'down', text: state };
 }
 
-/** True if the machine hosts nothing, by somebody's word or after a failure. */
+/** Whether the node is in standby, set either by an operator or by `on-fail=standby`. */
 function isStandby({ standby, standbyOnFail }: NodeReport): boolean {
   return standby || standbyOnFail === true;
 }
@@ -111,14 +111,14 @@ function answerCopy({ view, node, question, resource, copy }: CopyQuestion): Ser
   if (copy.failed) return { ...known, state: 'down', text: `${name} has failed` };
   const refusal = refusedRole(copy.role, question, replication);
   if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
-  // In maintenance the cluster moves nothing, whatever it may have been told before.
+  // In maintenance the cluster moves nothing, regardless of `target-role` or standby.
   const isUnwanted = resource.disabled || resource.removed === true || copy.removed === true;
   const leaves = resource.managed && !resource.maintenance && (isUnwanted || isStandby(node));
   if (leaves) return { ...known, state: 'drain', text: `${name} is about to stop here` };
   return { ...known, state: 'up', text: `${name} is ${copy.role.toLowerCase()}` };
 }
 
-/** Reason why a copy is not what was asked for, in words that follow its name. */
+/** Returns why the instance does not match the query, as a phrase to follow the resource name. */
 function refusedRole(
   role: CopyReport['role'],
   { role: asked, probe, mostLagBytes }: ServiceQuestion,
@@ -144,7 +144,7 @@ function refusedRole(
   return replication.lagBytes > mostLagBytes ? `is ${replication.lagBytes} bytes behind` : undefined;
 }
 
-/** The one resource with a promoted role, for questions that name none; else what is wrong with the question. */
+/** Returns the only promotable resource, for a query that names none, or else an error message. */
 function soleReplicated({ resources }: StatusReport): ResourceReport[] | string {
   const found = resources.filter((each) =>
     each.copies?.some(({ role }) => role === 'Promoted' || role === 'Unpromoted'),
@@ -154,13 +154,13 @@ function soleReplicated({ resources }: StatusReport): ResourceReport[] | string 
   return `name the resource: ${found.map(({ id }) => `/${id}/primary`).join(', ')}`;
 }
 
-/** Those of a name, or all that a group, clone or bundle of that name has. */
+/** Returns the named resource or the members of the named group, clone or bundle, or an error message. */
 function resourcesCalled({ resources }: StatusReport, name: string): ResourceReport[] | string {
   const found = resources.filter(({ id, parents }) => id === name || parents.includes(name));
   return found.length > 0 ? found : `there is no resource ${name}`;
 }
 
-/** The most useful copy on a node: a clone may have several there. */
+/** Returns the instance on a node, preferring a promoted and then a serving one if there are several. */
 function copyOn({ copies, nodes, role, failed }: ResourceReport, node: string): CopyQuestion['copy'] {
   if (copies === undefined) return nodes.includes(node) ? { role, failed } : undefined;
   const here = copies.filter((each) => each.node === node);

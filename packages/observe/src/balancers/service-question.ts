@@ -1,4 +1,4 @@
-/** Roles that a balancer may ask for. */
+/** Roles that a health check can require. */
 export type AskedRole =
   | 'running'
   | 'primary'
@@ -8,21 +8,21 @@ export type AskedRole =
   | 'primary-or-synchronous'
   | 'asynchronous';
 
-/** Patroni's paths that ask for no role. */
+/** Patroni's health check paths that do not name a role. */
 const PROBES = ['liveness', 'readiness', 'patroni'] as const;
 
-/** Question of a balancer about this machine. */
+/** A load balancer's health check of this node, parsed. */
 export interface ServiceQuestion {
-  /** Name of a resource, a clone or a group. Absent: the one that has the role in question, or the machine itself. */
+  /** Name of a resource, clone or group. If absent, the only promotable resource, or the node itself. */
   readonly resource?: string;
-  /** Absent: whether it runs here at all. */
+  /** If absent, the resource only has to be running on this node. */
   readonly role?: AskedRole;
   readonly probe?: (typeof PROBES)[number];
-  /** A replica that is further behind is none. Bytes. */
+  /** Replication lag above which a replica fails the check. */
   readonly mostLagBytes?: number;
 }
 
-/** Words for a role, as in the paths of Patroni's health checks, which configurations of HAProxy already have. */
+/** Role names in request paths. They include Patroni's, which existing HAProxy configurations use. */
 const ROLES: Readonly<Record<string, AskedRole>> = {
   primary: 'primary',
   master: 'primary',
@@ -51,8 +51,8 @@ const SIZES: Readonly<Record<string, number>> = {
 };
 
 /**
- * Reads `/primary`, `/db/replica?lag=16MB`, `/web`, or the same without the first slash. Undefined: it is no question
- * that this member can answer. A resource that is named like a role needs its own role behind it.
+ * Parses `/primary`, `/db/replica?lag=16MB` or `/web`; the leading slash is optional. Returns undefined if the path is
+ * invalid. A resource that is named like a role must be followed by an explicit role.
  */
 export function readQuestion(text: string): ServiceQuestion | undefined {
   const [path = '', query = ''] = text.trim().split('?', 2);
@@ -87,7 +87,7 @@ function decoded(word: string): string | undefined {
   }
 }
 
-/** Bytes, or a number with kB, MB, GB or TB, as Patroni takes them. Null: it is no size. */
+/** Parses bytes with an optional unit (kB, MB, GB, TB), as Patroni does. Returns null if invalid. */
 function readSize(text: string | null): number | undefined | null {
   if (text === null) return undefined;
   const [, number, unit] = /^(\d+)\s*([a-z]*)$/i.exec(text.trim()) ?? [];

@@ -3,7 +3,7 @@ import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { StatusReport } from '@holdfast/protocol';
 import type { Replication, ServiceView } from './service-answer.ts';
 
-/** Facts for one answer, from what this member knows by itself: a balancer waits for nobody else. Null: no member. */
+/** Builds the view from local state, so that no health check waits for a peer. Null if not a member. */
 export async function viewOfServices(cluster: Cluster | undefined): Promise<ServiceView | null> {
   const told = await cluster?.request({ kind: 'status', ofSelf: true });
   if (!cluster || !told?.ok) return null;
@@ -14,7 +14,7 @@ export async function viewOfServices(cluster: Cluster | undefined): Promise<Serv
   };
 }
 
-/** Last words of the copy on this machine about itself. */
+/** Returns the replication state that the local instance last reported in its node attribute. */
 function replicationIn(
   attributes: Readonly<Record<string, string>>,
   resource: string,
@@ -22,7 +22,7 @@ function replicationIn(
   const text = attributes[privateAttribute(replicationRecordName(resource))];
   const report = text === undefined ? undefined : copyReportFromText('', text);
   if (!report) return undefined;
-  // One that is cut off from its primary says how far it was behind when it last heard of it.
+  // A replica that is disconnected from its primary reports a stale lag.
   const isKnown = report.trouble === undefined && report.unit !== 'transactions' && report.lag !== undefined;
   return { lagBytes: isKnown ? Number(report.lag) : null, synchronous: report.sync === 'waits', report };
 }

@@ -3,12 +3,12 @@ import { Worker } from 'node:worker_threads';
 import type { ClusterInformation } from '@holdfast/model';
 import type { InjectedEvents, Plan } from '@holdfast/simulate';
 
-/** The plan for an imagined event is wanted. Put to a thread of its own, by drills. */
+/** A request to a worker thread to simulate the transition that a drill would cause. */
 export interface PlanJob {
   readonly kind: 'plan';
   readonly token: number;
   readonly now: ClusterInformation;
-  /** The cluster after a change of the configuration; absent: as it is now. */
+  /** The cluster after a configuration change. Absent if the configuration does not change. */
   readonly after?: ClusterInformation;
   readonly events: InjectedEvents;
 }
@@ -17,7 +17,7 @@ export interface PlanJob {
 export interface PlanDone {
   readonly kind: 'plan';
   readonly plan: Plan;
-  /** The same as sentences. */
+  /** The steps of the transition, one line each. */
   readonly lines: readonly string[];
 }
 
@@ -25,8 +25,8 @@ const TIMEOUT_MS = 60_000;
 const MEMORY_MB = 512;
 
 /**
- * Has the policy engine tell what an imagined event would lead to, in a thread that ends afterwards: the member's own one
- * is for what the cluster waits for. @throws Error when there is no answer within a minute
+ * Simulates events with the policy engine in a temporary worker thread, so that the node's own policy thread stays free
+ * for real transitions. @throws Error if there is no result within a minute
  */
 export async function askPlan(entry: URL, job: Omit<PlanJob, 'kind' | 'token'>): Promise<PlanDone> {
   const worker = new Worker(entry, {

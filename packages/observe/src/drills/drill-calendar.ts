@@ -15,9 +15,9 @@ const PLACES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Next time after another one at which a calendar entry is due; undefined: never again. Understood are `first Sun 03:00`,
- * `Sunday 3:00`, `daily 03:00`, `2026-12-24 03:00` and the five fields of cron. Epoch milliseconds.
- * @throws HoldfastError DRILL_REFUSED when the text is none of these, or there is no such time zone
+ * Returns the first time after `afterMs` at which a schedule is due, in epoch milliseconds, or undefined if there is
+ * none. Accepts `first Sun 03:00`, `Sunday 3:00`, `daily 03:00`, `2026-12-24 03:00` and five-field cron expressions.
+ * @throws HoldfastError DRILL_REFUSED if the schedule or the time zone is invalid
  */
 export function nextTime(when: string, zone: string, afterMs: number): number | undefined {
   const pattern = patternOf(when);
@@ -32,27 +32,27 @@ export function nextTime(when: string, zone: string, afterMs: number): number | 
   }
 }
 
-/** Part of a calendar entry that says when. */
+/** The schedule of a calendar entry. */
 export interface Repeated {
   readonly when: string;
   readonly zone: string;
-  /** Times up to this one are done with. Epoch milliseconds. */
+  /** Occurrences up to this time have been handled. Epoch milliseconds. */
   readonly handledMs: number;
 }
 
-/** A time that has come. Epoch milliseconds. */
+/** An occurrence of a schedule that has come due. Times are epoch milliseconds. */
 export interface Due {
   readonly dueMs: number;
-  /** True if it was missed: nobody expects it any more. */
+  /** Whether it is too late to run this occurrence. */
   readonly isMissed: boolean;
-  /** `handledMs` from now on; null: it never comes again. */
+  /** The new `handledMs` of the entry, or null if there is no further occurrence. */
   readonly handledMs: number | null;
 }
 
-/** A drill that is later than this was missed. Milliseconds. */
+/** A scheduled drill that is overdue by more than this counts as missed. */
 const MOST_LATE_MS = 10 * 60_000;
 
-/** The time of an entry that has come and is not done with; undefined: none. Of many that were missed it is one. */
+/** Returns the first unhandled occurrence that is due, if any. Several missed ones count as one. */
 export function dueNow({ when, zone, handledMs }: Repeated, nowMs: number): Due | undefined {
   const dueMs = nextTime(when, zone, handledMs);
   if (dueMs === undefined || dueMs > nowMs) return undefined;
@@ -61,7 +61,7 @@ export function dueNow({ when, zone, handledMs }: Repeated, nowMs: number): Due 
   return { dueMs, isMissed: nowMs - dueMs > MOST_LATE_MS, handledMs: isLast ? null : doneMs };
 }
 
-/** Fields of cron, or a time that croner reads as it is. */
+/** Converts a schedule to a cron expression or a date that croner accepts. */
 function patternOf(when: string): string {
   const text = when.trim().toLowerCase().replace(/\s+/g, ' ');
   const date = /^(\d{4}-\d\d-\d\d)[ t](\d\d?):(\d\d)(?::(\d\d))?$/.exec(text);

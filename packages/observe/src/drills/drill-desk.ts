@@ -28,29 +28,29 @@ import { probeOf } from './probes.ts';
 export interface DrillDeskOptions {
   readonly seen: Cluster;
   readonly isLeader: () => boolean;
-  /** Level that all members speak. */
+  /** Returns the feature level that all nodes support. */
   readonly featureLevel: () => number;
-  /** Puts a request to another member. Rejects when there is no answer in time. */
+  /** Sends a request to another node. Rejects on timeout. */
   readonly ask: Transport['request'];
   readonly monitors: MonitorMemory;
   readonly runner: AlertRunner;
   readonly policyWorker: URL;
-  /** Control socket of this daemon. */
+  /** Path of this daemon's control socket. */
   readonly socket: string;
   readonly logger: Logger;
 }
 
-/** From this feature level on each member can lead a cluster in which a drill is under way, and put everything back. */
+/** Feature level from which every node, as leader, can restore the cluster after an interrupted drill. */
 const KNOWS_DRILLS = 3;
-/** Pause between two looks of the leader at the calendar, and at who carries out a drill. Milliseconds. */
+/** Interval at which the leader checks the calendar and polls the node that runs a drill. */
 const LOOK_MS = 5_000;
-/** Looks in which a member that carries out a drill may be silent before another one takes over. */
+/** Number of polls that the node running a drill may miss before the leader takes over. */
 const MOST_SILENT = 3;
 const ASK_MS = 15_000;
-/** The same for a word that costs nothing: people wait for it. */
+/** Timeout of a phase query. Short, because the query is cheap and an operator is waiting. */
 const PHASE_MS = 3_000;
 
-/** Drills of the cluster, on each member: asked for here, carried out here, and what the leader sees to. */
+/** Accepts and runs drills on every node. On the leader, also schedules and supervises them. */
 export class DrillDesk {
   readonly #options: DrillDeskOptions;
   #run: DrillRun | undefined;
@@ -66,17 +66,17 @@ export class DrillDesk {
     this.#timer = setInterval(() => void this.#look(), LOOK_MS);
   }
 
-  /** A drill under way here is left to the next leader, which puts everything back. */
+  /** Stops the timer. A drill running on this node is left for the leader to clean up. */
   stop(): void {
     clearInterval(this.#timer);
     this.#run?.leave();
   }
 
-  /** Begins a drill, or puts it in the calendar. @throws HoldfastError DRILL_REFUSED */
+  /** Starts a drill, or schedules it if `when` is set. @throws HoldfastError DRILL_REFUSED */
   async order(request: Omit<DrillRequest, 'origin'>, by: DrillAuthor): Promise<DrillAnswer> {
     const { resource, kind, probe, when, zone } = request;
     const wish = { resource, kind, probe };
-    // Refuses a probe that cannot be read.
+    // This throws if the probe is invalid.
     probeOf(probe, { runner: this.#options.runner, monitor: async () => false });
     if (when === undefined) return this.#begin(wish, by);
     const entry = { ...wish, when, zone: zone ?? ownZone(), by, handledMs: Date.now() };
@@ -84,17 +84,17 @@ export class DrillDesk {
     const planned = plannedDrill(name, entry);
     if (!planned) throw new HoldfastError('DRILL_REFUSED', { problem: `"${when}" is in the past` });
     await this.#handsOf(by).edit((before) => {
-      // Throws where there is no such resource.
+      // This throws if the resource does not exist.
       movesOf(new ConfigurationDraft(before), resource);
       return withCalendar(before, name, entry);
     });
     return { planned };
   }
 
-  /** Ends a drill early, by its id, or takes one from the calendar. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Cancels a running drill by id, or a scheduled one by name. @throws HoldfastError NO_SUCH_OBJECT */
   async end(name: string, by: DrillAuthor): Promise<void> {
     const hands = this.#handsOf(by);
-    // This member may not have heard yet that the drill has begun.
+    // Read the committed configuration, because the local one may not show the drill yet.
     const { running, calendar } = drillRecords(await hands.configuration());
     if (running?.id === name) {
       await this.#tell(running.runner, { kind: 'stop', id: name });
@@ -116,7 +116,7 @@ export class DrillDesk {
     return { running: { ...about, phase: told }, planned };
   }
 
-  /** Answers another member. */
+  /** Handles a drill request from another node. */
   async answer(bytes: Uint8Array): Promise<Uint8Array> {
     let answer: ApiResponse;
     try {
@@ -154,7 +154,7 @@ export class DrillDesk {
     }
   }
 
-  /** Finds a member that neither is disturbed nor is to take over, where there is one: it sees what clients see. */
+  /** Starts a drill, preferably from a node that is neither source nor target and so sees what clients see. */
   async #begin(wish: DrillWish, by: DrillAuthor): Promise<DrillAnswer> {
     const { seen, policyWorker, featureLevel } = this.#options;
     if (featureLevel() < KNOWS_DRILLS)
@@ -172,7 +172,7 @@ export class DrillDesk {
         return { id, runner, forecast };
       } catch (error) {
         if (error instanceof HoldfastError && error.code === 'DRILL_REFUSED') throw error;
-        // One that is only slow must not begin when another one has, or nobody waits any more.
+        // A node that is merely slow must not start the drill after another has, or after the client has left.
         void this.#tell(runner, { kind: 'stop', id }).catch(() => undefined);
         problem = `${runner} cannot carry it out: ${error instanceof Error ? error.message : String(error)}`;
       }
@@ -217,7 +217,7 @@ export class DrillDesk {
     return probeOf(probe, { runner: this.#options.runner, monitor });
   }
 
-  /** The leader sees to drills whose member is gone, and to those that are due. */
+  /** On the leader, cleans up a drill whose runner is gone, or starts a scheduled drill that is due. */
   async #look(): Promise<void> {
     if (this.#looking || !this.#options.isLeader()) return;
     const { running, calendar } = this.#records;
@@ -225,7 +225,7 @@ export class DrillDesk {
     this.#looking = true;
     try {
       if (running) await this.#watchOver(running);
-      // One after the other: the next one is due still when this has ended.
+      // Only one drill starts. The next is still due when this one has finished.
       else for (const [name, entry] of calendar) if (await this.#startIfDue(name, entry)) break;
     } catch (error) {
       const message = `drills wait: ${error instanceof Error ? error.message : String(error)}`;
@@ -243,7 +243,7 @@ export class DrillDesk {
       this.#silent = 0;
       return;
     }
-    // One that answers and knows nothing of it has been started anew.
+    // A runner that responds but does not know the drill has restarted.
     this.#silent = phase === null || !isThere ? MOST_SILENT : this.#silent + 1;
     if (this.#silent < MOST_SILENT) return;
     this.#silent = 0;
@@ -257,13 +257,13 @@ export class DrillDesk {
     this.#log(reportOf(own, { outcome: 'interrupted', reason, differences }));
   }
 
-  /** Returns whether it has begun. */
+  /** Starts a scheduled drill if it is due. Returns whether it started. */
   async #startIfDue(name: string, entry: CalendarRecord): Promise<boolean> {
     const due = dueNow(entry, Date.now());
     if (!due) return false;
     const { dueMs, isMissed, handledMs } = due;
     let isMine = false;
-    // Only one member can write this: so it runs once, whoever leads.
+    // Only one node can commit this update, so the drill runs once even if the leader changes.
     await this.#handsOf(entry.by).edit((before) => {
       isMine = drillRecords(before).calendar.get(name)?.handledMs === entry.handledMs;
       return isMine
@@ -305,7 +305,7 @@ export class DrillDesk {
     return new DrillHands(this.#options.seen, by);
   }
 
-  /** @throws HoldfastError as the other member, Error when it does not answer */
+  /** Sends a drill request to a node. @throws HoldfastError from that node, or Error on timeout */
   async #tell(to: string, message: DrillMessage): Promise<unknown> {
     if (to === this.#options.seen.self) return this.#obey(message);
     const bytes = Buffer.from(JSON.stringify(message));

@@ -4,18 +4,18 @@ import { type Configuration, changeToJson, HoldfastError } from '@holdfast/model
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { ApiRequest, ApiResponse, DrillAuthor, StatusReport } from '@holdfast/protocol';
 
-/** Errors of a cluster that is about to have another leader, or where somebody else was faster. */
+/** Errors worth retrying, caused by a leader change or a concurrent request. */
 const PASSING: ReadonlySet<string> = new Set([
   'NO_LEADER',
   'TIMEOUT',
   'CONFIG_CONFLICT',
   'TOO_MANY_REQUESTS',
 ]);
-/** As long as that may last. Milliseconds. */
+/** How long transient errors are retried. */
 const PATIENCE_MS = 60_000;
 const PAUSE_MS = 500;
 
-/** Has the cluster do what a drill needs, in the name of who asked for it, over the loss of a leader. */
+/** Sends a drill's requests to the cluster on behalf of its author, retrying across leader changes. */
 export class DrillHands {
   readonly #cluster: Cluster;
   readonly #by: DrillAuthor;
@@ -25,7 +25,7 @@ export class DrillHands {
     this.#by = by;
   }
 
-  /** @throws HoldfastError what the cluster answers, or NO_LEADER after a minute */
+  /** Sends a request. @throws HoldfastError from the cluster; a transient one only after a minute */
   async ask(
     request: Extract<ApiRequest, { kind: 'cleanup' | 'fence' | 'change' | 'preview' }>,
   ): Promise<unknown> {
@@ -41,13 +41,13 @@ export class DrillHands {
     return this.#cluster.status();
   }
 
-  /** The configuration as a majority has it. */
+  /** Returns the latest committed configuration. */
   async configuration(): Promise<Configuration> {
     await this.#patiently(() => this.#cluster.request({ kind: 'configuration' }));
     return this.#cluster.configuration().configuration;
   }
 
-  /** One transaction; made anew when somebody else changes the same meanwhile. @throws HoldfastError */
+  /** Commits a change as one transaction, recomputing it after a conflict. @throws HoldfastError */
   async edit(change: (before: Configuration) => Configuration): Promise<void> {
     const { origin } = this;
     await commitEdit(
@@ -84,7 +84,7 @@ function retryPolicy(): (error: unknown) => Promise<boolean> {
     setTimeout(PAUSE_MS, true);
 }
 
-/** A configuration edited the way commands do it. */
+/** Returns the configuration that results from editing a draft of it. */
 export function edited(
   configuration: Configuration,
   edit: (draft: ConfigurationDraft) => void,

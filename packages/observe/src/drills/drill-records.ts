@@ -9,19 +9,19 @@ import {
 import { DRILL_KINDS, type DrillAuthor, type DrillRecord, type DrillWish } from '@holdfast/protocol';
 import { nextTime, type Repeated } from './drill-calendar.ts';
 
-/** A drill by calendar, as the configuration has it. */
+/** A scheduled drill, as stored in the configuration. */
 export interface CalendarRecord extends DrillWish, Repeated {
   readonly by: DrillAuthor;
 }
 
-/** Drills that the configuration knows of. */
+/** The running and scheduled drills stored in the configuration. */
 export interface DrillRecords {
   readonly running?: DrillRecord;
-  /** By `RESOURCE-KIND`. */
+  /** Scheduled drills, keyed by `RESOURCE-KIND`. */
   readonly calendar: ReadonlyMap<string, CalendarRecord>;
 }
 
-/** Reads them. Text that somebody has written there by hand is passed over. */
+/** Reads the drill records from the configuration. Malformed values, such as manual edits, are ignored. */
 export function drillRecords({ options }: Configuration): DrillRecords {
   const pairs = options.find(({ id }) => id === DRILLS_SET)?.pairs ?? [];
   const calendar = new Map<string, CalendarRecord>();
@@ -36,12 +36,12 @@ export function drillRecords({ options }: Configuration): DrillRecords {
   return { ...(running ? { running } : {}), calendar };
 }
 
-/** The configuration with another drill under way; null: with none. */
+/** Returns the configuration with the running drill set to `record`, or cleared if that is null. */
 export function withRunning(configuration: Configuration, record: DrillRecord | null): Configuration {
   return withPair(configuration, RUNNING_DRILL, record);
 }
 
-/** The configuration with an entry in the calendar; null: without it. */
+/** Returns the configuration with a calendar entry set to `record`, or removed if that is null. */
 export function withCalendar(
   configuration: Configuration,
   name: string,
@@ -50,7 +50,7 @@ export function withCalendar(
   return withPair(configuration, DRILL_CALENDAR_PREFIX + name, record);
 }
 
-/** Reads what another member or a client wants. @throws HoldfastError REQUEST_INVALID */
+/** Validates a drill's resource, kind and probe. @throws HoldfastError REQUEST_INVALID */
 export function readWish({ resource, kind, probe }: Readonly<Record<string, unknown>>): DrillWish {
   const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
   const known = DRILL_KINDS.find((each) => each === kind);
@@ -59,7 +59,7 @@ export function readWish({ resource, kind, probe }: Readonly<Record<string, unkn
   return { resource, kind: known, probe };
 }
 
-/** True if it can be told when it is due. */
+/** Whether the record has a valid schedule. */
 function isPlanned(
   record: Readonly<Record<string, unknown>>,
 ): record is Record<string, unknown> & CalendarRecord {

@@ -13,23 +13,23 @@ export interface DrillRunOptions {
   readonly record: DrillRecord;
   readonly hands: DrillHands;
   readonly probe: ServiceWatchOptions;
-  /** Kills the service's processes where it runs, or counts them; answers how many. */
+  /** Kills the service's processes on its node, or only counts them. Resolves with their number. */
   readonly kill: (only?: 'count') => Promise<number>;
 }
 
-/** Limits of the parts of a drill. A machine may take long to boot. Milliseconds. */
+/** Timeouts of the phases of a drill. The one for `node` allows for a slow reboot. */
 const LIMITS_MS = { first: 5_000, move: 300_000, kill: 300_000, node: 900_000, back: 300_000 } as const;
-/** The service counts as answering again once it has done so for this time. Milliseconds. */
+/** How long probes must succeed before the service counts as recovered. */
 const STEADY_MS = 1_000;
 const LOOK_MS = 300;
-/** Constraints of a drill end by themselves, whatever becomes of everybody who could remove them. Milliseconds. */
+/** Lifetime of a drill's constraints, so that they expire even if no node is left to remove them. */
 const LIFETIME_MS = 2 * 3_600_000;
 
 type Ending = Pick<DrillReport, 'outcome' | 'reason'>;
 
 /**
- * One drill on the member that carries it out: the service is disturbed, watched, and everything is put back as it was.
- * What is to be put back is in the configuration before anything is touched.
+ * Runs one drill: disrupts the service, measures the outage, and restores the original placement. The placement is
+ * recorded in the configuration before anything is changed.
  */
 export class DrillRun {
   readonly record: DrillRecord;
@@ -56,7 +56,7 @@ export class DrillRun {
       : PHASES[this.record.kind];
   }
 
-  /** @throws HoldfastError DRILL_REFUSED; nothing was touched */
+  /** Checks the service and records the drill. @throws HoldfastError DRILL_REFUSED, with nothing changed */
   async begin(): Promise<void> {
     const { hands, record, kill } = this.#options;
     if (record.kind === 'kill' && (await kill('count')) === 0)
@@ -69,7 +69,7 @@ export class DrillRun {
         refuse(`${record.resource} does not answer now, asked by ${record.probe} from ${record.runner}`);
       await hands.edit((before) => {
         const { running } = drillRecords(before);
-        // Its own record is there when the answer to the first attempt was lost.
+        // This drill's own record is present if the response to an earlier attempt was lost.
         if (running && (running.id !== record.id || running.runner !== record.runner))
           refuse(`${running.id} is under way, on ${running.runner}`);
         return withRunning(before, record);
@@ -81,17 +81,17 @@ export class DrillRun {
     }
   }
 
-  /** Ends it early: everything is put back at once. */
+  /** Cancels the drill. The original placement is restored at once. */
   stop(): void {
     if (this.#lifecycle.send('stop')) this.#wake.abort();
   }
 
-  /** Asks the service nothing more: this member has ended, and another one sees to the rest. */
+  /** Stops probing when this node shuts down. Another node restores the placement. */
   leave(): void {
     this.#watch.stop();
   }
 
-  /** Resolves when all is over, and never rejects. */
+  /** Runs the disruption and the restore, and resolves with the report. Never rejects. */
   async finish(): Promise<DrillReport> {
     const { record } = this.#options;
     const beganMs = performance.now();
@@ -154,7 +154,7 @@ export class DrillRun {
     return { outcome: 'failed', reason: `after ${LIMITS_MS[kind] / 1000} s: ${reason}` };
   }
 
-  /** Was it as forecast? Where the service is, and that nothing else is down. */
+  /** Records how the outcome differs from the forecast: the service's node, and anything else that is down. */
   #compare(status: StatusReport): void {
     const { targets, resource, source } = this.#options.record;
     const places = placesOf(this.#options.record.homes[0]!, status);
@@ -171,7 +171,7 @@ export class DrillRun {
     const deadlineMs = performance.now() + limitMs;
     const { signal } = this.#wake;
     while (performance.now() < deadlineMs && !this.#isStopped) {
-      // A leader that is being replaced says nothing for a moment.
+      // The status is briefly unavailable during a leader change.
       if (await holds().catch(() => false)) return true;
       await setTimeout(LOOK_MS, undefined, { signal }).catch(() => undefined);
     }
@@ -188,8 +188,9 @@ const PHASES = {
 } as const;
 
 /**
- * Puts everything back after a drill, whoever has carried it out, and forgets the drill. Can be done again after any
- * part of it. What people deleted, stopped or moved meanwhile stays so. Returns sentences about what is not as it was.
+ * Restores the placement after a drill, whichever node ran it, and removes the drill's record. Safe to repeat after an
+ * interruption. Resources that an operator deleted, stopped or moved meanwhile are left alone. Returns a message for
+ * each resource that is not back on its node.
  */
 export async function putBack(hands: DrillHands, record: DrillRecord): Promise<string[]> {
   const { id } = record;
@@ -211,7 +212,7 @@ export async function putBack(hands: DrillHands, record: DrillRecord): Promise<s
         preferNode(draft, home.resource, { ...placing(home), ...whilePromotable(home, now) });
     });
   });
-  // Failures that it has made would keep services away from where they were.
+  // Fail counts caused by the drill would keep resources off their original nodes.
   for (const resource of failuresOf(record, await hands.status()))
     await hands.ask({ kind: 'cleanup', resource, origin: hands.origin });
   await rest(hands, (status) => away(status).length === 0);
@@ -219,13 +220,13 @@ export async function putBack(hands: DrillHands, record: DrillRecord): Promise<s
     if (!isOwn(now)) return now;
     return withRunning(edited(now, clear), null);
   });
-  // Without stickiness, and with a cluster that has changed meanwhile, it may go somewhere else again.
+  // With the constraints gone, a resource without stickiness may move again if the cluster has changed.
   await setTimeout(STEADY_MS);
   const status = await rest(hands, () => true);
   return away(status).map(({ resource, node }) => `${resource} ran on ${node} before, and does not now`);
 }
 
-/** Waits until the cluster has nothing left to do and is as wanted, or for five minutes. */
+/** Waits up to five minutes for the cluster to be idle and satisfy the predicate. */
 async function rest(hands: DrillHands, isWanted: (status: StatusReport) => boolean): Promise<StatusReport> {
   const deadlineMs = performance.now() + LIMITS_MS.back;
   let status = await hands.status();
@@ -236,7 +237,7 @@ async function rest(hands: DrillHands, isWanted: (status: StatusReport) => boole
   return status;
 }
 
-/** A report of what is known when a drill ends, or does not begin. */
+/** Builds the report of a drill that has finished or was refused. */
 export function reportOf(
   { id, resource, kind, probe, by, runner, beganAtMs, forecast }: DrillRecord,
   ending: Ending & Partial<Pick<DrillReport, 'silences' | 'differences'>>,
@@ -250,7 +251,7 @@ function placing({ node, promoted }: DrillHome): { node: string; role?: string; 
   return { node, until, ...(promoted ? { role: 'Promoted' } : {}) };
 }
 
-/** The preference outweighs a missing promotion score, and would otherwise promote a replica that is not ready. */
+/** Limits the preference to nodes with a positive promotion score, lest it promote an unready replica. */
 function whilePromotable(
   { resource, promoted }: DrillHome,
   { resources }: Configuration,
@@ -260,12 +261,12 @@ function whilePromotable(
   return { whilePositive: `master-${primitive?.id ?? resource}` };
 }
 
-/** True unless all of it was deleted or stopped on purpose. */
+/** Whether the resource should run, that is, not all of it was deleted or stopped on purpose. */
 function isWanted({ resource }: DrillHome, status: StatusReport): boolean {
   return insideOf(resource, status).some((each) => !isStoppedOnPurpose(each) && !each.removed);
 }
 
-/** Nodes of a resource, or of its promoted copy. */
+/** Returns the nodes on which the resource runs, or on which it is promoted. */
 function placesOf({ resource, promoted }: DrillHome, status: StatusReport): string[] {
   const inside = insideOf(resource, status);
   const copies = inside.flatMap((each) => each.copies ?? []);
@@ -275,8 +276,8 @@ function placesOf({ resource, promoted }: DrillHome, status: StatusReport): stri
 }
 
 /**
- * Resources in which a drill has made failures: in its own service, which had none before, and in others since it
- * began. Their times are those of other clocks, in whole seconds.
+ * Returns the resources with failures attributed to the drill: any failure of its own service, which had none before,
+ * and those of other resources since it started. Failure times come from other nodes' clocks, in whole seconds.
  */
 function failuresOf({ resource, beganAtMs }: DrillRecord, status: StatusReport): Set<string> {
   const own = new Set(insideOf(resource, status).map(({ id }) => id));
@@ -285,7 +286,7 @@ function failuresOf({ resource, beganAtMs }: DrillRecord, status: StatusReport):
   return new Set(made.map((each) => each.resource));
 }
 
-/** The trouble that was made has been noticed by the cluster. */
+/** Whether the cluster status shows the disruption that the drill caused. */
 function hasHappened(
   record: DrillRecord,
   { before, now }: { readonly before: StatusReport; readonly now: StatusReport },

@@ -3,18 +3,18 @@ import type { AlertRunner } from '@holdfast/ports';
 
 const KILL_MS = 10_000;
 
-/** The resource whose processes are to end. */
+/** The resource whose processes are to be killed. */
 export interface Victim {
   readonly resource: string;
-  /** `ocf:heartbeat:nginx`, `systemd:nginx` */
+  /** Agent name, such as `ocf:heartbeat:nginx` or `systemd:nginx`. */
   readonly agent: string;
-  /** Control socket of this daemon, by which its services are told from those of others on the same machine. */
+  /** This daemon's control socket, which distinguishes its services from other daemons' on the host. */
   readonly socket: string;
 }
 
 /**
- * Kills what a resource runs on this machine at once, as a crash would. Processes are known by the environment that
- * their agent gave them; those of a systemd unit by the unit. Returns how many there were.
+ * Kills a resource's local processes with SIGKILL to simulate a crash, and returns their number. Processes are
+ * identified by the environment inherited from their agent, or by their systemd unit.
  */
 export async function killService(victim: Victim, runner: AlertRunner): Promise<number> {
   const unit = unitOf(victim);
@@ -28,13 +28,13 @@ export async function killService(victim: Victim, runner: AlertRunner): Promise<
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // It had ended by itself.
+      // The process has already exited.
     }
   }
   return found.length;
 }
 
-/** Number of processes that `killService` would end; of a systemd unit 1. */
+/** Returns the number of processes that `killService` would kill. A systemd unit counts as 1. */
 export async function countProcesses(victim: Victim): Promise<number> {
   return unitOf(victim) === undefined ? (await processesOf(victim)).length : 1;
 }
@@ -55,25 +55,25 @@ async function processesOf({ resource, socket }: Victim): Promise<number[]> {
       const stat = await readFile(`/proc/${pid}/stat`, 'latin1');
       const [state, parent] = stat.slice(stat.lastIndexOf(')') + 2).split(' ', 2);
       parents.set(pid, Number(parent));
-      // The environment of one in uninterruptible sleep cannot be read without waiting for it.
+      // Reading the environment of a process in uninterruptible sleep would block.
       if (state === 'D' || state === 'Z') continue;
       const environment = (await readFile(`/proc/${pid}/environ`, 'latin1')).split('\0');
       const value = (key: string) =>
         environment.find((each) => each.startsWith(`${key}=`))?.slice(key.length + 1);
-      // Our own agent for services gives them a name that says no more than that.
+      // Holdfast's own service agent sets `HOLDFAST_RESOURCE` instead of the OCF variable.
       const name = value('OCF_RESOURCE_INSTANCE') ?? value('HOLDFAST_RESOURCE');
       if (name?.replace(/:\d+$/, '') !== resource) continue;
-      // The same path may be another file there.
+      // In another mount namespace the same socket path may belong to another daemon.
       if (value('HOLDFAST_SOCKET') === socket && (await readlink(`/proc/${pid}/ns/mnt`)) === ownFiles)
         marked.push(pid);
     } catch {
-      // It has ended meanwhile.
+      // The process has exited meanwhile.
     }
   }
   return marked.filter((pid) => !isOperation(pid, parents));
 }
 
-/** Agents at work are children of the daemon's spawner; what they leave running is not. */
+/** Whether the process descends from the daemon, as a running agent does but a started service does not. */
 function isOperation(pid: number, parents: ReadonlyMap<number, number>): boolean {
   for (let each = parents.get(pid); each !== undefined && each > 1; each = parents.get(each))
     if (each === process.pid) return true;

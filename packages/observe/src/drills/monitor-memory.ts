@@ -1,18 +1,19 @@
 import type { AgentResult, AgentRun, AgentRunner } from '@holdfast/ports';
 
-/** Ids of the runs that drills and people ask for: far above those of the node. */
+/** First run id for drills and operator requests, far above the ids that the node assigns. */
 const FIRST_ID = 2 ** 40;
 const ENDS: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
 
-/** A question that waits for its answer. */
+/** An out-of-band agent run that is in flight. */
 interface Asked {
   readonly name: string;
   readonly tell: (result: AgentResult) => void;
 }
 
 /**
- * The agent runner of a member, which remembers the last monitor of each resource that is active here, with all that
- * the copy was started with, and can run it once more; and anything else that the node does not hear of.
+ * An agent runner that remembers the last recurring monitor of each locally active resource, with the parameters the
+ * instance was started with, and can repeat it. Also runs other actions out of band, without reporting their results to
+ * the node.
  */
 export class MonitorMemory implements AgentRunner {
   readonly #runner: AgentRunner;
@@ -41,7 +42,7 @@ export class MonitorMemory implements AgentRunner {
     if (run.operation === 'monitor' && run.intervalMs > 0) this.#monitors.set(name, run);
     else if (ENDS.has(run.operation)) {
       this.#monitors.delete(name);
-      // Operations of a resource wait for each other, and a cluster that recovers it must not wait for a drill.
+      // Operations on a resource are serialized, and recovery must not wait for a drill's probe.
       for (const [runId, asked] of this.#asked) if (asked.name === name) this.#runner.cancel(runId);
     }
     this.#runner.run(run);
@@ -60,11 +61,11 @@ export class MonitorMemory implements AgentRunner {
     const known = this.#monitors.get(resource);
     if (!known) return false;
     const { opStatus, rcCode } = await this.runAside(known);
-    // 8: it is well, and promoted.
+    // Exit code 8 is OCF_RUNNING_PROMOTED.
     return opStatus === 0 && (rcCode === 8 || (rcCode === 0 && !promoted));
   }
 
-  /** Runs an agent by the word of a person. It ends early where the cluster stops the resource. */
+  /** Runs an agent action for an operator or a drill. Cancelled if the cluster stops the resource. */
   runAside(run: Omit<AgentRun, 'runId'>): Promise<AgentResult> {
     return new Promise((tell) => {
       const runId = ++this.#newest;
@@ -74,7 +75,7 @@ export class MonitorMemory implements AgentRunner {
   }
 }
 
-/** Instances of a clone go by the name of the resource. */
+/** Strips the instance number from the name of a clone instance. */
 function nameOf(instance: string): string {
   return instance.replace(/:\d+$/, '');
 }

@@ -23,15 +23,15 @@ import { askPlan } from './ask-plan.ts';
 import { type DrillHands, edited } from './drill-hands.ts';
 import { drillRecords } from './drill-records.ts';
 
-/** Everything that is known before a drill begins, but for who carries it out. */
+/** A drill record before the node that runs the drill is chosen. */
 export type PreparedDrill = Omit<DrillRecord, 'runner'>;
 
-/** Monitors that say nothing else come as often. Milliseconds. */
+/** Monitor interval assumed for a resource that configures none. */
 const MONITOR_MS = 10_000;
 
 /**
- * Finds out what a drill would disturb, and refuses it unless the cluster is well, and the policy engine says that all
- * of it comes back. Nothing is touched. @throws HoldfastError DRILL_REFUSED
+ * Determines what a drill would disrupt, without changing anything. Refuses the drill unless the cluster is healthy and
+ * the policy engine forecasts a full recovery. @throws HoldfastError DRILL_REFUSED
  */
 export async function prepareDrill(
   wish: DrillWish,
@@ -82,8 +82,8 @@ export async function prepareDrill(
 }
 
 /**
- * Sentences about what a drill would stop for good. Copies on a machine that is reset come back with it: whether their
- * service goes on meanwhile is in the forecast of its loss.
+ * Returns the forecast lines about resources that the drill would stop permanently. Instances on the node being reset
+ * are ignored because they return with it; the node-loss forecast covers their service meanwhile.
  */
 export function lastingHarm({ plan, lines }: PlanDone, reset?: string): string[] {
   return lines.filter((_, at) => {
@@ -92,12 +92,12 @@ export function lastingHarm({ plan, lines }: PlanDone, reset?: string): string[]
   });
 }
 
-/** Resources that a name stands for: itself, or what is in it. */
+/** Returns the named resource, or the members of the named group, clone or bundle. */
 export function insideOf(resource: string, { resources }: StatusReport): ResourceReport[] {
   return resources.filter(({ id, parents }) => id === resource || parents.includes(resource));
 }
 
-/** Sentence about what is wrong with the services of a cluster; undefined: nothing is. */
+/** Describes the first problem with the cluster or its resources. Returns undefined if all is healthy. */
 export function illness(status: StatusReport): string | undefined {
   const { quorate, ageMs, nodes, resources, fencing } = status;
   if (!quorate) return 'there is no quorum';
@@ -119,7 +119,7 @@ function refuseIll(status: StatusReport): void {
   if (problem !== undefined) refuse(problem);
 }
 
-/** Place and constraint name of the service that is to be tried. */
+/** Returns the top-level id and the current node of the resource under test. */
 function homeOf({ resource, kind }: DrillWish, status: StatusReport): DrillHome {
   const inside = insideOf(resource, status);
   const [first] = inside;
@@ -140,7 +140,7 @@ function homeOf({ resource, kind }: DrillWish, status: StatusReport): DrillHome 
   return { resource: top, node: active.nodes[0] ?? '' };
 }
 
-/** Name by which constraints place a resource. */
+/** Returns the id of the resource's outermost parent, which is the id that constraints refer to. */
 function topOf({ id, parents }: ResourceReport, { resources }: StatusReport): string {
   const [outermost] = resources.find((each) => each.id === id)?.parents ?? parents;
   return outermost ?? id;
@@ -181,7 +181,7 @@ function monitorMs({ resources }: Configuration, name: string): number {
   return parseDurationMs(monitor?.attributes.interval ?? '') ?? MONITOR_MS;
 }
 
-/** The forecast of the loss of each member is what `holdfast status` says. */
+/** Refuses the drill if the forecast in `holdfast status` shows that losing the node is unsafe. */
 function refuseUnsafeLoss(node: string, { forecast }: StatusReport): void {
   const loss = forecast?.find(({ member }) => member === node);
   if (!loss) refuse(`it is not known yet what the loss of ${node} would stop; ask again in a few seconds`);

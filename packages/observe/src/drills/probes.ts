@@ -5,29 +5,27 @@ import { HoldfastError } from '@holdfast/model';
 import type { AlertRunner } from '@holdfast/ports';
 import type { ServiceWatchOptions } from './service-watch.ts';
 
-/** Ways to ask a service, other than by connecting to it. */
+/** The runners needed by the probes that do not connect to the service directly. */
 export interface ProbeHands {
   readonly runner: AlertRunner;
-  /** Runs the resource's own monitor where it is, or may be. */
+  /** Runs the resource's monitor on every node on which it may be active. */
   readonly monitor: () => Promise<boolean>;
 }
 
-/** How long a command may take. Milliseconds. */
+/** Timeout of a command probe. */
 const COMMAND_MS = 1000;
 const COMMAND = /^command:\s*(.+)$/s;
 const ADDRESS = /^(?:tcp:\/\/)?(?:\[([0-9a-f:.]+)\]|([^\s:/[\]]+)):(\d{1,5})\/?$/i;
 
-/**
- * Reads what tells that a service answers. @throws HoldfastError DRILL_REFUSED when the text is no such thing
- */
+/** Parses a probe: `monitor`, a command, a URL or an address. @throws HoldfastError DRILL_REFUSED */
 export function probeOf(text: string, { runner, monitor }: ProbeHands): ServiceWatchOptions {
-  // Agents of one resource run one after the other: more questions would only wait for each other.
+  // Operations on a resource are serialized, so concurrent monitors would only queue.
   if (text === 'monitor') return { question: monitor, mostOpen: 1 };
   const command = COMMAND.exec(text)?.[1];
   if (command !== undefined) return { question: () => isGood(runner, command) };
   if (/^https?:\/\//i.test(text) && URL.canParse(text)) {
     const { username, password } = new URL(text);
-    // No request is made with them, and every report would show them.
+    // The request would not use the credentials, and every report would expose them.
     if (username + password !== '')
       refuse('a URL with a password is not asked; a command can read it from a file');
     return { question: (signal) => answersUrl(text, signal) };
@@ -50,8 +48,8 @@ async function isGood(runner: AlertRunner, command: string): Promise<boolean> {
 }
 
 /**
- * An error of the server's own is no answer to a client. A certificate that this machine does not trust is: clients may,
- * and many services are asked by an address for which theirs is not made.
+ * Probes a URL. Any status below 500 is a success. The certificate is not verified, because clients may trust a CA that
+ * this host does not, and services are often probed by an address that it does not cover.
  */
 function answersUrl(url: string, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {

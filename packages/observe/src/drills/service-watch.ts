@@ -1,17 +1,16 @@
-/** Asks once whether the service answers. Rejects or false: it does not. */
+/** Probes the service once. A rejection counts as false. */
 export type Question = (signal: AbortSignal) => Promise<boolean>;
 
 export interface ServiceWatchOptions {
   readonly question: Question;
-  /** Questions that may be open together: one that hangs must not hide that the next is answered. @default 10 */
+  /** Maximum number of probes in flight, so that a hung probe does not hide a recovery. @default 10 */
   readonly mostOpen?: number;
 }
 
-/** Ten times a second. Milliseconds. */
 const EVERY_MS = 100;
-/** A question without an answer by then is answered with no. Milliseconds. */
+/** A probe that has not completed within this time counts as failed. */
 const PATIENCE_MS = 1000;
-/** An hour of questions. */
+/** One hour of probe results. */
 const MOST_ANSWERS = 36_000;
 
 interface Answer {
@@ -19,7 +18,7 @@ interface Answer {
   isWell: boolean | undefined;
 }
 
-/** Looks ten times a second whether a service answers, and measures the times in which it does not. */
+/** Probes a service ten times a second and measures its outages. */
 export class ServiceWatch {
   readonly #options: ServiceWatchOptions;
   readonly #answers: Answer[] = [];
@@ -42,17 +41,17 @@ export class ServiceWatch {
     this.#ended.abort();
   }
 
-  /** True if the last answers, over so many milliseconds, were all good. */
+  /** Whether all probes have succeeded for at least the last `forMs` milliseconds. */
   answersFor(forMs: number, nowMs = performance.now()): boolean {
     const known = this.#answers.filter(({ isWell }) => isWell !== undefined);
     const first = known[known.findLastIndex(({ isWell }) => !isWell) + 1];
     const last = known.at(-1);
-    // A monitor may take longer than other probes, so the age of an answer counts from its arrival.
+    // A monitor may take longer than other probes, so the age of a result counts from its arrival.
     if (!first || !last || this.#answeredMs < nowMs - PATIENCE_MS - forMs) return false;
     return last.atMs - first.atMs >= forMs;
   }
 
-  /** Times without an answer that began in a span: from the first question in vain to the next one that was not. */
+  /** Returns the durations of the outages that started in a time range: first failure to next success. */
   silences(fromMs: number, toMs: number): number[] {
     const found: number[] = [];
     let beganMs: number | undefined;
@@ -81,7 +80,7 @@ export class ServiceWatch {
       answer.isWell = isWell;
       this.#answeredMs = performance.now();
     } catch {
-      // Cut short by the end of the watch it says nothing.
+      // A probe aborted by `stop` is not a failure.
       if (!this.#ended.signal.aborted) answer.isWell = false;
     } finally {
       this.#open--;

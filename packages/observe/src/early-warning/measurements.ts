@@ -7,10 +7,10 @@ import type { Envelope } from '@holdfast/protocol';
 import { MEASURED, type MeasuredKind } from './measured.ts';
 import { median, type Outlook, Trend } from './trend.ts';
 
-/** Something that is on its way to its limit. */
+/** A measured quantity that is approaching its limit. */
 export interface Finding {
   readonly kind: MeasuredKind;
-  /** `monitor of db`, `link 0 to n2`; empty for the machine itself. */
+  /** For example `monitor of db` or `link 0 to n2`. Empty for the host itself. */
   readonly subject: string;
   readonly outlook: Outlook;
 }
@@ -21,17 +21,17 @@ export interface MeasurementOptions {
   readonly stateDir: string;
 }
 
-/** Things measured on one member: a few for each of its resources and peers. */
+/** Maximum number of series on a node, which has a few for each resource and peer. */
 const MOST_SERIES = 1000;
 const AT_ONCE = 20;
-/** Key of the store's writes, and the file that is written while there are none. */
+/** Sample key of store writes. While the store is idle, `PROBE_FILE` is written instead. */
 const WRITE = 'write ';
 const PROBE_FILE = 'disk-probe';
-/** A disk that has not taken the file by then hangs. Milliseconds. */
+/** A disk that has not completed the probe write within this time counts as hung. */
 const HUNG_MS = 10_000;
-/** Of one thing in a minute. */
+/** Maximum number of samples per series and minute. */
 const MOST_SAMPLES = 50;
-/** A thing that was not measured for so long is forgotten: the resource is somewhere else. Milliseconds. */
+/** A series without samples for this long is dropped, as happens when its resource has moved. */
 const FORGET_MS = 3_600_000;
 
 interface Series {
@@ -44,16 +44,16 @@ interface Series {
 interface Heard {
   readonly from: string;
   readonly link: number;
-  /** Number of the last heartbeat. */
+  /** Sequence number of the last heartbeat. */
   last: number;
   lastMs: number;
-  /** Times at which a heartbeat was due, and those at which none came: a network repeats what it has lost, too late. */
+  /** Heartbeat intervals elapsed. `absent` counts the empty ones, since TCP turns loss into delay. */
   due: number;
   absent: number;
   readonly ways: number[];
 }
 
-/** Collects what a member measures anyway, and once a minute makes one value of each thing. */
+/** Collects the timings that a node observes anyway and reduces each series to one value per minute. */
 export class Measurements {
   readonly #options: MeasurementOptions;
   readonly #series = new Map<string, Series>();
@@ -64,19 +64,19 @@ export class Measurements {
   readonly #heard = new Map<string, Heard>();
   #latestMs = 0;
   #refusal: string | undefined;
-  /** A write to the disk that has no answer yet. */
+  /** The disk probe in flight, if any. */
   #trial: Promise<string | undefined> | undefined;
 
   constructor(options: MeasurementOptions) {
     this.#options = options;
   }
 
-  /** A recurring operation has ended. */
+  /** Records the duration of an operation if it is recurring. */
   agent({ operation, resource, intervalMs, timeoutMs }: AgentRun, tookMs: number): void {
     if (intervalMs > 0) this.#sample('agent', `${operation} of ${resource}`, tookMs / timeoutMs);
   }
 
-  /** Words of the disk of the state directory when it last refused a write; undefined when it takes them. */
+  /** The error from the last write check of the state directory, or undefined if it is writable. */
   get refusal(): string | undefined {
     return this.#refusal;
   }
@@ -85,12 +85,12 @@ export class Measurements {
     this.#sample('write', '', tookMs / this.#options.detectionTimeoutMs);
   }
 
-  /** A timer of the daemon fired late. */
+  /** Records by how much a timer of the daemon fired late. */
   late(byMs: number): void {
     this.#latestMs = Math.max(this.#latestMs, byMs);
   }
 
-  /** @param nowMs by the clock that heartbeats of this member carry */
+  /** Records the heartbeats in a peer message. `nowMs` is on the clock of this node's own heartbeats. */
   heard(from: string, link: number, message: unknown, nowMs: number): void {
     for (const part of (message as Partial<Envelope>).parts ?? []) {
       if (part.kind !== 'membership') continue;
@@ -98,7 +98,7 @@ export class Measurements {
       if (type !== 'heartbeat' || typeof sequence !== 'number' || typeof echoMs !== 'number') continue;
       const key = `${from} ${link}`;
       const known = this.#heard.get(key);
-      // A new life begins to count anew.
+      // The sequence number restarts with each incarnation of the peer.
       if (!known || sequence < known.last) {
         this.#heard.set(key, { from, link, last: sequence, lastMs: nowMs, due: 0, absent: 0, ways: [] });
         continue;
@@ -112,7 +112,7 @@ export class Measurements {
     }
   }
 
-  /** Closes a minute: returns all that is to be warned of now. */
+  /** Aggregates the samples of the past minute and returns the current findings. */
   async close(atMs: number): Promise<Finding[]> {
     const { detectionTimeoutMs, heartbeatIntervalMs, stateDir } = this.#options;
     for (const [key, { from, link, due, absent, ways }] of this.#heard) {
@@ -129,7 +129,7 @@ export class Measurements {
     this.#samples.clear();
     for (const [at, { kind, subject, parts }] of samples.entries()) {
       this.#take(kind, subject, median(parts), atMs);
-      // Each takes up to half a millisecond, and heartbeats must not wait for all of them.
+      // Each series takes up to half a millisecond, so yield to avoid delaying heartbeats.
       if (at % AT_ONCE === AT_ONCE - 1) await setImmediate();
     }
     this.#take('late', '', this.#latestMs / detectionTimeoutMs, atMs);
@@ -137,7 +137,7 @@ export class Measurements {
     this.#take('memory', '', 1 - freemem() / totalmem(), atMs);
     const [disk, refusal] = await Promise.all([
       this.#trial ? undefined : statfs(stateDir).catch(() => undefined),
-      // The last write may be a minute old, and a disk become read-only since.
+      // The last write may be a minute old, and the file system may have become read-only since.
       isIdle || this.#trial ? refused : access(stateDir, constants.W_OK).then(() => undefined, problemOf),
     ]);
     this.#refusal = refusal;
@@ -145,9 +145,7 @@ export class Measurements {
     return this.#findings(atMs);
   }
 
-  /**
-   * One trial at a time: one that hangs keeps one of the few threads with which this process reads and writes anything.
-   */
+  /** Probes the disk, one probe at a time, because a hung probe blocks one of the few libuv threads. */
   #askDisk(): Promise<string | undefined> {
     this.#trial ??= this.#tryDisk().finally(() => {
       this.#trial = undefined;
@@ -157,8 +155,8 @@ export class Measurements {
   }
 
   /**
-   * In peace the store writes nothing for hours, and a disk that gets slower would be found out by a failover. Returns
-   * what the disk says when it refuses.
+   * Times a synced write and returns its error, if any. An idle store writes nothing for hours, so a slow disk would
+   * otherwise go unnoticed until a failover.
    */
   async #tryDisk(): Promise<string | undefined> {
     const beganMs = performance.now();

@@ -1,18 +1,18 @@
-/** When something measured is to be warned of. All parts are of its limit: 0 is nothing, 1 the limit itself. */
+/** Warning thresholds of a measured quantity, as fractions of its limit (0 to 1). */
 export interface TrendRules {
-  /** Warned of from here on, whatever the trend. */
+  /** At or above this value a warning is raised regardless of the trend. */
   readonly near: number;
-  /** Below this nothing is foreseen: what is small may double many times. */
+  /** Below this value no trend is extrapolated, because a small value can double many times harmlessly. */
   readonly floor: number;
-  /** A trend that reaches the limit later than this is left alone. Milliseconds. */
+  /** A trend that takes longer than this to reach the limit is ignored. */
   readonly horizonMs: number;
 }
 
-/** Trouble that is coming. */
+/** The forecast for a quantity that is near its limit or rising towards it. */
 export interface Outlook {
-  /** Present value, as a part of the limit. */
+  /** Current value, as a fraction of the limit. */
   readonly part: number;
-  /** Time until the limit is reached; absent: it is near already, and does not grow steadily. Milliseconds. */
+  /** Time until the limit is reached. Absent if the value is near the limit but not rising steadily. */
   readonly leftMs?: number;
 }
 
@@ -22,28 +22,28 @@ interface Point {
 }
 
 const MINUTE_MS = 60_000;
-/** An hour of minutes, and three days of hours: some 6 kB for each thing that is measured. */
+/** One hour of per-minute points and three days of hourly points take about 6 kB per series. */
 const MOST_MINUTES = 60;
 const MOST_HOURS = 72;
-/** Points of which the present value is the median: of a trend, and of what is near without one. */
+/** Points in the median that gives the current value. The `near` test uses the longer `NEAR_FOR`. */
 const RECENT = 5;
 const NEAR_FOR = 20;
-/** Something near stays so until it is clearly less: else each busy hour would be a warning of its own. */
+/** Hysteresis: a warning lasts down to this fraction of `near`, so that busy hours do not make it flap. */
 const STAYS = 0.5;
-/** Points that make a trend. */
+/** Minimum number of points for a trend. */
 const FEWEST = 25;
 const FEWEST_HOURS = 8;
-/** Share of pairs of points that have to rise, beyond those that fall (Kendall's tau). Of noise it is near 0. */
+/** Minimum Kendall's tau (share of rising pairs minus falling pairs) for a trend. Noise is near 0. */
 const STEADY = 0.6;
-/** Times that the rise has to be as large as what points lie beside the line: busy hours come and go. */
+/** Minimum ratio of the total rise to the scatter around the line, which filters out busy hours. */
 const CLEAR = 5;
-/** Looks in a row that have to agree before a warning, and without one before it ends. */
+/** Consecutive checks needed to raise a warning. `ENDS` is the number needed to clear it. */
 const BEGINS = 3;
 const ENDS = 30;
 
 /**
- * One thing that is measured about once a minute, and whether it is on its way to its limit. A trend is the median of
- * the slopes between all pairs of points (Theil and Sen), which outliers do not turn.
+ * A series sampled about once a minute, with a forecast of whether it will reach its limit. The slope is the median
+ * over all pairs of points (Theil-Sen estimator), which is robust against outliers.
  */
 export class Trend {
   readonly #rules: TrendRules;
@@ -64,7 +64,7 @@ export class Trend {
     return this.#minutes.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** Takes a measurement, and tells what is to be warned of now. */
+  /** Adds a measurement and returns the current warning, if any. */
   take(part: number, atMs: number): Outlook | undefined {
     this.#minutes.push({ atMs, part });
     if (this.#minutes.length > MOST_MINUTES) this.#minutes.shift();
@@ -89,7 +89,7 @@ export class Trend {
     const recent = this.#minutes.slice(-RECENT);
     const part = median(recent.map((each) => each.part));
     if (recent.length < RECENT || part < floor) return undefined;
-    // Half of the points say the same at a quarter of the work.
+    // Using every other point gives the same result for a quarter of the work.
     const halved = this.#minutes.filter((_, at) => at % 2 === 0);
     const lefts = [timeLeft(halved, part, FEWEST / 2), timeLeft(this.#hours, part, FEWEST_HOURS)];
     const leftMs = Math.min(...lefts.map((each) => each ?? Number.POSITIVE_INFINITY));
@@ -99,7 +99,7 @@ export class Trend {
   }
 }
 
-/** Time until a steady rise reaches the limit; undefined: there is none. */
+/** Returns the time until a steady rise reaches the limit, or undefined if there is no steady rise. */
 function timeLeft(points: readonly Point[], part: number, fewest: number): number | undefined {
   if (points.length < fewest) return undefined;
   const slopes: number[] = [];
@@ -120,7 +120,7 @@ function timeLeft(points: readonly Point[], part: number, fewest: number): numbe
   return Math.max(0, (1 - part) / slope);
 }
 
-/** The middle one of some numbers; of none 0. */
+/** Returns the median, or 0 for an empty list. */
 export function median(values: readonly number[]): number {
   const sorted = Float64Array.from(values).sort();
   return sorted[Math.floor(sorted.length / 2)] ?? 0;

@@ -8,24 +8,24 @@ import type { MetricFamily } from '../metrics/metric-family.ts';
 import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
 import { type Health, healthOf, refusalText, warningText } from './warning-words.ts';
 
-/** Gossip topic on which members tell what they see coming. */
+/** Gossip topic on which nodes publish their early warnings. */
 export const WARNINGS_TOPIC = 'warnings';
 
 export interface WarningDeskOptions extends MeasurementOptions {
-  /** Made after the parts that this desk measures. */
+  /** Returns the cluster. A function because the cluster is created after the measured adapters. */
   readonly seen: () => Cluster;
   readonly publish: (topic: string, payload: unknown) => void;
   readonly tell: (facts: AlertFacts) => void;
 }
 
 const EVERY_MS = 60_000;
-/** The word of another member counts for so long. Milliseconds. */
+/** How long the warnings received from another node stay valid. */
 const HEARD_MS = 3.5 * EVERY_MS;
-/** Looks after which a new life has found what is wrong, if anything is. */
+/** Number of checks after which a restarted daemon has rediscovered any existing problem. */
 const FOUND_AFTER = 10;
 const MOST_TEXTS = 20;
 const MOST_CHARS = 300;
-/** Attribute that `node-health-strategy` looks at, set where the option of the cluster asks for it. */
+/** Health attribute for `node-health-strategy`. Set only if `early-warning-health` is enabled. */
 const HEALTH = '#health-early-warning';
 const OPTION = 'early-warning-health';
 
@@ -34,7 +34,7 @@ interface Word {
   readonly atMs: number;
 }
 
-/** Early warnings: each member looks at what it measures anyway, and tells the others what is on its way to a limit. */
+/** Checks the local measurements once a minute and gossips warnings about those approaching a limit. */
 export class WarningDesk {
   readonly #options: WarningDeskOptions;
   readonly #measurements: Measurements;
@@ -58,7 +58,7 @@ export class WarningDesk {
     clearInterval(this.#timer);
   }
 
-  /** The runner, with its recurring runs looked at. */
+  /** Wraps an agent runner to measure its recurring operations. */
   ofAgents(runner: AgentRunner): AgentRunner {
     const running = new Map<number, Parameters<AgentRunner['run']>[0]>();
     return {
@@ -78,7 +78,7 @@ export class WarningDesk {
     };
   }
 
-  /** The store, with its writes looked at. */
+  /** Wraps a store to measure its writes. */
   ofStore(store: Store): Store {
     return measuredStore(store, (tookMs) => this.#measurements.write(tookMs));
   }
@@ -143,7 +143,7 @@ export class WarningDesk {
     this.#looks++;
     const before = this.#texts.length;
     const own = seen.attributesOf(seen.self);
-    // What health agents say of this machine, such as ocf:pacemaker:HealthSMART.
+    // Health agents such as ocf:pacemaker:HealthSMART report through `#health` attributes.
     const told = Object.entries(own)
       .filter(
         ([name, value]) => name.startsWith('#health') && name !== HEALTH && /^(red|yellow)$/.test(value),
@@ -157,7 +157,7 @@ export class WarningDesk {
     if (refusal !== undefined) found.unshift({ key: 'refusal', text: refusalText(seen.self, refusal) });
     this.#texts = [...found.map(({ text }) => text), ...told].slice(0, MOST_TEXTS);
     if (this.#texts.length > 0 || before > 0) publish(WARNINGS_TOPIC, this.#texts);
-    // Attributes have alerts of their own.
+    // Health attributes raise attribute alerts, so only the findings need an alert here.
     for (const { key, text } of found)
       if (!this.#alerted.has(key))
         tell({ kind: 'node', atMs, node: seen.self, fields: { desc: text }, text });
@@ -165,20 +165,20 @@ export class WarningDesk {
     await this.#tellHealth();
   }
 
-  /** Lets the cluster's own rules for ill machines move services away, where somebody wants that. */
+  /** Updates the health attribute, if enabled, so that `node-health-strategy` can move resources away. */
   async #tellHealth(): Promise<void> {
     const seen = this.#options.seen();
     const facts = new ConfigurationFacts(seen.configuration().configuration);
     const isAsked = facts.value(OPTION);
     const value = isAsked ? await this.#healthFor(facts.option('node-health-strategy')) : null;
-    // An earlier life of this daemon may have set it, and been right: it ends with the boot of the machine only.
+    // The attribute lasts until reboot, so an earlier incarnation may have set it and still be right.
     if (value === (seen.attributesOf(seen.self)[HEALTH] ?? null)) return;
     if (isAsked && value === null && this.#looks < FOUND_AFTER) return;
     const about = { node: seen.self, name: HEALTH, value, lifetime: 'reboot' } as const;
     await seen.request({ kind: 'attribute', ...about, origin: 'early warning' });
   }
 
-  /** Disks and memory fill on all machines alike: the last one that can run services must not send them away. */
+  /** Returns this node's health, but never evicts the last usable node: disks often fill on all at once. */
   async #healthFor(strategy: string | undefined): Promise<Health> {
     const found = healthOf(this.#findings);
     const [mildest, sendsAway]: [Health, RegExp] =
@@ -198,7 +198,7 @@ export class WarningDesk {
       ({ name, state, witness, standby, standbyOnFail }) =>
         name !== seen.self && state === 'online' && !witness && !standby && !standbyOnFail,
     );
-    // Of those that said so in the same moment the first by name takes it back.
+    // If several nodes turn unhealthy at once, the one with the lowest name backs down.
     const isSpared = others.some(({ name }) =>
       illBy(name).every((attribute) => isTold && attribute === HEALTH && name < seen.self),
     );

@@ -3,12 +3,12 @@ import type { Finding } from './measurements.ts';
 import type { Outlook } from './trend.ts';
 
 const HOUR_MS = 3_600_000;
-/** Trouble of the machine itself, which another machine does not have. */
+/** Findings that concern the host itself, so that moving resources to another node helps. */
 const OF_MACHINE: ReadonlySet<MeasuredKind> = new Set(['write', 'late', 'memory', 'disk']);
-/** From here on, or with so little time left, services had better be elsewhere. Part of the limit; milliseconds. */
+/** A node turns red at this fraction of the limit, or with this little time left. */
 const URGENT = { part: 0.97, leftMs: HOUR_MS };
 
-/** A finding as people read it: `n2: the disk of the daemon's state is 91 % full, and full in about 5 hours.` */
+/** Formats a finding: `n2: the disk of the daemon's state is 91 % full, and full in about 5 hours.` */
 export function warningText(node: string, { kind, subject, outlook }: Finding): string {
   const { part, leftMs } = outlook;
   const percent = Math.round(part * 100);
@@ -26,7 +26,7 @@ export function warningText(node: string, { kind, subject, outlook }: Finding): 
   return `${node}: ${texts[kind]}.`;
 }
 
-/** A disk that takes no writes, found out in peace. */
+/** Formats the warning for a state directory that is not writable. */
 export function refusalText(node: string, problem: string): string {
   return (
     `${node}: the disk of the daemon's state refuses to be written (${problem}): ` +
@@ -34,7 +34,7 @@ export function refusalText(node: string, problem: string): string {
   );
 }
 
-/** Health of a machine in the words of `node-health-strategy`; null: nothing is known against it. */
+/** A health value for `node-health-strategy`, or null if there is no finding. */
 export type Health = 'red' | 'yellow' | null;
 
 export function healthOf(findings: readonly Finding[]): Health {

@@ -4,15 +4,15 @@ import type { EventSource } from '../event-source.ts';
 import { MAX_CHARS, readEvents } from './event-reading.ts';
 import { askForHistory, type HistoryPeers } from './history-peers.ts';
 
-/** After this member has found its leader there is more important work. Milliseconds. */
+/** Delay after a leader is found, because the node has more urgent work then. */
 const PAUSE_MS = 10_000;
-/** Clocks of members differ, and what was told last may have been lost on the way. Milliseconds. */
+/** Overlap with the local history, to allow for clock skew and for the last events having been lost. */
 const MARGIN_MS = 60_000;
-/** Answers that are taken of one member. */
+/** Maximum number of responses fetched in one catch-up. */
 const MOST_ANSWERS = 50;
-/** Lines that are written down in one go: some milliseconds of work. */
+/** Lines stored per turn of the event loop, which takes a few milliseconds. */
 const AT_ONCE = 500;
-/** Then the next change of the leader is waited for; until then readers ask all members. */
+/** After this many failures, wait for the next leader change. Queries still reach all nodes meanwhile. */
 const MOST_FAILURES = 5;
 
 export interface CatchUpOptions {
@@ -20,21 +20,21 @@ export interface CatchUpOptions {
   readonly source: EventSource;
   readonly journals: readonly Journal[];
   readonly peers: HistoryPeers;
-  /** Takes lines that this member has missed. */
+  /** Stores the lines that this node has missed. */
   readonly take: (lines: readonly JournalLine[]) => void;
   /** @default 10,000 */
   readonly pauseMs?: number;
 }
 
 /**
- * Has this member learn what was told while it was away, so that the history outlives those who were there: a machine
- * that takes the place of another one begins with nothing.
+ * Fetches the history events that this node missed while it was away, so that the history outlives the nodes that
+ * recorded it. A replacement node starts with an empty history.
  */
 export class CatchUp {
   readonly #options: CatchUpOptions;
-  /** The newest event that was here when this daemon began; undefined once it has learnt what came after. */
+  /** Time of the newest local event when the daemon started. Undefined after the first catch-up. */
   #newestMs: Promise<number> | undefined;
-  /** Since then it may not have heard everything. */
+  /** Time from which this node may have missed events. */
   #awaySinceMs: number | undefined;
   #leader: string | null = null;
   #timer: NodeJS.Timeout | undefined;
@@ -42,7 +42,7 @@ export class CatchUp {
 
   constructor(options: CatchUpOptions) {
     this.#options = options;
-    // Before anything is written down: what the log tells of old days is no sign that the rest of them is known.
+    // Read this first, because events replayed from the Raft log do not prove that their period is complete.
     this.#newestMs = newestIn(options.journals);
     options.source.subscribe((event) => {
       if (event.event !== 'leader-changed') return;
@@ -55,7 +55,7 @@ export class CatchUp {
 
   stop(): void {
     clearTimeout(this.#timer);
-    // A question that is under way will fail, and is not asked again.
+    // This prevents a retry when the request in flight fails.
     this.#failures = MOST_FAILURES;
   }
 
@@ -75,7 +75,7 @@ export class CatchUp {
     }, this.#options.pauseMs ?? PAUSE_MS);
   }
 
-  /** Rejects when nobody answers. */
+  /** Fetches the missing events from the leader or another voter. Rejects if that node does not respond. */
   async #ask(): Promise<void> {
     const { self, journals, peers, take } = this.#options;
     const others = peers.voters().filter((name) => name !== self);
@@ -100,7 +100,7 @@ export class CatchUp {
   }
 }
 
-/** Time of the newest line; 0: there is none. */
+/** Returns the time of the newest line, or 0 if the journals are empty. */
 async function newestIn(journals: readonly Journal[]): Promise<number> {
   let newestMs = 0;
   for (const journal of journals)

@@ -7,20 +7,20 @@ export interface EventKeeperOptions {
   readonly self: string;
   readonly source: EventSource;
   readonly keep: (line: JournalLine) => void;
-  /** Called with the lines of what only this member has to tell. */
+  /** Called with the events known only to this node, so that they can be replicated. */
   readonly share: (lines: string) => void;
 }
 
-/** Actions of the audit record that come with a version of the configuration. */
+/** Audit actions that `VersionKeeper` records together with the configuration version. */
 const VERSIONED: ReadonlySet<string> = new Set(['configure', 'attribute']);
 
-/** Writes down what happens to the cluster, as this member tells it. */
+/** Records the events of this node in the history. */
 export class EventKeeper {
   readonly #options: EventKeeperOptions;
-  /** The life of this member that is told of, and how many events of it were. */
+  /** This node's incarnation, which forms event ids together with `#count`. */
   #life = 0;
   #count = 0;
-  /** Log entry of the newest event that has one, and how many events that entry has. */
+  /** Raft log index of the latest audit event. `#sameIndex` counts the events of that entry. */
   #index = 0;
   #sameIndex = 0;
 
@@ -31,7 +31,7 @@ export class EventKeeper {
 
   #note(event: TypedEvent): void {
     const { self, keep, share } = this.#options;
-    // The end of the operation tells the same.
+    // The `operation-ended` event carries the same information.
     if (event.event === 'operation-failed') return;
     if (event.event === 'audit' && VERSIONED.has(event.fields.action)) return;
     if (event.event === 'booted') {
@@ -40,7 +40,7 @@ export class EventKeeper {
     }
     if (event.event === 'audit') {
       const { index, atMs } = event.fields;
-      // Every member has it from the log.
+      // Audit events are not replicated, because every node derives them from the Raft log.
       keep(eventLine({ ...event, atMs, id: this.#idOfEntry(index), from: self }));
       return;
     }
@@ -50,7 +50,7 @@ export class EventKeeper {
     share(formatLine(line));
   }
 
-  /** The same on every member: each tells the same of an entry, in the same order. */
+  /** Returns an id that is equal on all nodes, since all emit the events of an entry in the same order. */
   #idOfEntry(index: number): string {
     this.#sameIndex = index === this.#index ? this.#sameIndex + 1 : 1;
     this.#index = index;

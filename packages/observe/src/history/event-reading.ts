@@ -2,21 +2,21 @@ import type { HistoryQuery } from '@holdfast/protocol';
 import type { Journal, JournalLine } from '@holdfast/store';
 import { KIND } from './history-line.ts';
 
-/** Of the events in one answer; the newest are taken. */
+/** Maximum total size of the events in one response. The oldest are omitted first. */
 export const MAX_CHARS = 8 * 1024 * 1024;
 
-/** Longest time for reading: members wait 5 s for each other, and clients 10 s for all. Milliseconds. */
+/** Time limit for reading, below the 5 s timeout between nodes and the 10 s timeout of clients. */
 const READ_MS = 3_000;
 
-/** Events that were found, and whether older ones were left out. */
+/** The events found, and whether older ones were omitted. */
 export interface EventReading {
   readonly lines: readonly JournalLine[];
   readonly isCut: boolean;
 }
 
 /**
- * Finds events in journals, one file at a time, so that nothing waits for all of it.
- * @param withinMs then older files are left out; the newest of each journal is always read
+ * Searches the journals for events, one file at a time so as not to block the event loop.
+ * @param withinMs time after which older files are skipped; the newest of each journal is always read
  */
 export async function readEvents(
   journals: readonly Journal[],
@@ -49,7 +49,7 @@ export async function readEvents(
   return { lines, isCut: isCut || isLate };
 }
 
-/** Each event once, oldest first, and no more than an answer takes. */
+/** Deduplicates the events, sorts them oldest first, and keeps the newest that fit in one response. */
 export function newest(lines: readonly JournalLine[]): EventReading {
   const unique = [...new Map(lines.map((line) => [line.id, line])).values()];
   unique.sort((one, other) => one.atMs - other.atMs);

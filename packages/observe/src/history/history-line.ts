@@ -2,20 +2,20 @@ import { withoutSecrets } from '@holdfast/model';
 import type { HistoryEvent } from '@holdfast/protocol';
 import type { JournalLine } from '@holdfast/store';
 
-/** Kinds of lines: an event, a change of the configuration, a whole configuration. */
+/** Kinds of journal lines: an event, a configuration change, or a complete configuration. */
 export const KIND = { event: 'e', change: 'c', base: 'b' } as const;
 
-/** True for an event that agents cause again and again: it must not take the place of a fencing. */
+/** Whether the line is an attribute change. These are frequent and must not displace important events. */
 export function isAttributesLine({ text }: JournalLine): boolean {
   return text.includes('"event":"attributes"');
 }
 
-/** True for the report of a drill. */
+/** Whether the line is a drill report. */
 export function isDrillLine({ text }: JournalLine): boolean {
   return text.includes('"event":"drill-ended"');
 }
 
-/** An event as it is kept: without the values of secrets. */
+/** Converts an event to a journal line, with secret values removed. */
 export function eventLine(event: HistoryEvent): JournalLine {
   const text = JSON.stringify({ ...event, fields: withoutSecrets(event.fields) });
   return { kind: KIND.event, atMs: event.atMs, id: event.id, text };

@@ -21,10 +21,10 @@ const READERS: { readonly [K in HistoryMessage['kind']]: (fields: Fields) => His
   }),
 };
 
-/** Words of one question. */
+/** Maximum number of search terms in one query. */
 const MOST_WORDS = 100;
 
-/** Reads what another member says. @throws HoldfastError REQUEST_INVALID */
+/** Decodes a history request from another node. @throws HoldfastError REQUEST_INVALID */
 export function decodeHistoryMessage(bytes: Uint8Array): HistoryMessage {
   let fields: Fields;
   try {
@@ -37,7 +37,7 @@ export function decodeHistoryMessage(bytes: Uint8Array): HistoryMessage {
   return READERS[kind as HistoryMessage['kind']](fields);
 }
 
-/** @throws HoldfastError REQUEST_INVALID */
+/** Validates a history query. @throws HoldfastError REQUEST_INVALID */
 export function readHistoryQuery({ sinceMs, untilMs, words }: Fields): HistoryQuery {
   const times = { sinceMs: count(sinceMs), untilMs: count(untilMs) };
   if (words === undefined) return times;

@@ -8,30 +8,28 @@ import {
 } from '@holdfast/protocol';
 import { formatLine, type JournalLine } from '@holdfast/store';
 
-/** The other members, as the history needs them. */
+/** The history's interface to the other nodes. */
 export interface HistoryPeers {
-  /** Members with a vote, this one too if it has one. */
+  /** Returns the names of all voters, including this node if it is one. */
   readonly voters: () => readonly string[];
-  /** All members. */
   readonly members: () => readonly string[];
-  /** Answer to a request `status`. */
+  /** Sends a `status` request to the local node. */
   readonly status: () => Promise<ApiResponse>;
-  /** Rejects when there is no answer in time. */
+  /** Sends a request to another node. Rejects on timeout. */
   readonly ask: Transport['request'];
 }
 
-/** Beginning of every answer. A member of an older version says something else. */
+/** Prefix of every response. A node of an older version responds without it. */
 const HEAD = 'holdfast-history 1\n';
 
-/** Longest wait for another member. */
 const ASK_TIMEOUT_MS = 5_000;
-/** Of one that has to read its log. */
+/** Timeout of a `support` request, for which the peer has to read its log. */
 const LOG_TIMEOUT_MS = 30_000;
 
-/** The answer of a member whose version has no history. */
+/** Thrown when a peer runs a version that has no history. */
 export class KeepsNoHistory extends Error {}
 
-/** Puts a message to another member, and returns what it says. @throws Error when it does not answer; KeepsNoHistory */
+/** Sends a history request to a node and returns the response. @throws Error on timeout; `KeepsNoHistory` */
 export async function askForHistory(
   peers: HistoryPeers,
   to: string,
@@ -45,15 +43,15 @@ export async function askForHistory(
   return text.slice(HEAD.length);
 }
 
-/** An answer to another member. */
+/** Encodes a response to another node. */
 export function historyAnswer(text: string): Uint8Array {
   return Buffer.from(HEAD + text);
 }
 
-/** Lines that are written in one go: some milliseconds of work. */
+/** Lines encoded per turn of the event loop, which takes a few milliseconds. */
 const AT_ONCE = 500;
 
-/** The same for journal lines, in pieces, so that nothing else has to wait for all of them. */
+/** Encodes journal lines as a response, in batches so as not to block the event loop. */
 export async function linesAnswer(lines: readonly JournalLine[]): Promise<Uint8Array> {
   const pieces = [Buffer.from(HEAD)];
   for (let from = 0; from < lines.length; from += AT_ONCE) {
@@ -64,7 +62,7 @@ export async function linesAnswer(lines: readonly JournalLine[]): Promise<Uint8A
   return Buffer.concat(pieces);
 }
 
-/** Members that are off or gone by the status: a link to one may look sound for long. */
+/** Returns the nodes that the status shows as down, since a link to a dead node can look healthy for long. */
 async function membersAway({ status }: HistoryPeers): Promise<ReadonlySet<string>> {
   const answer = await status().catch(() => undefined);
   if (!answer?.ok) return new Set();
@@ -73,7 +71,7 @@ async function membersAway({ status }: HistoryPeers): Promise<ReadonlySet<string
   return new Set(away.map(({ name }) => name));
 }
 
-/** Asks, all at once, those that are there: somebody waits. Answers by member; undefined: it gave none. */
+/** Queries the nodes in parallel, skipping those that are down. A node without a response maps to undefined. */
 export async function askAll(
   peers: HistoryPeers,
   members: readonly string[],

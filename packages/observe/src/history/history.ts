@@ -18,38 +18,38 @@ import { keepersOf, SharedLines } from './shared-lines.ts';
 import { type KeptVersion, VersionKeeper } from './version-keeper.ts';
 
 const MEBIBYTE = 1024 * 1024;
-/** Most of the disk that each part takes; files are packed to a tenth. With what is being written 64 MiB in all. */
+/** Disk limit of each part, after compression to about a tenth. With the open files, 64 MiB in total. */
 const LIMITS = {
   events: 24 * MEBIBYTE,
   versions: 20 * MEBIBYTE,
   attributes: 4 * MEBIBYTE,
   inputs: 12 * MEBIBYTE,
-  /** Reports of years: evidence must not give way to what happens every day. */
+  /** Drill reports are audit evidence for years, so everyday events must not displace them. */
   drills: MEBIBYTE,
 } as const;
 
-/** Characters of the logs of all members in one answer: clients take 64 MiB, and JSON makes them longer. */
+/** Total log size in one response. Clients accept 64 MiB, and JSON escaping adds overhead. */
 const LOG_CHARS = 36 * MEBIBYTE;
 
-/** Time whose log is wanted, and at most so many characters of it. */
+/** The time range of the requested log, and its maximum size in characters. */
 export interface FactsRequest extends SupportRequest {
   readonly logChars?: number;
 }
 
 export interface HistoryOptions {
   readonly folder: string;
-  /** Name of this member. */
+  /** Name of this node. */
   readonly self: string;
   readonly source: EventSource;
   readonly peers: HistoryPeers;
-  /** Facts and log of this machine. */
+  /** Collects this host's diagnostics and log for a support report. */
   readonly facts: (request: FactsRequest) => Promise<MemberFacts>;
   readonly logger: Logger;
 }
 
 /**
- * The cluster's past, kept for weeks on every member, beside everything that the cluster needs to work:
- * nothing waits for it, and without it all goes on.
+ * The cluster's history, kept for weeks on every node. It is separate from the state that the cluster needs: nothing
+ * waits for it, and the cluster works without it.
  */
 export class History {
   readonly #options: HistoryOptions;
@@ -100,7 +100,7 @@ export class History {
     this.#versions.note(change);
   }
 
-  /** The input of a transition of this leader, packed. */
+  /** Stores the compressed input of a transition that this leader computed, and replicates it. */
   keepInput(transition: string, packed: Uint8Array): void {
     this.#inputs.keep(transition, packed);
     const { self, peers } = this.#options;
@@ -113,7 +113,7 @@ export class History {
       void askForHistory(peers, keeper, message).catch(() => undefined);
   }
 
-  /** Events that this and the other members have kept: JSON of a HistoryReport. */
+  /** Merges the matching events of this node and all voters into the JSON of a `HistoryReport`. */
   async read(query: HistoryQuery): Promise<JsonText> {
     const { self, peers } = this.#options;
     const voters = peers.voters();
@@ -136,7 +136,7 @@ export class History {
     return new JsonText(piecesOf(lines, rest));
   }
 
-  /** The input of a transition, from whoever has it: JSON of a ClusterInformation. @throws HoldfastError */
+  /** Fetches a transition's input from any node, as `ClusterInformation` JSON. @throws HoldfastError */
   async input(transition: string): Promise<JsonText> {
     const packed = await this.#inputs.read(transition);
     const found = packed ?? (await this.#fromOthers({ kind: 'input', transition }, fromBase64));
@@ -144,7 +144,7 @@ export class History {
     return new JsonText([await unpackText(found)]);
   }
 
-  /** A version of the configuration, from whoever has it: JSON of a VersionReport. @throws HoldfastError */
+  /** Fetches a configuration version from any node, as `VersionReport` JSON. @throws HoldfastError */
   async version(version: number): Promise<JsonText> {
     const read = (text: string) => (text === '' ? undefined : (JSON.parse(text) as KeptVersion));
     const kept =
@@ -153,7 +153,7 @@ export class History {
     return new JsonText(['{"base":', kept.base, ',"changes":[', kept.changes.join(), ']}']);
   }
 
-  /** Facts and logs of all members: JSON of a SupportReport. */
+  /** Collects the diagnostics and logs of all nodes into the JSON of a `SupportReport`. */
   async support(window: SupportRequest): Promise<JsonText> {
     const { self, peers, facts } = this.#options;
     const others = peers.members().filter((name) => name !== self);
@@ -166,7 +166,7 @@ export class History {
     return new JsonText([`{"members":{${JSON.stringify(self)}:`, JSON.stringify(own), ...members, '}}']);
   }
 
-  /** Answers another member. @throws HoldfastError REQUEST_INVALID */
+  /** Handles a history request from another node. @throws HoldfastError REQUEST_INVALID */
   async answer(bytes: Uint8Array): Promise<Uint8Array> {
     const message = decodeHistoryMessage(bytes);
     switch (message.kind) {
@@ -191,7 +191,7 @@ export class History {
     }
   }
 
-  /** Resolves when everything so far is written. */
+  /** Stops replication and resolves when the journals are flushed. */
   async stop(): Promise<void> {
     this.#shared.stop();
     this.#catchUp.stop();
@@ -202,7 +202,7 @@ export class History {
     return [this.#events, this.#changes, this.#attributes, this.#drills];
   }
 
-  /** Whoever tells an event, it goes to the file of its kind. */
+  /** Appends each event, local or replicated, to the journal for its kind. */
   #keep(lines: readonly JournalLine[]): void {
     for (const line of lines)
       (isAttributesLine(line) ? this.#attributes : isDrillLine(line) ? this.#drills : this.#events).append(
@@ -233,7 +233,7 @@ function fromBase64(text: string): Uint8Array | undefined {
   return text === '' ? undefined : Buffer.from(text, 'base64');
 }
 
-/** Some lines in each piece. */
+/** Yields the JSON of a history report in chunks of several hundred events. */
 function* piecesOf(lines: readonly { readonly text: string }[], rest: string): Generator<string> {
   const AT_ONCE = 500;
   yield '{"events":[';

@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/p
 import { join } from 'node:path';
 import type { Lane } from '@holdfast/store';
 
-/** Inputs of transitions, each a file, so that any decision can be replayed. The oldest go first. */
+/** Stores each transition's input as a file so that any decision can be replayed. Evicts the oldest. */
 export class InputArchive {
   readonly #folder: string;
   readonly #totalBytes: number;
@@ -21,7 +21,7 @@ export class InputArchive {
     this.#onProblem = options.onProblem;
   }
 
-  /** Writes it soon; a failure is told, and costs this one only. */
+  /** Writes the input in the background. A failure is reported and loses only this input. */
   keep(transition: string, packed: Uint8Array): void {
     if (!isTransitionId(transition)) return;
     this.#lane
@@ -29,7 +29,7 @@ export class InputArchive {
       .catch((error) => this.#onProblem(error instanceof Error ? error.message : String(error)));
   }
 
-  /** Undefined: it is not here. */
+  /** Returns the compressed input, or undefined if this node does not have it. */
   async read(transition: string): Promise<Uint8Array | undefined> {
     if (!isTransitionId(transition)) return undefined;
     return this.#lane.run(() => readFile(this.#pathOf(transition))).catch(() => undefined);
@@ -58,7 +58,7 @@ export class InputArchive {
   }
 }
 
-/** `TERM.NUMBER`: it becomes the name of a file. */
+/** Whether the string has the form `TERM.NUMBER`, which makes it safe as a file name. */
 function isTransitionId(text: string): boolean {
   return /^\d{1,15}\.\d{1,15}$/.test(text);
 }

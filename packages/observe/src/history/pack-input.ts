@@ -2,14 +2,14 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { type ClusterInformation, isSecretName, withoutSecrets } from '@holdfast/model';
 
-/** Values of a list that are written in one step: some milliseconds of work. */
+/** List elements serialized per step, which takes a few milliseconds. */
 const AT_ONCE = 50;
-/** A packed input that is larger when unpacked is none of ours. */
+/** Maximum decompressed size. No genuine input is larger. */
 const MAX_BYTES = 256 * 1024 * 1024;
 
 /**
- * Writes the policy engine's input as JSON, step by step, without the values of secrets: neither those with the usual
- * names nor those that the agents call private, as the operations in the status say.
+ * Serializes the policy engine's input to JSON in steps, without secrets. A parameter is secret if its name suggests so
+ * or if the operation history marks it as private.
  */
 export function* writeInput(input: ClusterInformation): Generator<undefined, string> {
   const isPrivate = privateNames(input);
@@ -27,7 +27,7 @@ export function* writeInput(input: ClusterInformation): Generator<undefined, str
   }
   const nodes: string[] = [];
   for (const node of status.nodes) {
-    // Records of operations have no parameters.
+    // Operation history records contain no parameter values, so only attributes need filtering.
     const transientAttributes = withoutSecrets(node.transientAttributes, isSecret);
     nodes.push(JSON.stringify({ ...node, transientAttributes }));
     yield;
@@ -36,12 +36,12 @@ export function* writeInput(input: ClusterInformation): Generator<undefined, str
   return `${JSON.stringify(others).slice(0, -1)},"configuration":{${texts.join()}},"status":{${known}}}`;
 }
 
-/** Packs the text without holding up the thread. */
+/** Compresses a string with gzip without blocking the thread. */
 export function packText(text: string): Promise<Uint8Array> {
   return promisify(gzip)(text);
 }
 
-/** @throws Error for what is damaged */
+/** Decompresses the output of `packText`. @throws Error if the data is corrupt */
 export async function unpackText(packed: Uint8Array): Promise<string> {
   const bytes = await promisify(gunzip)(packed, { maxOutputLength: MAX_BYTES });
   return bytes.toString('utf8');

@@ -1,10 +1,10 @@
 import { askForHistory, type HistoryPeers, KeepsNoHistory } from './history-peers.ts';
 
-/** As many others keep what only one member can tell. */
+/** Number of other nodes to which each local event is replicated. */
 const KEEPERS = 3;
-/** Lines that come together are sent together. Milliseconds. */
+/** How long lines are collected before they are sent as one batch. */
 const GATHER_MS = 500;
-/** Kept for one that does not answer; what was said first is left out. */
+/** Maximum backlog for an unreachable node. The oldest lines are dropped first. */
 const MAX_WAITING_CHARS = 512 * 1024;
 
 interface Backlog {
@@ -13,7 +13,7 @@ interface Backlog {
   isSending: boolean;
 }
 
-/** Gives what only this member can tell to some others, so that it is known when this one is gone. */
+/** Replicates the events known only to this node to a few voters, so that they survive its loss. */
 export class SharedLines {
   readonly #self: string;
   readonly #peers: HistoryPeers;
@@ -47,7 +47,7 @@ export class SharedLines {
       if (!backlog.isSending) void this.#sendTo(keeper, backlog);
   }
 
-  /** Lines that a member does not take wait for the next event: no timer asks one that is gone. */
+  /** Sends a node its backlog. A failed send is retried with the next event, so a dead node is not polled. */
   async #sendTo(keeper: string, backlog: Backlog): Promise<void> {
     const { lines, chars } = backlog;
     if (lines.length === 0) return;
@@ -57,7 +57,7 @@ export class SharedLines {
     try {
       await askForHistory(this.#peers, keeper, { kind: 'keep', lines: lines.join('') });
     } catch (error) {
-      // An older member takes nothing: kept for it, all of this would be sent again with each event.
+      // A node of an older version never accepts the lines, so they would be sent again with every event.
       if (!(error instanceof KeepsNoHistory)) {
         backlog.lines.unshift(...lines);
         backlog.chars += chars;
@@ -67,7 +67,7 @@ export class SharedLines {
   }
 }
 
-/** The voters that follow in the order of names: each member has others, so that nobody keeps all. */
+/** Returns the voters that follow this node in name order, which spreads the replicas evenly. */
 export function keepersOf(self: string, voters: readonly string[]): readonly string[] {
   const others = voters.filter((name) => name !== self).sort();
   const next = others.findIndex((name) => name > self);

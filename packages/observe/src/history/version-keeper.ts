@@ -11,42 +11,42 @@ import type { CommittedChange } from '@holdfast/node';
 import type { Journal } from '@holdfast/store';
 import { eventLine, KIND } from './history-line.ts';
 
-/** A whole configuration is written again when the changes since the last are as long as two, and at least so long. */
+/** A new base is written when the changes since the last one exceed both this size and twice the base. */
 const LEAST_CHARS = 64 * 1024;
-/** Larger ones are not kept: written in one line they would hold up the main loop. */
+/** A larger configuration is not archived, because writing it as one line would block the main loop. */
 const MOST_CHARS = 4 * 1024 * 1024;
-/** Until it is looked again whether it has become smaller. Milliseconds. */
+/** Delay before checking again whether an oversized configuration has shrunk. */
 const PAUSE_MS = 60_000;
 
-/** Parts of which a version is put together: a whole configuration, and changes to be applied to it in order. */
+/** An archived version: a complete base configuration and the changes to apply to it in order. */
 export interface KeptVersion {
   readonly base: string;
   readonly changes: readonly string[];
 }
 
 /**
- * Keeps each committed configuration as a numbered version: now and then whole, between by what was changed. Complete
- * as the store is, passwords included, or nothing could be restored.
+ * Archives each committed configuration as a numbered version, using occasional complete bases and diffs in between.
+ * Passwords are included, as in the store, because a version could not be restored without them.
  */
 export class VersionKeeper {
   readonly #self: string;
   readonly #journal: Journal;
   readonly #onProblem: (problem: string) => void;
   #work: Promise<void> = Promise.resolve();
-  /** The newest version that was written down here; undefined: none in this life of the daemon. */
+  /** The latest version written by this incarnation of the daemon, if any. */
   #newest: number | undefined;
   #baseChars = 0;
   #charsSince = 0;
   #notBeforeMs = 0;
 
-  /** @param onProblem told of a version that is not kept because something went wrong */
+  /** @param onProblem called when an error prevents a version from being archived */
   constructor(self: string, journal: Journal, onProblem: (problem: string) => void) {
     this.#self = self;
     this.#journal = journal;
     this.#onProblem = onProblem;
   }
 
-  /** Writes it down soon, in its order. */
+  /** Archives a committed change in the background, in commit order. */
   note(change: CommittedChange): void {
     this.#work = this.#work
       .then(() => this.#write(change))
@@ -56,7 +56,7 @@ export class VersionKeeper {
       });
   }
 
-  /** Undefined: this member does not have it. */
+  /** Returns the given version, or undefined if this node does not have it. */
   async read(version: number): Promise<KeptVersion | undefined> {
     await this.#work;
     const changes: string[] = [];
@@ -93,15 +93,12 @@ export class VersionKeeper {
     this.#journal.append({ kind: KIND.change, atMs: Date.now(), id, text });
   }
 
-  /**
-   * The text is put together in pieces, so that nothing waits for the whole of it. Returns false for one that is too
-   * large to be kept.
-   */
+  /** Writes a complete configuration, yielding to the event loop. Returns false if it is too large. */
   async #writeBase(state: RevisionedConfiguration): Promise<boolean> {
     const pieces: string[] = [];
     let chars = 0;
     for (const piece of revisionedConfigurationPieces(state)) {
-      // Line ends are between values only: in texts they are escaped.
+      // Newlines occur only between JSON values, because those in strings are escaped.
       pieces.push(piece.replaceAll('\n', ''));
       chars += piece.length;
       if (chars > MOST_CHARS) {
@@ -119,7 +116,7 @@ export class VersionKeeper {
     return true;
   }
 
-  /** Tells the history the author and the difference. */
+  /** Appends the audit event with the author and the diff of the change. */
   #tell({ index, before, after, records }: CommittedChange): void {
     const version = after.counter;
     const record = records[0] ?? { action: 'configure', who: 'the cluster', reason: '', atMs: Date.now() };

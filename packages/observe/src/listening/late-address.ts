@@ -1,7 +1,7 @@
 import type { Server } from 'node:net';
 import type { Logger } from '@holdfast/ports';
 
-/** Address on which something listens. */
+/** A TCP address to listen on. */
 export interface ListenAddress {
   /** An IP address, without brackets. */
   readonly host: string;
@@ -10,16 +10,16 @@ export interface ListenAddress {
 
 export interface LateAddressOptions extends ListenAddress {
   readonly server: Server;
-  /** Subject of the log: `metrics` gives `metrics-listening` and `metrics-unavailable`. */
+  /** Prefix of the log events. `metrics` gives `metrics-listening` and `metrics-unavailable`. */
   readonly subject: string;
   readonly logger: Logger;
-  /** Until the address is tried again where it could not be taken. @default 10,000 */
+  /** Delay before retrying after a failure to listen. @default 10,000 */
   readonly retryMs?: number;
 }
 
 /**
- * Has a server listen on an address that may not be there yet, or be taken: it is tried again and again, as the
- * interface may come up late, and no service of the cluster depends on it.
+ * Makes a server listen on an address, retrying indefinitely while the address is missing or in use. The interface may
+ * come up late, and no cluster service depends on the listener.
  */
 export class LateAddress {
   readonly #options: LateAddressOptions;
@@ -35,11 +35,11 @@ export class LateAddress {
 
   start(): void {
     const { server, host, port } = this.#options;
-    // A connection that could not be taken, for want of memory or files, is an error of the server as well.
+    // The server also emits 'error' while listening, when accept fails for lack of memory or descriptors.
     if (!server.listening) server.listen({ host, port });
   }
 
-  /** Ends what waits; the server is closed by its owner, who knows its connections. */
+  /** Cancels the pending retry. The owner closes the server, because it tracks the connections. */
   stop(): void {
     clearTimeout(this.#retry);
   }

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 
-/** Most bytes that the HTTP parser gets at once. */
+/** Maximum number of bytes passed to the HTTP parser at once. */
 const SLICE_BYTES = 16 * 1024;
 const END_OF_HEAD = '\r\n\r\n';
 
@@ -42,7 +42,7 @@ export class PacedConnection extends Duplex {
   /** Passes the next slice to the parser. Returns false if there is nothing to pass now. */
   feed(): boolean {
     if (this.destroyed) return false;
-    // The socket is also read while a request is open, because only a read reveals that the client has gone.
+    // The socket is also read while a request is in flight, because only a read detects a disconnect.
     this.#unparsed ??= (this.socket.read() as Buffer | null) ?? undefined;
     const bytes = this.#unparsed;
     if (bytes === undefined) {

@@ -4,18 +4,18 @@ import { Counter } from './counter.ts';
 import { Histogram } from './histogram.ts';
 import type { Labels, MetricFamily } from './metric-family.ts';
 
-/** From what a healthy monitor takes to the longest timeouts that people give. Seconds. */
+/** Histogram buckets in seconds, from a healthy monitor up to the longest usual timeouts. */
 const BOUNDS = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 20, 40, 60, 120, 300];
 
-/** Measures the runs of agents on this machine. */
+/** Collects metrics on the resource and fence agents that run on this node. */
 export class AgentMeter {
   readonly #durations = new Histogram(BOUNDS);
   readonly #failures = new Counter();
   readonly #fencings = new Counter();
-  /** Shortest timeout that an action was given last. */
+  /** Timeout of the latest run, by agent and action. */
   readonly #timeouts = new Map<string, { readonly labels: Labels; readonly value: number }>();
 
-  /** The runner, with its runs measured. */
+  /** Wraps an agent runner to measure its runs. */
   ofAgents(runner: AgentRunner): AgentRunner {
     const running = new Map<number, AgentRun>();
     return {
@@ -35,7 +35,7 @@ export class AgentMeter {
     };
   }
 
-  /** The runner, with its runs counted. */
+  /** Wraps a fence runner to count its runs. */
   ofFences(runner: FenceRunner): FenceRunner {
     const running = new Map<number, FenceRun>();
     return {

@@ -3,32 +3,32 @@ import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState } from '@holdfast/ports';
 import type { StatusReport } from '@holdfast/protocol';
 
-/** All that one scrape tells is from one moment. */
+/** A consistent snapshot of the cluster, from which one scrape is served. */
 export interface ClusterView {
   readonly cluster: Cluster;
   readonly facts: ConfigurationFacts;
   readonly status: StatusReport;
-  /** This member's own links to the others. */
+  /** This node's links to its peers. */
   readonly links: readonly LinkState[];
-  /** Addresses of this member, `HOST:PORT` for each link. */
+  /** This node's addresses, one `HOST:PORT` per link. */
   readonly addresses: readonly string[];
-  /** A link that has been silent for longer does not work. */
+  /** A link that has been silent for longer than this counts as down. */
   readonly detectionTimeoutMs: number;
-  /** Time of the last change of the configuration. Epoch milliseconds; undefined: not known. */
+  /** Time of the last configuration change in epoch milliseconds, if known. */
   readonly changedAtMs: number | undefined;
 }
 
-/** True if a leader has told this member of the resources: else nothing must be said of them. */
+/** Whether a leader has reported the resource state. Until then no resource metrics may be exported. */
 export function knowsResources({ status }: ClusterView): boolean {
   return status.ageMs !== null;
 }
 
-/** True if this member hears another one on a link. */
+/** Whether this node receives heartbeats from the peer on the link. */
 export function isLinkUp({ detectionTimeoutMs }: ClusterView, { connected, silentMs }: LinkState): boolean {
   return connected && silentMs < detectionTimeoutMs;
 }
 
-/** Links by number, and whether they work. What leads to a member that is not there is no link. */
+/** Returns for each link number whether it reaches all online peers. */
 export function linksUp(view: ClusterView): Map<number, boolean> {
   const { nodes } = view.status;
   const online = new Set(nodes.filter(({ state }) => state === 'online').map(({ name }) => name));

@@ -1,16 +1,16 @@
 import type { Labels, Sample } from './metric-family.ts';
 
-/** Numbers that only grow, one for each set of labels. */
+/** A Prometheus counter with one series per label set. */
 export class Counter {
   readonly #mostSeries: number;
   readonly #series = new Map<string, { readonly labels: Labels; value: number }>();
 
-  /** @param mostSeries sets of labels that are kept; what comes with a further one is not counted */
+  /** @param mostSeries maximum number of label sets; further ones are ignored */
   constructor(mostSeries = 1000) {
     this.#mostSeries = mostSeries;
   }
 
-  /** Tells 0 of what has not happened yet: Prometheus sees no growth in a line that is new. */
+  /** Creates a series at 0, because Prometheus sees no increase in the first sample of a series. */
   expect(labels: Labels): void {
     this.add(labels, 0);
   }

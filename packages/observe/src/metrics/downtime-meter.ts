@@ -1,27 +1,27 @@
 import type { NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import type { Sample } from './metric-family.ts';
 
-/** Leaders say how the cluster is at least every 5 s. For longer there was none, and nobody could start anything. */
+/** A leader reports at least every 5 s. A gap above this means that there was no leader to start anything. */
 const LEADERLESS_MS = 10_000;
 
 interface Service {
-  /** Before it went down, or now: where it ran. */
+  /** The nodes on which the resource runs, or ran before it went down. */
   nodes: readonly string[];
-  /** On the clock of `nowMs`; undefined while it runs as it should. */
+  /** Start of the current outage on the monotonic clock, or undefined while the resource is up. */
   downSinceMs: number | undefined;
-  /** Outages that are over. Milliseconds. */
+  /** Total duration of past outages. */
   pastMs: number;
 }
 
 /**
- * Adds up for how long each resource did not run as it should, from the reports of the leader, so that every member
- * knows it. It begins at 0 with the daemon, as counters do.
+ * Accumulates each resource's downtime from the leader's status reports, so that every node can export it. Like any
+ * counter, it restarts at 0 with the daemon.
  */
 export class DowntimeMeter {
   readonly #services = new Map<string, Service>();
   #lastMs = Number.POSITIVE_INFINITY;
 
-  /** @param nowMs when the report was made or heard, on a clock that never goes back */
+  /** @param nowMs when the report was produced or received, on a monotonic clock */
   observe(report: StatusReport, nowMs: number): void {
     const present = new Set<string>();
     const gapMs = nowMs - this.#lastMs;
@@ -52,12 +52,12 @@ export class DowntimeMeter {
   }
 }
 
-/** Fence devices serve nobody, and what was deleted is nobody's service any more. */
+/** Whether the resource counts as a service, which excludes fence devices and deleted resources. */
 export function isService({ agent, removed }: ResourceReport): boolean {
   return !removed && !agent.startsWith('stonith:');
 }
 
-/** A machine that is lost has served nobody since it was heard last. */
+/** Returns the time since the last heartbeat of the lost nodes, which is when their outage started. */
 function silenceOf(names: readonly string[], nodes: readonly NodeReport[]): number {
   const silences = nodes
     .filter(({ name, state }) => names.includes(name) && state !== 'online')

@@ -2,30 +2,30 @@ import type { PlannedStep, TypedEvent } from '@holdfast/protocol';
 import { Histogram } from './histogram.ts';
 import type { MetricFamily } from './metric-family.ts';
 
-/** From what a cluster on one machine takes to the patience of people. Seconds. */
+/** Histogram buckets in seconds, from a single-host cluster up to the longest tolerable failover. */
 const BOUNDS = [0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 20, 30, 60, 120, 300, 600];
-/** The plan that recovers something begins sooner after the proof; a later one is about something else. */
+/** A transition that starts later than this after fencing is not part of the failover. */
 const PLANNED_WITHIN_MS = 10_000;
 /** Operations that bring a service back. */
 const RECOVERING: ReadonlySet<string> = new Set(['start', 'promote']);
 
 /**
- * Tells where the time of a failover goes, from the events that the leader tells: until a member was known to be lost
- * (`detect`), until there was proof that it had ended (`fence`), until what it ran had started elsewhere (`start`).
+ * Measures the phases of a failover from the leader's events: until the node is declared lost (`detect`), until fencing
+ * is confirmed (`fence`), and until its resources have started elsewhere (`start`).
  */
 export class FailoverMeter {
   readonly #phases = new Histogram(BOUNDS);
-  /** Lost members, by when that was known. */
+  /** The time at which each lost node was declared lost. */
   readonly #lost = new Map<string, number>();
-  /** The last success of a fence agent here. */
+  /** The last successful fence agent run on this node. */
   #fenced: { readonly target: string; readonly tookMs: number } | undefined;
-  /** The same, where it broke a tie: of two voters one is proven off before it can be called lost. */
+  /** The fence agent run that broke a two-node tie. In a tie, the peer is fenced before it is declared lost. */
   #tie: { readonly target: string; readonly tookMs: number } | undefined;
-  /** Since when services of lost members may start elsewhere, while they have not. */
+  /** When the resources of lost nodes became safe to start elsewhere. Cleared once they have started. */
   #freeSinceMs: number | undefined;
-  /** Plans under way that bring services back. */
+  /** Ids of the transitions in progress that start or promote resources. */
   readonly #recoveries = new Set<string>();
-  /** End of the last of them where news ended it: services may have started by then, or the next plan starts them. */
+  /** When the last recovery transition was superseded. The next one shows whether recovery was complete. */
   #cutShortMs: number | undefined;
 
   constructor() {
@@ -79,7 +79,7 @@ export class FailoverMeter {
         return;
       }
       case 'leader-changed':
-        // Another member sees what becomes of it.
+        // The new leader measures the rest of the failover.
         this.#lost.clear();
         this.#recoveries.clear();
         this.#cutShortMs = undefined;
@@ -91,7 +91,7 @@ export class FailoverMeter {
   }
 
   families(): MetricFamily[] {
-    // A plan that had nothing left to do is not told of.
+    // An empty follow-up transition emits no event, so the superseded one is closed here.
     this.#endRecovery(this.#cutShortMs);
     return [
       {
@@ -103,7 +103,7 @@ export class FailoverMeter {
     ];
   }
 
-  /** @param atMs when everything had started; undefined: not known to have */
+  /** Records the `start` phase as finished at `atMs`. Does nothing if that is undefined. */
   #endRecovery(atMs: number | undefined): void {
     if (atMs === undefined) return;
     if (this.#freeSinceMs !== undefined) this.#observe('start', atMs - this.#freeSinceMs);
@@ -112,7 +112,7 @@ export class FailoverMeter {
   }
 
   #observe(phase: 'detect' | 'fence' | 'start', durationMs: number): void {
-    // The wall clock may have been set meanwhile.
+    // The wall clock may have been set back meanwhile.
     this.#phases.observe({ phase }, Math.max(0, durationMs) / 1000);
   }
 }

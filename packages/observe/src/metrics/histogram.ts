@@ -2,25 +2,25 @@ import type { Labels, Sample } from './metric-family.ts';
 
 interface Series {
   readonly labels: Labels;
-  /** Observations up to each bound, not yet summed up; the last is for those above all. */
+  /** Observations per bucket, not cumulative. The last element is the `+Inf` bucket. */
   readonly counts: number[];
   sum: number;
   count: number;
 }
 
-/** Distributions of durations in seconds, one for each set of labels. */
+/** A Prometheus histogram of durations in seconds, with one series per label set. */
 export class Histogram {
   readonly #bounds: readonly number[];
   readonly #mostSeries: number;
   readonly #series = new Map<string, Series>();
 
-  /** @param mostSeries sets of labels that are kept; what comes with a further one is not counted */
+  /** @param mostSeries maximum number of label sets; further ones are ignored */
   constructor(bounds: readonly number[], mostSeries = 1000) {
     this.#bounds = bounds;
     this.#mostSeries = mostSeries;
   }
 
-  /** Tells 0 of what has not happened yet: Prometheus sees no growth in a line that is new. */
+  /** Creates a series at 0, because Prometheus sees no increase in the first sample of a series. */
   expect(labels: Labels): void {
     this.#seriesOf(labels);
   }

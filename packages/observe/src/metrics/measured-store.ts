@@ -1,6 +1,6 @@
 import type { Store } from '@holdfast/ports';
 
-/** The store as it is, with the time that each write took told. */
+/** Wraps a store to report the duration of each write to a callback. */
 export function measuredStore(store: Store, tell: (tookMs: number) => void): Store {
   return {
     load: () => store.load(),

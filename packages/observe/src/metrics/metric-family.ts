@@ -3,15 +3,15 @@ import { setImmediate } from 'node:timers/promises';
 /** Labels in the order in which they are written. */
 export type Labels = Readonly<Record<string, string>>;
 
-/** One line of the text. */
+/** One sample line in the Prometheus text format. */
 export interface Sample {
   readonly labels: Labels;
   readonly value: number;
-  /** Of histograms: which of their series it belongs to. */
+  /** Suffix of the metric name, for the samples of a histogram. */
   readonly suffix?: '_bucket' | '_sum' | '_count';
 }
 
-/** All lines of one name. Without samples it is left out. */
+/** All samples of one metric name. A family without samples is omitted from the output. */
 export interface MetricFamily {
   readonly name: string;
   readonly type: 'gauge' | 'counter' | 'histogram';
@@ -20,15 +20,15 @@ export interface MetricFamily {
   readonly samples: Iterable<Sample>;
 }
 
-/** Content type of the text, Prometheus' text format 0.0.4. */
+/** Content type of the Prometheus text format, version 0.0.4. */
 export const METRICS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
-/** After so much work others get their turn: a cluster with thousands of copies has a megabyte to say. Milliseconds. */
+/** Time slice after which formatting yields. Thousands of instances produce a megabyte of metrics. */
 const SLICE_MS = 4;
-/** Looking at the clock for each line would cost more than the line. */
+/** Lines between clock reads, because reading the clock costs more than formatting a line. */
 const LINES_PER_LOOK = 64;
 
-/** Writes the text, in slices between which the event loop goes on. */
+/** Formats the metrics in the Prometheus text format, yielding to the event loop periodically. */
 export async function writeMetrics(families: Iterable<MetricFamily>): Promise<string> {
   let text = '';
   let lines = 0;

@@ -7,21 +7,21 @@ import { METRICS_CONTENT_TYPE } from './metric-family.ts';
 export interface MetricsListenerOptions {
   readonly host: string;
   readonly port: number;
-  /** Name of this member, for `node_uname_info`. */
+  /** Name of this node, for `node_uname_info`. */
   readonly name: string;
   readonly text: () => Promise<string>;
   readonly logger: Logger;
-  /** Until the address is tried again where it could not be taken. @default 10,000 */
+  /** Delay before retrying after a failure to listen. @default 10,000 */
   readonly retryMs?: number;
 }
 
-/** Time for which one text serves all who ask, so that who asks often costs little. */
+/** How long the response body is cached, so that frequent scrapes cost little. */
 const SAME_TEXT_MS = 1000;
 const MOST_CONNECTIONS = 64;
-/** A connection on which nothing moves is ended. Longer than people let their Prometheus wait between two scrapes. */
+/** Idle timeout of a connection. Longer than the usual Prometheus scrape intervals. */
 const STILL_MS = 90_000;
 
-/** Answers `GET /metrics` on a TCP address, and nothing else. */
+/** An HTTP server that serves only `GET /metrics`. */
 export class MetricsListener {
   readonly #options: MetricsListenerOptions;
   readonly #server: Server;
@@ -91,7 +91,7 @@ export class MetricsListener {
     return this.#body;
   }
 
-  /** Dashboards made for ha_cluster_exporter look for the leader by this metric of node_exporter. */
+  /** Emulates node_exporter's metric by which dashboards for ha_cluster_exporter find the leader. */
   #unameInfo(): string {
     const name = 'node_uname_info';
     return `# HELP ${name} Name of this member\n# TYPE ${name} gauge\n${name}{nodename="${this.#options.name}"} 1\n`;

@@ -3,7 +3,7 @@ import { type ClusterView, isLinkUp, knowsResources } from './cluster-view.ts';
 import { isService } from './downtime-meter.ts';
 import type { MetricFamily, Sample } from './metric-family.ts';
 
-/** Metrics that only Holdfast has. */
+/** Returns the `holdfast_*` cluster metrics, which ha_cluster_exporter has no equivalent for. */
 export function ownFamilies(view: ClusterView): MetricFamily[] {
   const { status } = view;
   const { forecast, ageMs, fencing, warnings, advice = [], cluster } = status;

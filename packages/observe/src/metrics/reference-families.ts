@@ -4,12 +4,12 @@ import type { CopyReport, ResourceReport } from '@holdfast/protocol';
 import { type ClusterView, knowsResources, linksUp } from './cluster-view.ts';
 import type { Labels, MetricFamily, Sample } from './metric-family.ts';
 
-/** Of an attribute's value: a label is no place for a document. */
+/** Length to which an attribute value is truncated when used as a label. */
 const MAX_VALUE_CHARS = 200;
 
 /**
- * Metrics of ha_cluster_exporter about a Pacemaker cluster, under its names and with its labels, so that dashboards and
- * alert rules made for it go on working. Absent things are empty labels, as there.
+ * Returns the Pacemaker and Corosync metrics of ha_cluster_exporter, with the same names and labels, so that existing
+ * dashboards and alert rules keep working. As in the exporter, absent values are empty labels.
  */
 export function referenceFamilies(view: ClusterView): MetricFamily[] {
   return [...pacemakerFamilies(view), ...corosyncFamilies(view)];
@@ -101,7 +101,7 @@ function* resources(view: ClusterView): Generator<Sample> {
   const { configuration } = view.cluster.configuration();
   const groups = new Set(configuration.resources.flatMap(groupsIn));
   for (const resource of view.status.resources) {
-    // Without a majority nobody knows what runs elsewhere.
+    // Without quorum the state of resources on other nodes is unknown.
     if (resource.role === 'Unknown') continue;
     const group = resource.parents.find((id) => groups.has(id)) ?? '';
     const clone = resource.parents.find((id) => !groups.has(id)) ?? '';
@@ -109,13 +109,13 @@ function* resources(view: ClusterView): Generator<Sample> {
   }
 }
 
-/** One copy of a resource; without one it runs nowhere. */
+/** One instance of a resource. `copy` is absent if the resource is not running anywhere. */
 interface PlacedCopy {
   readonly id: string;
   readonly copy?: CopyReport;
 }
 
-/** Instances of a globally unique clone are resources of their own; others are told apart by their node. */
+/** Lists a resource's instances: by instance id for a globally unique clone, otherwise one per node. */
 function copiesOf({ facts }: ClusterView, { id, copies = [] }: ResourceReport): Iterable<PlacedCopy> {
   if (copies.length === 0) return [{ id }];
   const isUnique = facts.primitives.get(id)?.unique === true;
@@ -156,13 +156,13 @@ function groupsIn(resource: Resources[number]): string[] {
   return resource.kind === 'clone' ? groupsIn(resource.child) : [];
 }
 
-/** Failures of a resource on a node. */
+/** The fail count of a resource on a node. */
 interface FailuresThere {
   readonly labels: { readonly node: string; readonly resource: string };
   count: number;
 }
 
-/** Places where resources run, and where they have failed. */
+/** Returns the fail count of each resource on every node where it runs or has failed. */
 function failuresByPlace({ status }: ClusterView): Iterable<FailuresThere> {
   const found = new Map<string, FailuresThere>();
   const add = (node: string, resource: string, count: number) => {

@@ -6,7 +6,7 @@ import { AlertCourier } from '../../src/alerts/alert-courier.ts';
 import { nodeAlert } from '../../src/alerts/alert-event.ts';
 import { alertTargets } from '../../src/alerts/alert-targets.ts';
 
-test('a webhook that refuses is told by its own words, without the exit code of our program', async () => {
+test("a failed webhook is reported with the server's message, without the exit code of the built-in program", async () => {
   const runs: AlertRun[] = [];
   const run = async (each: AlertRun) => {
     runs.push(each);

@@ -10,16 +10,16 @@ import { clusterOf, statusOf } from '../metrics/measured-cluster.ts';
 
 const seenWith = (configuration: string) => clusterOf({ status: statusOf({}), configuration });
 
-/** Members that hear each other at once, and what their programs were run for. */
+/** Two nodes whose alert dispatchers exchange gossip instantly. Records every alert agent run. */
 class Members {
   readonly desks = new Map<string, AlertDesk>();
   readonly told: string[] = [];
   readonly counted: string[] = [];
   leader = 'n1';
-  /** Answers a run: why it failed, or undefined. */
+  /** Produces the result of an alert agent run: an error message, or undefined for success. */
   answer: (run: AlertRun) => Promise<string | undefined> = async () => undefined;
 
-  /** Configuration as it is now. */
+  /** The cluster view with the current configuration. */
   seen: ReturnType<typeof seenWith>;
 
   constructor(configuration: string) {
@@ -68,7 +68,7 @@ afterEach(() => void vi.useRealTimers());
 const lost = (node: string) => ({ node, incarnation: 1, unsafe: false, silentMs: 1 });
 const HOURS_MS = 3_600_000;
 
-test('an event is told once for the cluster, and by every member where that is asked for', async () => {
+test('an event is delivered once per cluster, or by every node with every-member=true', async () => {
   const members = new Members('alert a /x to one to { all meta every-member=true }');
   members.event('n1', 'member-lost', lost('n3'));
   await vi.advanceTimersByTimeAsync(1_000);
@@ -79,7 +79,7 @@ test('an event is told once for the cluster, and by every member where that is a
   ]);
 });
 
-test('what a member had not told when it was lost is told by the leader', async () => {
+test('the leader delivers the pending alerts of a lost node', async () => {
   const members = new Members('alert a /x to one');
   members.answer = () => new Promise(() => undefined);
   members.event('n1', 'member-lost', lost('n3'));
@@ -90,13 +90,13 @@ test('what a member had not told when it was lost is told by the leader', async 
   members.event('n2', 'member-lost', lost('n1'));
   await vi.advanceTimersByTimeAsync(1_000);
   expect(members.told).toEqual(['n1 tells one: n3 lost', 'n2 tells one: n3 lost', 'n2 tells one: n1 lost']);
-  // It is done with: the next one that goes leaves nothing behind.
+  // The takeover is complete, so another departure of n1 redelivers nothing.
   members.event('n2', 'member-left', { node: 'n1', incarnation: 1 });
   await vi.advanceTimersByTimeAsync(1_000);
   expect(members.told.slice(3)).toEqual(['n2 tells one: n1 lost']);
 });
 
-test('who was told already hears nothing again because another recipient was not reached', async () => {
+test('a takeover does not redeliver to a notified recipient because another recipient failed', async () => {
   const members = new Members('alert a /x to slow to fast');
   members.answer = async ({ environment }) => (environment.CRM_alert_recipient === 'slow' ? 'no' : undefined);
   members.event('n1', 'member-lost', lost('n3'));
@@ -111,7 +111,7 @@ test('who was told already hears nothing again because another recipient was not
   ]);
 });
 
-test('a member that was not there when an event began knows of it all the same, should it lead', async () => {
+test('a node that was absent when an alert was queued can still take it over as leader', async () => {
   const members = new Members('alert a /x to one');
   members.answer = () => new Promise(() => undefined);
   const late = members.desks.get('n2')!;
@@ -127,7 +127,7 @@ test('a member that was not there when an event began knows of it all the same, 
   expect(members.told).toEqual(['n1 tells one: n2 lost', 'n2 tells one: n2 lost']);
 });
 
-test('a new leader hears from others what members had begun who are gone, and tells it once', async () => {
+test('a new leader delivers the gossiped pending alerts of departed nodes exactly once', async () => {
   const members = new Members('alert a /x to one');
   const [target] = alertTargets(members.seen.configuration().configuration.alerts);
   const about = { kind: 'node', atMs: 1, node: 'n5', fields: { desc: 'lost' }, text: 'x' };
@@ -136,13 +136,13 @@ test('a new leader hears from others what members had begun who are gone, and te
   members.desks.get('n1')?.heard('n9', 'alerts', { life: 'x', begun: [told], settled: [], troubles: [] });
   members.event('n1', 'leader-changed', { leader: 'n1', term: 2 });
   await vi.advanceTimersByTimeAsync(5_000);
-  // Its loss is known only now; what the others had said is told already.
+  // The loss of n9 is reported only at this point, after its pending alert has been delivered.
   members.event('n1', 'member-lost', lost('n9'));
   await vi.advanceTimersByTimeAsync(60_000);
   expect(members.told).toEqual(['n1 tells one: n5 lost', 'n1 tells one: n9 lost']);
 });
 
-test('who was not reached is tried again at once when the alert was changed', async () => {
+test('a failed delivery is retried immediately when the alert configuration changes', async () => {
   const members = new Members('alert a /x attributes server=old to one');
   members.answer = async ({ environment }) => (environment.server === 'old' ? 'no route' : undefined);
   members.event('n2', 'member-lost', lost('n3'));
@@ -155,7 +155,7 @@ test('who was not reached is tried again at once when the alert was changed', as
   expect(members.counted).toEqual(['a told']);
 });
 
-test('a member that ends does not take back what it has not told yet', async () => {
+test('a node that shuts down does not withdraw its undelivered alerts', async () => {
   const members = new Members('alert a mail to one');
   members.event('n1', 'member-lost', lost('n3'));
   await vi.advanceTimersByTimeAsync(1_000);
@@ -171,7 +171,7 @@ test('a member that ends does not take back what it has not told yet', async () 
   expect(members.counted).toEqual(['a told', 'a told']);
 });
 
-test('a failover is two mails: what happened first, and all the rest', async () => {
+test('a failover produces two mails: one for the first event and one for all the rest', async () => {
   const members = new Members('alert a mail to one');
   const mails: number[] = [];
   members.answer = async ({ input = '' }) => {
@@ -187,7 +187,7 @@ test('a failover is two mails: what happened first, and all the rest', async () 
   expect(mails).toEqual([1, 3]);
 });
 
-test('a recipient that hangs keeps only itself waiting', async () => {
+test('a hanging recipient does not delay other recipients', async () => {
   const members = new Members('alert a /x to slow to fast');
   members.answer = ({ environment }) =>
     environment.CRM_alert_recipient === 'slow' ? new Promise(() => undefined) : Promise.resolve(undefined);
@@ -197,7 +197,7 @@ test('a recipient that hangs keeps only itself waiting', async () => {
   expect(members.told.filter((each) => each.includes('slow'))).toHaveLength(1);
 });
 
-test('what fails is tried again, then given up, and every member says so', async () => {
+test('a failed delivery is retried and then abandoned, and every node warns about it', async () => {
   const members = new Members('alert a /x to https://chat.example.com/secret');
   members.answer = async () => 'connection refused';
   members.event('n1', 'member-lost', lost('n3'));
@@ -215,7 +215,7 @@ test('what fails is tried again, then given up, and every member says so', async
   expect(members.desks.get('n2')?.warnings()).toEqual([]);
 });
 
-test('every node warns of a recipient that keeps failing, before the event is given up', async () => {
+test('every node warns about a failing recipient before the event is abandoned', async () => {
   const members = new Members('alert a /x to one');
   members.answer = async () => 'connection refused';
   members.event('n1', 'member-lost', lost('n3'));
@@ -224,14 +224,14 @@ test('every node warns of a recipient that keeps failing, before the event is gi
     expect(desk.warnings()).toEqual([expect.stringContaining('connection refused')]);
 });
 
-test('more events than anybody can be told are bounded', async () => {
+test('the queue of undelivered events is bounded', async () => {
   const members = new Members('alert a /x to one');
   members.answer = () => new Promise(() => undefined);
   for (let count = 0; count < 2_500; count += 1) members.event('n1', 'member-lost', lost('n3'));
   expect(members.counted).toHaveLength(500);
 });
 
-test('who is taken off the list is told nothing more, and a mended one gets what waited', async () => {
+test('a removed recipient gets no more alerts, and a corrected one gets the queued alerts', async () => {
   const members = new Members('alert a /x to old to new');
   members.answer = async () => 'no';
   members.event('n1', 'member-lost', lost('n3'));
@@ -244,7 +244,7 @@ test('who is taken off the list is told nothing more, and a mended one gets what
   expect(members.counted).toEqual(['a told', 'a told']);
 });
 
-test('gossip that is no note is passed over', () => {
+test('malformed gossip is ignored', () => {
   const members = new Members('alert a /x to { one meta every-member=true }');
   const desk = members.desks.get('n1');
   const event = { id: 'x', kind: 'node', atMs: 1, node: 'n2', text: 't', fields: { desc: 1 } };

@@ -34,7 +34,7 @@ const EVENTS = [
   { ...EVENT, id: 'n1-2', text: 'Line\r\nBcc: all@example.com' },
 ];
 
-/** Runs the program as the daemon does. */
+/** Runs the built-in alert program as the daemon does. */
 async function run(
   by: string,
   recipient: string,
@@ -50,7 +50,7 @@ async function run(
   return { code, said: await said };
 }
 
-test('a webhook gets the events as JSON, with the token', async () => {
+test('a webhook receives the events as JSON, with the bearer token', async () => {
   const requests: { headers: IncomingHttpHeaders; body: unknown }[] = [];
   const server = createWebServer(async (request, response) => {
     requests.push({ headers: request.headers, body: await json(request) });
@@ -68,7 +68,7 @@ test('a webhook gets the events as JSON, with the token', async () => {
   expect(refused).toEqual({ code: 1, said: '410 no such hook\n' });
 });
 
-test('a webhook finds its way through a proxy', async () => {
+test('a webhook is delivered through a proxy', async () => {
   const asked: string[] = [];
   const receiver = await listen(createWebServer((_, response) => response.end()));
   const proxy = createWebServer().on('connect', (request: IncomingMessage, client: Socket) => {
@@ -94,7 +94,7 @@ test('a webhook finds its way through a proxy', async () => {
   expect(asked).toEqual(['chat.invalid:80']);
 });
 
-test('a mail server gets one mail, and what happened adds no headers', async () => {
+test('a mail server receives one mail, and event text cannot inject headers', async () => {
   let heard = '';
   const server = createServer((socket) => {
     socket.write('220 test\r\n');
@@ -117,23 +117,23 @@ test('a mail server gets one mail, and what happened adds no headers', async () 
   expect(heard.match(/^RCPT TO/gm)).toHaveLength(1);
 });
 
-describe('a server with a certificate of the company', () => {
+describe('a server with a certificate from a private CA', () => {
   let company: CompanyCertificate;
   beforeAll(() => {
     company = new CompanyCertificate();
   });
   afterAll(() => company.remove());
 
-  test('gets a webhook where the machine trusts it, and none elsewhere', async () => {
+  test('receives a webhook only if the host trusts that CA', async () => {
     const port = await listen(createSecureServer(company.pair, (_, response) => response.end()));
     const url = `https://127.0.0.1:${port}/`;
     expect(await run('webhook', url, {}, { SSL_CERT_FILE: company.file })).toEqual({ code: 0, said: '' });
     expect(await run('webhook', url, {})).toEqual({ code: 1, said: expect.stringMatching(/certificate/) });
   });
 
-  test('gets mail encrypted, and a password only where the machine trusts it', async () => {
+  test('receives mail over TLS, and a password only if the host trusts that CA', async () => {
     const heard: string[] = [];
-    /** Speaks as a mail server does, and changes over to TLS when it is asked. */
+    /** Serves a minimal SMTP session and upgrades it to TLS on STARTTLS. */
     const speak = (socket: Socket, offers: string): void => {
       let isBody = false;
       socket.on('error', () => undefined);
@@ -176,7 +176,7 @@ describe('a server with a certificate of the company', () => {
   });
 });
 
-test('the subject names what somebody should get up for', () => {
+test('failures, fencing and node loss count as bad events for the mail subject', () => {
   const ok = { task: 'start', rc: '0', target_rc: '0' };
   const events = [
     { ...EVENT, kind: 'resource', fields: ok },
@@ -194,7 +194,7 @@ test('the subject names what somebody should get up for', () => {
   ]);
 });
 
-test('a server that is not there is named', async () => {
+test('an unreachable mail server is reported with the connection error', async () => {
   const server = createServer();
   const port = await listen(server);
   servers.splice(0);

@@ -12,7 +12,7 @@ const attribute = (name: string) => ({
   fields: { attribute_name: name, attribute_value: '1' },
 });
 
-test('recipients have what the alert says, and their own words before that', () => {
+test('recipients inherit the settings of the alert and can override them', () => {
   const found = targets(`alert a /x attributes color=red size=1 meta timeout=5s to one \\
     to { two attributes color=blue meta timeout=1min timestamp-format=%s every-member=yes }`);
   expect(found).toMatchObject([
@@ -24,7 +24,7 @@ test('recipients have what the alert says, and their own words before that', () 
   expect(targets('alert a /x meta enabled=false to one')).toEqual([]);
 });
 
-test('without a selection everything but attributes is told', () => {
+test('without a select clause, all events except attribute changes are delivered', () => {
   const all = one('alert a /x to y');
   expect([all.selects(nodeAlert('n1', 'lost', 0)), all.selects(attribute('x'))]).toEqual([true, false]);
   const some = one('alert a /x select fencing attributes { x } to y');
@@ -36,7 +36,7 @@ test('without a selection everything but attributes is told', () => {
   expect(one('alert a /x select attributes to y').selects(attribute('z'))).toBe(true);
 });
 
-test('agents get the variables of Pacemaker', () => {
+test("alert agents receive Pacemaker's environment variables", () => {
   const target = one('alert a /x attributes who=me to /tmp/log');
   const atMs = 1_700_000_000_042;
   const fields = { resource: 'web', operation: 'monitor', node: 'n1', intervalMs: 10_000, reason: 'gone' };
@@ -73,7 +73,7 @@ test('agents get the variables of Pacemaker', () => {
   expect(node).toMatchObject({ CRM_alert_kind: 'node', CRM_alert_nodeid: '17', CRM_alert_desc: 'lost' });
 });
 
-test('of an address in the web people see only the server', () => {
+test('a URL recipient is displayed with its host name only', () => {
   const shown = (recipient: string) => shownRecipient({ ...one('alert a /x'), recipient });
   expect(shown('https://user:pw@hooks.example.com/T0/secret?x=1')).toBe('hooks.example.com/...');
   expect(shown('ops@example.com')).toBe('ops@example.com');

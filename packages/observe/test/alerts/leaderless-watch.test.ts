@@ -31,18 +31,18 @@ function watchFrom(self: string) {
 const ALONE = [node('n1'), node('n2', { state: 'unknown' }), node('n3', { state: 'unknown' })];
 const ALL = [node('n1'), node('n2'), node('n3', { incarnation: 2 })];
 
-test('without a majority one of those who are left tells who is missing, and who is back', async () => {
+test('without quorum, one remaining node alerts on missing nodes and on their return', async () => {
   const { told, change } = watchFrom('n1');
   await change(null, ALONE, 9_000);
   expect(told).toEqual([]);
   await change(null, ALONE, 11_000);
   expect(told).toEqual(['n2 lost', 'n3 lost']);
-  // n3 has begun a new life: the leader told that.
+  // n3 has a new incarnation, so the leader has already sent the alert for its return.
   await change('n2', ALL, 11_000);
   expect(told.slice(2)).toEqual(['n2 member']);
 });
 
-test('an election is nobody’s loss, and only the first of those who are left speaks', async () => {
+test('an election causes no alert, and only the first remaining node sends alerts', async () => {
   const first = watchFrom('n1');
   await first.change(null, ALONE, 1_000);
   await first.change('n2', ALL, 60_000);

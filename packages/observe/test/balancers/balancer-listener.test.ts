@@ -38,16 +38,16 @@ async function listen(): Promise<number> {
   return port;
 }
 
-/** The answer to an agent check, which HAProxy takes up to the end of the connection. */
+/** Sends an HAProxy agent check and returns the response, which extends to the end of the connection. */
 function agentCheck(port: number, question: string): Promise<string> {
   const socket = connect(port, host);
   if (question !== '') socket.write(question);
   return text(socket);
 }
 
-test('one port answers requests and agent checks', async () => {
+test('one port serves both HTTP requests and agent checks', async () => {
   const port = await listen();
-  // The first fetch compiles its parser after it has connected, and so may be taken for a silent agent check.
+  // Avoid fetch: its first call compiles its parser after connecting, which may look like a silent agent check.
   const ask = async (path: string, method = 'GET') => {
     const [response] = (await once(request({ host, port, path, method }).end(), 'response')) as [
       IncomingMessage,
@@ -62,7 +62,7 @@ test('one port answers requests and agent checks', async () => {
   expect(await agentCheck(port, 'db/replica\n')).toBe('down #db is promoted\n');
 });
 
-test('who says nothing hears of the machine, and follows standby', async () => {
+test('a client that sends nothing gets the state of the node, including standby', async () => {
   const port = await listen();
   expect(await agentCheck(port, '')).toBe('ready up\n');
   standby = true;
@@ -70,25 +70,25 @@ test('who says nothing hears of the machine, and follows standby', async () => {
   expect(await agentCheck(port, '')).toBe('drain up #standby\n');
 });
 
-test('a request that arrives during a stall of the event loop is not mistaken for silence', async () => {
+test('a request that arrives during an event loop stall is not mistaken for a silent client', async () => {
   const port = await listen();
   const socket = connect(port, host);
   await once(socket, 'connect');
-  // The listener accepts the connection and starts its timer.
+  // Yield, so that the listener accepts the connection and starts its timer.
   for (let turn = 0; turn < 3; turn++) await setImmediate();
   socket.write('db/replica\n');
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
   expect(await text(socket)).toBe('down #db is promoted\n');
 });
 
-test('bytes that mean nothing end their connection alone', async () => {
+test('invalid input closes only its own connection', async () => {
   const port = await listen();
   for (const bytes of ['\u0000\u0001\u0002\n', 'GET \r\n\r\n', `${'x'.repeat(5000)}\n`])
     await agentCheck(port, bytes);
   expect(await agentCheck(port, 'db\n')).toBe('ready up\n');
 });
 
-test('clients that keep many connections keep no balancer out', async () => {
+test('clients that hold many connections do not lock out a load balancer', async () => {
   const port = await listen();
   const hogs = Array.from({ length: 300 }, () => connect(port, host).on('error', () => undefined));
   for (const hog of hogs) hog.write('GET /primary HTTP/1.1\r\nhost: x\r\n\r\n');
@@ -99,7 +99,7 @@ test('clients that keep many connections keep no balancer out', async () => {
   for (const hog of hogs) hog.destroy();
 });
 
-test('who asks without an end takes the place of others for a few seconds only', async () => {
+test('a client that never finishes its request is disconnected after a few seconds', async () => {
   const socket = connect(await listen(), host);
   socket.write('GET /primary HTTP/1.1\r\n');
   const dripping = setInterval(() => socket.write('a: b\r\n'), 200);

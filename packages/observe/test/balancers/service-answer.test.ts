@@ -55,7 +55,7 @@ function ask(
 }
 const states = (questions: readonly string[], more = {}) => questions.map((each) => ask(each, more).state);
 
-test('the promoted copy is where clients may write, by every word that balancers use for it', () => {
+test('the promoted instance passes the check for writes under every name that load balancers use', () => {
   const words = [
     '/',
     '/primary',
@@ -72,7 +72,7 @@ test('the promoted copy is where clients may write, by every word that balancers
   expect(states(['/replica', '/read-only'])).toEqual(['down', 'up']);
 });
 
-test('a replica that is too far behind, or does not say how far, is none', () => {
+test('a replica whose lag is too high or unknown fails a check with a lag limit', () => {
   const at = (behind?: Replication) =>
     states(['/replica?lag=1MB', '/replica', '/sync', '/async'], { on: 'n2', behind });
   expect(at({ lagBytes: 1024, synchronous: true })).toEqual(['up', 'up', 'up', 'down']);
@@ -81,7 +81,7 @@ test('a replica that is too far behind, or does not say how far, is none', () =>
   expect(ask('/primary?lag=1MB').state).toBe('up');
 });
 
-test('liveness asks for the daemon, readiness for a primary or a streaming replica', () => {
+test('liveness checks the daemon, and readiness requires a primary or a streaming replica', () => {
   const replica = (more: object, lagBytes: number | null = null) => ({
     on: 'n2',
     behind: { lagBytes, synchronous: false, report: { node: '', role: 'replica', atMs: 1, ...more } },
@@ -113,12 +113,12 @@ test("/patroni describes the database in Patroni's terms, unless a resource has 
   expect(ask('/patroni', { resources })).toMatchObject({ state: 'down', text: 'patroni does not run here' });
 });
 
-test('of a group all must run', () => {
+test('a group is up only if all its members are running', () => {
   expect(ask('/web').state).toBe('up');
   expect(ask('/site')).toMatchObject({ state: 'down', text: 'disk is starting' });
 });
 
-test('what the cluster is about to stop gets no new clients, but in maintenance', () => {
+test('a resource that is about to stop is drained, unless it is unmanaged', () => {
   const nodes = [node('n1', { standby: true }), node('n2')];
   expect(states(['', '/web', '/primary'], { nodes })).toEqual(['drain', 'drain', 'drain']);
   const kept = [{ ...web, managed: false }];
@@ -131,7 +131,7 @@ test('what the cluster is about to stop gets no new clients, but in maintenance'
   expect(ask('/web', { resources: [surplus] }).state).toBe('drain');
 });
 
-test('a failed copy gets nobody, a question without an answer says what to ask', () => {
+test('a failed instance is down, and an unknown or ambiguous query gets an explanation', () => {
   const failed = resource('web', [], [copy('web', 'n1', 'Started', { failed: true })]);
   expect(ask('/web', { resources: [failed] }).state).toBe('down');
   expect(ask('/wbe')).toMatchObject({ state: 'unclear', text: 'there is no resource wbe' });
@@ -141,7 +141,7 @@ test('a failed copy gets nobody, a question without an answer says what to ask',
   );
 });
 
-test('sizes are read as Patroni reads them, and nonsense is no question', () => {
+test('sizes are parsed as in Patroni, and malformed queries are rejected', () => {
   const lags = ['10', '16kB', '64MB', '1GB', '1 gb'].map(
     (size) => readQuestion(`/replica?lag=${size}`)?.mostLagBytes,
   );

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 import { viewOfServices } from '../../src/balancers/service-view.ts';
 
-/** Lag of a replica that says this of itself, as a balancer is told it. */
+/** Returns the lag that load balancer checks use for a replica with the given report. */
 async function lagOf(report: Partial<CopyReport>): Promise<number | null | undefined> {
   const text = copyReportToText({ node: 'n1', role: 'replica', atMs: 1, ...report });
   const cluster = {
@@ -14,7 +14,7 @@ async function lagOf(report: Partial<CopyReport>): Promise<number | null | undef
   return (await viewOfServices(cluster))?.replicationOf('db')?.lagBytes;
 }
 
-test('the lag of a replica that is cut off from its primary is not known, whatever it was', async () => {
+test('the lag of a replica that is disconnected from its primary is unknown, whatever it last was', async () => {
   expect(await lagOf({ lag: 5n })).toBe(5);
   expect(await lagOf({ lag: 5n, unit: 'transactions' })).toBeNull();
   expect(await lagOf({ lag: 0n, trouble: 'it receives nothing from n2' })).toBeNull();

@@ -8,7 +8,7 @@ function next(when: string, zone = 'UTC', afterMs = AFTER): string | undefined {
   return found === undefined ? undefined : new Date(found).toISOString().slice(0, 16);
 }
 
-describe('the calendar of drills', () => {
+describe('the drill calendar', () => {
   it.each([
     ['first Sun 03:00', '2026-04-05T03:00'],
     ['the first Sunday at 3:00', '2026-04-05T03:00'],
@@ -22,16 +22,16 @@ describe('the calendar of drills', () => {
     ['30 2 1 * *', '2026-04-01T02:30'],
     ['2026-12-24 03:00', '2026-12-24T03:00'],
     ['2020-12-24 03:00', undefined],
-  ])('understands "%s"', (when, expected) => {
+  ])('parses "%s"', (when, expected) => {
     expect(next(when)).toBe(expected);
   });
 
-  it('goes by the clocks of the time zone, also where they change', () => {
+  it('uses the local time of the time zone, also across daylight saving changes', () => {
     expect(next('daily 03:30', 'Europe/Berlin')).toBe('2026-03-21T02:30');
     expect(next('daily 03:30', 'Europe/Berlin', Date.parse('2026-03-30T00:00:00Z'))).toBe('2026-03-30T01:30');
   });
 
-  it('goes off once where the clocks are put back, and where they skip its hour', () => {
+  it('fires once when daylight saving time repeats or skips its hour', () => {
     const zone = 'Europe/Berlin';
     const times = (day: string) => {
       const first = nextTime('daily 02:30', zone, Date.parse(`${day}T12:00:00Z`)) ?? 0;
@@ -43,7 +43,7 @@ describe('the calendar of drills', () => {
     expect(times('2026-03-28')).toEqual(['2026-03-29T01:00', '2026-03-30T00:30']);
   });
 
-  it('tells one of many that were missed, and forgets what never comes again', () => {
+  it('reports only one of many missed runs, and drops an entry that will not recur', () => {
     const nowMs = Date.parse('2026-03-20T12:07:00Z');
     const due = (when: string, handled: string) =>
       dueNow({ when, zone: 'UTC', handledMs: Date.parse(`${handled}:00Z`) }, nowMs);
@@ -63,7 +63,7 @@ describe('the calendar of drills', () => {
     ['first Sun', 'UTC', /no time that is understood/],
     ['first Sun 25:00', 'UTC', /is no time/],
     ['daily 03:00', 'Berlin', /no time zone "Berlin"/],
-  ])('refuses "%s" in %s, and says why', (when, zone, problem) => {
+  ])('rejects "%s" in %s with a reason', (when, zone, problem) => {
     expect(() => next(when, zone)).toThrow(problem);
   });
 });

@@ -31,12 +31,12 @@ function deskOf(seen: FakeCluster, featureLevel = 3) {
   return { desk, told, patienceMs };
 }
 
-test('no drill begins while a member could lead that knows nothing of drills', async () => {
+test('no drill starts while a node without drill support could become leader', async () => {
   const { desk } = deskOf(new FakeCluster('primitive web ocf:heartbeat:Dummy'), 2);
   await expect(desk.order(wish, by)).rejects.toThrow('a member has a version before 0.4.0');
 });
 
-test('a drill goes into the calendar only for a resource, and not for a part of one', async () => {
+test('a drill can be scheduled only for a resource, not for the id of one of its operations', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy op monitor interval=10s');
   const { desk } = deskOf(cluster);
   await expect(desk.order({ ...wish, when: 'daily 03:00' }, by)).resolves.toHaveProperty(
@@ -53,17 +53,17 @@ test('a drill goes into the calendar only for a resource, and not for a part of 
   await expect(order).rejects.toThrow('there is no resource');
 });
 
-test('who asks about drills hears soon that the member that carries one out hangs', async () => {
+test('a drill query reports promptly that the node running the drill is unresponsive', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy');
   const { desk, patienceMs } = deskOf(cluster);
   const record = { ...wish, id: 'web-move-1', by, runner: 'n2', homes: [] } as unknown as DrillRecord;
   await new DrillHands(cluster, by).edit((now) => withRunning(now, record));
   expect((await desk.report()).running?.phase).toBe('n2 does not answer: another member will put all back');
-  // Clients wait ten seconds.
+  // The timeout must be well below the ten seconds that clients wait.
   expect(patienceMs[0]).toBeLessThan(5_000);
 });
 
-test('a drill can be ended by a member that has not heard yet that it began', async () => {
+test('a drill can be stopped from a node that has not yet seen it start', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy');
   const { desk, told } = deskOf(cluster);
   const before = cluster.configuration();

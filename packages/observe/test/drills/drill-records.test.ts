@@ -17,7 +17,7 @@ const record = {
   targets: ['n3'],
 };
 
-it('drills are kept beside each other in one set of options, and leave nothing behind', () => {
+it('the running and scheduled drills share one property set, which is removed when empty', () => {
   const both = withRunning(withCalendar(EMPTY_CONFIGURATION, 'web-move', entry), record);
   expect(both.options.length).toBe(1);
   expect(validateConfiguration(both)).toEqual({ errors: [], warnings: [] });
@@ -25,7 +25,7 @@ it('drills are kept beside each other in one set of options, and leave nothing b
   expect(withCalendar(withRunning(both, null), 'web-move', null)).toEqual(EMPTY_CONFIGURATION);
 });
 
-it('what somebody wrote there by hand is passed over', () => {
+it('invalid hand-written drill records are ignored', () => {
   const pairs = ['drill-running', 'drill-calendar-x'].map((name) => ({
     id: name,
     name,
@@ -36,7 +36,7 @@ it('what somebody wrote there by hand is passed over', () => {
 });
 
 it.each([{ zone: 'Berlin' }, { when: 'sometimes' }, { handledMs: 'never' }, { by: null }])(
-  'an entry of the calendar with %j keeps no other one from its time',
+  'a calendar entry with %j does not affect the other entries',
   (mistake) => {
     const wrong = withCalendar(EMPTY_CONFIGURATION, 'a', { ...entry, ...mistake } as never);
     expect([...drillRecords(withCalendar(wrong, 'b', entry)).calendar.keys()]).toEqual(['b']);

@@ -18,7 +18,7 @@ const record: Omit<DrillRecord, 'runner'> = {
   targets: ['n2'],
 };
 
-test('of two drills that are asked for in the same second on two members one begins', async () => {
+test('only one of two drills requested on different nodes in the same second starts', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy');
   const hands = new DrillHands(cluster, by);
   const runOn = (runner: string) =>

@@ -8,10 +8,10 @@ import {
 import type { ApiRequest, ApiResponse, StatusReport } from '@holdfast/protocol';
 import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 
-/** A cluster that has a configuration, and in which nothing ever happens. */
+/** A fake cluster that stores a configuration but never starts or moves resources. */
 export class FakeCluster implements Cluster {
   readonly self = 'n1';
-  /** Changes of the configuration, as they were asked for. */
+  /** The configuration changes that were requested. */
   readonly changes: unknown[] = [];
   failures: readonly { readonly resource: string; readonly atMs: number }[] = [];
   /** The instances that every resource reports. */
@@ -31,7 +31,7 @@ export class FakeCluster implements Cluster {
     return this.#known ?? this.#state;
   }
 
-  /** Until the member asks the leader it knows no more than this. */
+  /** Makes this node see the stale configuration `known` until its next request to the leader. */
   forget(known: RevisionedConfiguration): void {
     this.#known = known;
   }

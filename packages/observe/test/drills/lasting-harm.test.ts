@@ -2,7 +2,7 @@ import type { StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { illness, lastingHarm } from '../../src/drills/prepare-drill.ts';
 
-test('copies on a machine that is reset come back with it, and keep nobody from the drill', () => {
+test('instances on the node that a drill resets return with it, so they do not block the drill', () => {
   const steps = [
     { kind: 'fence', subject: 'n2', to: 'reboot', hurts: true },
     { kind: 'stop', subject: 'each', from: 'n2', hurts: true },
@@ -15,7 +15,7 @@ test('copies on a machine that is reset come back with it, and keep nobody from 
   expect(lastingHarm(planned)).toEqual(['each', 'low']);
 });
 
-test('a clone without one of its instances is not well, nor is a cluster of which nobody has told what runs', () => {
+test('a cluster is unhealthy if a clone lacks an instance or no leader has reported the resource state yet', () => {
   const status = (changes: object): StatusReport => {
     const web = { id: 'web', managed: true, nodes: ['n1'], ...changes };
     return { quorate: true, ageMs: 0, nodes: [], fencing: { pending: [] }, resources: [web] } as never;

@@ -2,7 +2,7 @@ import type { AgentResult, AgentRun, AgentRunner } from '@holdfast/ports';
 import { expect, test } from 'vitest';
 import { MonitorMemory } from '../../src/drills/monitor-memory.ts';
 
-test('a monitor that hangs for a drill keeps no service from being stopped', async () => {
+test('a hanging drill monitor does not block the stop of the service', async () => {
   let tell: (result: AgentResult) => void = () => undefined;
   const runs: AgentRun[] = [];
   const runner: AgentRunner = {
@@ -26,7 +26,7 @@ test('a monitor that hangs for a drill keeps no service from being stopped', asy
   expect(await memory.isWell('db')).toBe(false);
 });
 
-test('what a person has run is told to that person, and gives way to a stop', async () => {
+test('the result of a manual run goes only to its caller, and a stop cancels the run', async () => {
   let tell: (result: AgentResult) => void = () => undefined;
   const runs: AgentRun[] = [];
   const runner: AgentRunner = {

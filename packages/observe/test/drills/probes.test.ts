@@ -9,7 +9,7 @@ import { probeOf } from '../../src/drills/probes.ts';
 const hands = { runner: {} as AlertRunner, monitor: async () => true };
 
 it.each(['monitor', 'command: true', '10.0.0.1:80', '[fd00::1]:80', 'tcp://web:80/', 'https://web/health'])(
-  'a service can be asked by "%s"',
+  'accepts "%s" as a service probe',
   (text) => expect(probeOf(text, hands)).toHaveProperty('question'),
 );
 
@@ -17,11 +17,11 @@ it.each([
   ['web', /an address with a port/],
   ['web:0', /an address with a port/],
   ['https://ann:secret@web/', /^(?!.*secret).*a URL with a password is not asked/],
-])('refuses "%s", and says why', (text, problem) => {
+])('rejects "%s" with a reason', (text, problem) => {
   expect(() => probeOf(text, hands)).toThrow(problem);
 });
 
-it('a page answers whoever has signed its certificate, and with no error of its own', async () => {
+it('an HTTPS probe accepts any certificate and fails on a server error or a refused connection', async () => {
   const company = new CompanyCertificate();
   const server = createServer(company.pair, ({ url }, response) => {
     response.writeHead(url === '/broken' ? 500 : 404).end();

@@ -21,7 +21,7 @@ const record: DrillRecord = {
   targets: ['n2'],
 };
 
-/** Constraints that are left after a drill in the middle of which somebody has changed the configuration. */
+/** Returns the constraints that remain after a drill during which the configuration was changed. */
 async function left(text: string, change: (draft: ConfigurationDraft) => void): Promise<string[]> {
   const cluster = new FakeCluster(text);
   const hands = new DrillHands(cluster, by);
@@ -32,12 +32,12 @@ async function left(text: string, change: (draft: ConfigurationDraft) => void): 
   return configuration.constraints.map(({ id }) => id);
 }
 
-test('a drill whose service was deleted meanwhile puts the others back, and is over', async () => {
+test('a drill whose service was deleted restores the other services and finishes', async () => {
   const text = 'primitive db ocf:heartbeat:Dummy';
   expect(await left(text, (draft) => banNode(draft, 'db', { node: 'n1' }))).toEqual([]);
 });
 
-test('a service that somebody has moved in the middle of a drill stays there', async () => {
+test('a service that an operator moved during a drill stays on its new node', async () => {
   const text = 'primitive web ocf:heartbeat:Dummy\nprimitive db ocf:heartbeat:Dummy';
   const change = (draft: ConfigurationDraft) => {
     banNode(draft, 'web', { node: 'n1' });
@@ -46,12 +46,12 @@ test('a service that somebody has moved in the middle of a drill stays there', a
   expect(await left(text, change)).toEqual(['cli-prefer-web']);
 });
 
-test('no failure that a drill has made stays on record, whatever the clocks of the members say', async () => {
+test('failures caused by a drill are cleared despite imprecise timestamps', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy\nprimitive db ocf:heartbeat:Dummy');
   const hands = new DrillHands(cluster, by);
   const killed = { ...record, beganAtMs: 5_100 };
   await hands.edit((now) => withRunning(now, killed));
-  // A second in which the drill began is told as 5000.
+  // Failure times are rounded down to seconds, so one in the drill's first second is reported as 5000.
   cluster.failures = [
     { resource: 'web', atMs: 5_000 },
     { resource: 'db', atMs: 1_000 },

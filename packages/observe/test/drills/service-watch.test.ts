@@ -2,8 +2,8 @@ import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ServiceWatch } from '../../src/drills/service-watch.ts';
 
-it('measures a silence from the first question in vain to the next answer, over questions that hang', async () => {
-  // The clock advances with each question, so that late timers do not change the measurement.
+it('measures an outage from the first failed probe to the next response, even if probes hang', async () => {
+  // The clock advances with each probe, so that late timers do not change the measurement.
   let nowMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
   onTestFinished(() => clock.mockRestore());
@@ -24,7 +24,7 @@ it('measures a silence from the first question in vain to the next answer, over 
   expect(watch.silences(performance.now(), Number.POSITIVE_INFINITY)).toEqual([]);
 });
 
-it('counts a service as answering although each of its monitors takes longer than a second', async () => {
+it('counts a service as responding even if each monitor takes longer than a second', async () => {
   const watch = new ServiceWatch({ question: () => setTimeout(1600, true), mostOpen: 1 });
   watch.start();
   await expect.poll(() => watch.answersFor(500)).toBe(true);

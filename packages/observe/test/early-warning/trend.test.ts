@@ -4,7 +4,7 @@ import { type Outlook, Trend } from '../../src/early-warning/trend.ts';
 
 const MINUTE_MS = 60_000;
 
-/** Feeds one value a minute; returns what is told after the last. */
+/** Feeds one value per minute and returns the outlook after the last one. */
 function told(trend: Trend, values: readonly number[], fromMinute = 0): Outlook | undefined {
   let outlook: Outlook | undefined;
   for (const [at, value] of values.entries()) outlook = trend.take(value, (fromMinute + at) * MINUTE_MS);
@@ -16,26 +16,26 @@ function rising(from: number, to: number, minutes: number): number[] {
 }
 
 describe('a trend', () => {
-  it('tells how much time is left', () => {
+  it('estimates the time left until the limit', () => {
     const outlook = told(new Trend(MEASURED.agent), rising(0.1, 0.45, 60));
-    // From 0.45 at 0.35 an hour.
+    // The value is 0.45 and rises by 0.35 per hour, so it reaches 1 in about 94 minutes.
     expect((outlook?.leftMs ?? 0) / MINUTE_MS).toBeGreaterThan(85);
     expect((outlook?.leftMs ?? 0) / MINUTE_MS).toBeLessThan(105);
   });
 
-  it('is none where it would take too long, where little is used, and after one bad minute', () => {
+  it('causes no warning if growth is slow, usage is low, or only one minute was bad', () => {
     expect(told(new Trend(MEASURED.agent), rising(0.2, 0.21, 60))).toBeUndefined();
     expect(told(new Trend(MEASURED.agent), rising(0.01, 0.1, 60))).toBeUndefined();
     expect(told(new Trend(MEASURED.agent), [...Array(30).fill(0.1), 1])).toBeUndefined();
   });
 
-  it('is not needed near the limit, and the warning ends when that is over', () => {
+  it('is not required for a warning near the limit, which clears when usage drops', () => {
     const trend = new Trend(MEASURED.agent);
     expect(told(trend, Array(10).fill(0.6))).toEqual({ part: 0.6 });
     expect(told(trend, Array(60).fill(0.1), 10)).toBeUndefined();
   });
 
-  it('of days is seen by the hour', () => {
+  it('that spans days is detected from hourly values', () => {
     const outlook = told(new Trend(MEASURED.disk), rising(0.7, 0.85, 24 * 60));
     expect((outlook?.leftMs ?? 0) / 3_600_000).toBeGreaterThan(20);
     expect((outlook?.leftMs ?? 0) / 3_600_000).toBeLessThan(28);

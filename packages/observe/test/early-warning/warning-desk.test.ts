@@ -62,7 +62,7 @@ function desk(
     stateDir: folder,
     seen: () => seen,
     publish: (topic, payload) => {
-      // Nobody gets what is told on another one.
+      // Messages on any other topic would reach no node.
       expect(GOSSIP_TOPICS).toContain(topic);
       said.push(payload);
     },
@@ -74,16 +74,16 @@ function desk(
 
 type Desk = ReturnType<typeof desk>;
 
-/** Lets a minute pass, and what is looked at then: a real disk takes its time, above all on a busy machine. */
+/** Advances the clock by a minute and waits for the periodic check, which uses a real disk and can be slow. */
 async function look({ said }: Pick<Desk, 'said'>): Promise<void> {
   const before = said.length;
   vi.advanceTimersByTime(MINUTE_MS);
-  // What its health agent says is told each time.
+  // Every check publishes the health agent's warning, so a new message signals that the check is done.
   while (said.length === before) await new Promise((resolve) => setTimeout(resolve, 1));
   await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** Lets minutes pass in which the store writes, and something is measured. */
+/** Advances the clock by `minutes`, with a store write and a call of `measure` in each minute. */
 async function pass(
   { made, said }: Pick<Desk, 'made' | 'said'>,
   minutes: number,
@@ -97,7 +97,7 @@ async function pass(
   }
 }
 
-it('a monitor that takes longer and longer is told with the time left: in words, once as an alert, in numbers', async () => {
+it('a monitor that keeps getting slower is reported with the time left, as a warning, one alert and metrics', async () => {
   const { made, told, said } = desk();
   const runner = made.ofAgents({
     start: async (onResult) => void results.push(onResult),
@@ -128,7 +128,7 @@ it('a monitor that takes longer and longer is told with the time left: in words,
   expect(left?.[0]?.value).toBeGreaterThan(3600);
 });
 
-it('a machine that is late again and again is called ill where the cluster asks for it', async () => {
+it('a node that stalls repeatedly gets a health attribute only if early-warning-health is set', async () => {
   for (const options of [[], ['early-warning-health']]) {
     const { made, asked, said } = desk(options);
     await pass({ made, said }, 12, () => made.late(700));
@@ -138,13 +138,13 @@ it('a machine that is late again and again is called ill where the cluster asks 
   }
 });
 
-it('the last machine that can run services does not send them away', async () => {
+it('the last node that can run services does not turn red and evict them', async () => {
   const red = { '#health-early-warning': 'red' };
   const smart = { '#health-smart': 'red' };
   for (const [before, ofOther, other, health] of [
     [{}, {}, 'n2', 'red'],
     [{}, red, 'n2', 'yellow'],
-    // Both said so in the same moment: one takes it back, if it can.
+    // Both nodes turned red at the same time, so one of them reverts to yellow if it can.
     [red, red, 'n2', 'yellow'],
     [red, red, 'n0', undefined],
     [red, smart, 'n0', 'yellow'],
@@ -156,7 +156,7 @@ it('the last machine that can run services does not send them away', async () =>
   }
 });
 
-it('the word of an earlier life of the daemon ends when the machine is well', async () => {
+it('a health attribute set by an earlier incarnation is cleared once the node is healthy', async () => {
   const { made, asked, said } = desk(['early-warning-health'], { '#health-early-warning': 'red' });
   await pass({ made, said }, 5, () => undefined);
   expect(asked).toEqual([]);
@@ -165,11 +165,11 @@ it('the word of an earlier life of the daemon ends when the machine is well', as
   expect(asked).toEqual([expect.objectContaining({ name: '#health-early-warning', value: null })]);
 });
 
-it('a link that repeats what it has lost is told, though each heartbeat comes in the end', async () => {
+it('a link that retransmits lost packets is reported, even though every heartbeat eventually arrives', async () => {
   const { made, said } = desk();
   await pass({ made, said }, 12, (minute) => {
     for (let beat = 0; beat < 60; beat++) {
-      // One in three is lost at first, and comes with the next one.
+      // One in three heartbeats is lost at first and arrives together with the next one.
       const nowMs = minute * MINUTE_MS + 200 * (beat % 3 === 1 ? beat + 1 : beat);
       const body = { type: 'heartbeat', sequence: 1000 * minute + beat, echoMs: nowMs - 150 };
       made.heardMessage('n2', 1, { parts: [{ kind: 'membership', body }] }, nowMs);
@@ -179,10 +179,10 @@ it('a link that repeats what it has lost is told, though each heartbeat comes in
   expect(textsOf(made)).toContain('n1: link 1 to n2 has 34 % of the heartbeats late or not at all.');
 });
 
-it('a disk is measured also while the store writes nothing', async () => {
+it('disk latency is measured even while the store is idle', async () => {
   const { made, said } = desk();
   let nowMs = 0;
-  // Each look at the clock is later by so much: as if the disk had taken that long.
+  // Each clock reading advances by 300 ms, which simulates a slow disk.
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 300));
   try {
     for (let minute = 0; minute < 12; minute++) await look({ said });
@@ -193,7 +193,7 @@ it('a disk is measured also while the store writes nothing', async () => {
   }
 }, 30_000);
 
-it('what others see coming is told too, as long as they are heard', () => {
+it('warnings from other nodes are included until those nodes fall silent', () => {
   const { made } = desk();
   made.heard('n2', WARNINGS_TOPIC, ['n2: the disk is full.', 7]);
   made.heard('stranger', WARNINGS_TOPIC, ['buy this']);
@@ -204,7 +204,7 @@ it('what others see coming is told too, as long as they are heard', () => {
   made.stop();
 });
 
-it('tells of a disk that refuses to be written before the cluster needs it, and of its repair', async () => {
+it('reports an unwritable disk before the cluster needs it, and clears the warning after repair', async () => {
   const { made, told, said } = desk();
   const probe = join(folder, 'disk-probe');
   mkdirSync(probe);
@@ -214,7 +214,7 @@ it('tells of a disk that refuses to be written before the cluster needs it, and 
   rmSync(probe, { recursive: true });
   await look({ said });
   expect(textsOf(made).join()).not.toContain('refuses');
-  // That the store has written in the same minute says nothing about now.
+  // A successful store write earlier in the same minute must not hide a current failure.
   await made.ofStore({ write: async () => undefined } as unknown as Store).write([]);
   rmSync(folder, { recursive: true });
   await look({ said });
@@ -222,10 +222,10 @@ it('tells of a disk that refuses to be written before the cluster needs it, and 
   made.stop();
 }, 30_000);
 
-it('tells of a disk that hangs, and lets it keep nothing else from being read', async () => {
+it('reports a hanging disk without blocking other file reads', async () => {
   const { made } = desk();
   const probe = join(folder, 'disk-probe');
-  // Whoever writes into it waits for a reader.
+  // A write to a FIFO blocks until there is a reader, which simulates a hanging disk.
   execFileSync('mkfifo', [probe]);
   for (let minute = 0; minute < 8; minute++) {
     vi.advanceTimersByTime(MINUTE_MS);
@@ -236,7 +236,7 @@ it('tells of a disk that hangs, and lets it keep nothing else from being read', 
   const told = vi.waitFor(() => expect(textsOf(made)[0]).toContain('(no answer within 10 s)'), 30_000);
   await told.finally(() => {
     made.stop();
-    // Ends the writers, of which each has a thread.
+    // Unblock the writers, each of which occupies a thread.
     for (let writer = 0; writer < 8; writer++)
       closeSync(openSync(probe, constants.O_RDONLY | constants.O_NONBLOCK));
   });

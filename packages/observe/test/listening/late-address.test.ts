@@ -6,7 +6,7 @@ import { LateAddress } from '../../src/listening/late-address.ts';
 const server = createServer();
 afterEach(() => void server.close());
 
-test('a connection that cannot be taken does not make a server listen twice, which would end the daemon', async () => {
+test('an accept error does not make the server listen twice, which would crash the daemon', async () => {
   const listen = vi.spyOn(server, 'listen');
   const listening = new Promise((resolve) => server.once('listening', resolve));
   const address = new LateAddress({

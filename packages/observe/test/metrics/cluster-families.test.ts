@@ -6,7 +6,7 @@ import { memberOf, node, resource, SETTINGS, statusOf, textOf } from './measured
 const linesOf = (text: string, name: string) =>
   text.split('\n').filter((line) => line.startsWith(`${name}{`) || line.startsWith(`${name} `));
 
-test('nodes have a line for each status, as with ha_cluster_exporter', async () => {
+test('nodes have one sample per status, as in ha_cluster_exporter', async () => {
   const nodes = [node('n1'), node('n2', { state: 'unclean', standby: true }), node('w', { witness: true })];
   const text = await textOf({ status: statusOf({ nodes }) });
   const lines = linesOf(text, 'ha_cluster_pacemaker_nodes');
@@ -23,7 +23,7 @@ test('nodes have a line for each status, as with ha_cluster_exporter', async () 
   ]);
 });
 
-test('resources are told copy by copy, with what they are in', async () => {
+test('resources are exported per instance, with their group and clone', async () => {
   const configuration = `
     primitive web ocf:heartbeat:Dummy meta migration-threshold=3
     primitive ip ocf:heartbeat:Dummy
@@ -75,7 +75,7 @@ test('resources are told copy by copy, with what they are in', async () => {
   ]);
 });
 
-test('what agents say of a node is told, but no passwords and nothing of the cluster itself', async () => {
+test("node attributes are exported, except passwords and the cluster's internal attributes", async () => {
   const attributes = { 'pgsql-status': 'PRI', 'repl-password': 's3cret', 'fail-count-web#start_0': '1' };
   const lines = linesOf(
     await textOf({ status: statusOf({}), attributes }),
@@ -86,7 +86,7 @@ test('what agents say of a node is told, but no passwords and nothing of the clu
   ]);
 });
 
-test('a member that has heard of no leader says nothing of resources', async () => {
+test('a node without a report from a leader exports no resource metrics', async () => {
   const status = statusOf({ ageMs: null, quorate: false, leader: null, resources: [] });
   const text = await textOf({ status });
   expect(text).toContain('ha_cluster_scrape_success{collector="pacemaker"} 0\n');
@@ -94,7 +94,7 @@ test('a member that has heard of no leader says nothing of resources', async () 
   expect(text).not.toContain('holdfast_status_age_seconds');
 });
 
-test('what can be lost is told as in the status', async () => {
+test('the tolerable node losses match the status forecast', async () => {
   const harmless = { member: 'n1', quorum: true, proof: true, stops: [] };
   const harmful = { member: 'n2', quorum: true, proof: true, stops: [{ resource: 'web' }] };
   const good = await textOf({ status: statusOf({ forecast: [harmless] }) });
@@ -104,20 +104,20 @@ test('what can be lost is told as in the status', async () => {
   expect(bad).toContain('holdfast_member_loss_stops_services{member="n2"} 1\n');
 });
 
-test('a machine that belongs to no cluster tells of its daemon alone', async () => {
+test('a host that belongs to no cluster exports only daemon metrics', async () => {
   const text = await new DaemonMetrics({ configuration: SETTINGS, version: '1.2.3' }).text(undefined);
   expect(text).toContain('holdfast_build_info{version="1.2.3"} 1\n');
   expect(text).not.toContain('ha_cluster_');
 });
 
-test('a thousand resources take milliseconds, and never keep the event loop for 20', async () => {
+test('exports a thousand resources in milliseconds and never blocks the event loop for 20 ms', async () => {
   const names = Array.from({ length: 1000 }, (_, index) => `r${index}`);
   const configuration = names.map((name) => `primitive ${name} ocf:heartbeat:Dummy`).join('\n');
   const copies = [{ node: 'n1' }, { node: 'n2' }, { node: 'n3' }];
   const status = statusOf({ resources: names.map((name) => resource(name, copies)) });
   const member = memberOf({ status, configuration });
   const metrics = new DaemonMetrics({ configuration: SETTINGS, version: '1' });
-  // Processor time of this thread: a busy build machine gives other programs their turn as well.
+  // Measure the CPU time of this thread, because other processes on a busy build host inflate wall-clock time.
   const runs: number[][] = [];
   let text = '';
   for (let run = 0; run < 6; run += 1) {
@@ -138,7 +138,7 @@ test('a thousand resources take milliseconds, and never keep the event loop for 
   const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
   expect(lines.length).toBeGreaterThan(20_000);
   expect(new Set(lines.map((line) => line.slice(0, line.lastIndexOf(' ')))).size).toBe(lines.length);
-  // The compiler and the collector have their own turns in some of the runs.
+  // Use the best run, because JIT compilation and garbage collection slow down some of them.
   expect(Math.min(...runs.map((turnsMs) => Math.max(...turnsMs)))).toBeLessThan(20);
   expect(Math.min(...runs.map((turnsMs) => turnsMs.reduce((sum, each) => sum + each, 0)))).toBeLessThan(100);
 });

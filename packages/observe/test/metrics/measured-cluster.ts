@@ -5,7 +5,7 @@ import { parseLocalConfiguration } from '../../../daemon/src/configuration/local
 import { DaemonMetrics, type MeasuredMember } from '../../../daemon/src/lifecycle/daemon-metrics.ts';
 import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 
-/** Settings of a member with one link. */
+/** The local configuration of a node with one link. */
 export const SETTINGS = parseLocalConfiguration('{"name":"n1","links":["10.0.0.1"]}', 'test');
 
 export function node(name: string, more: Partial<NodeReport> = {}): NodeReport {
@@ -20,7 +20,7 @@ export function node(name: string, more: Partial<NodeReport> = {}): NodeReport {
   return { name, ...plain, state: 'online', links: [], ...more };
 }
 
-/** A resource that runs where its copies are. */
+/** Builds a resource report from the given instances. */
 export function resource(
   id: string,
   copies: readonly Partial<CopyReport>[],
@@ -58,12 +58,12 @@ export function statusOf(more: Partial<StatusReport>): StatusReport {
 
 export interface MeasuredFacts {
   readonly status: StatusReport;
-  /** Statements of crmsh. */
+  /** The configuration in crmsh syntax. */
   readonly configuration?: string;
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
-/** A cluster as one member sees it, for as long as a test likes. */
+/** Builds a fixed view of a cluster as node n1 sees it. */
 export function clusterOf({ status, configuration = '', attributes = {} }: MeasuredFacts): Cluster {
   const state = revisionedConfiguration(readConfiguration(configuration), 1);
   return {
@@ -82,7 +82,7 @@ export function memberOf(facts: MeasuredFacts): MeasuredMember {
   return { seen: clusterOf(facts), audits: [audit], links: () => [link], early: { families: () => [] } };
 }
 
-/** The text that such a member tells. */
+/** Returns the Prometheus metrics text of a node with the given cluster state. */
 export function textOf(facts: MeasuredFacts): Promise<string> {
   return new DaemonMetrics({ configuration: SETTINGS, version: '1.2.3' }).text(memberOf(facts));
 }

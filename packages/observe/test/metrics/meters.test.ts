@@ -10,7 +10,7 @@ import { node, resource, statusOf } from './measured-cluster.ts';
 const lines = async (families: readonly MetricFamily[], pattern: RegExp) =>
   (await writeMetrics(families)).split('\n').filter((line) => pattern.test(line));
 
-test('downtime counts from when the lost machine was heard last until the service runs elsewhere', () => {
+test('downtime counts from the last heartbeat of the lost node until the service runs elsewhere', () => {
   const meter = new DowntimeMeter();
   const well = (at: string) => statusOf({ resources: [resource('web', [{ node: at }])] });
   const links = [{ link: 0, up: false, lastHeardMs: 1_200 }];
@@ -25,7 +25,7 @@ test('downtime counts from when the lost machine was heard last until the servic
   meter.observe(down, 20_500);
   meter.observe(well('n1'), 21_000);
   expect(seconds(99_000)).toEqual([2.2]);
-  // For half a minute there was no majority, and nothing ran.
+  // Simulate half a minute without quorum, during which nothing runs.
   meter.observe(well('n1'), 22_000);
   meter.observe(statusOf({ resources: [resource('web', [], { sinceMs: 5 })] }), 52_000);
   expect(seconds(52_000)).toEqual([32.2]);
@@ -36,7 +36,7 @@ test('downtime counts from when the lost machine was heard last until the servic
 const event = (name: TypedEvent['event'], atMs: number, fields: object) =>
   ({ event: name, atMs, fields, level: 'info', message: '' }) as unknown as TypedEvent;
 
-test('a failover is told in its phases', async () => {
+test('a failover is measured by phase', async () => {
   const meter = new FailoverMeter();
   const start = [{ operation: 'start', resource: 'web', node: 'n1' }];
   for (const each of [
@@ -44,7 +44,7 @@ test('a failover is told in its phases', async () => {
     event('fenced', 4_000, { target: 'n2', device: 'pdu', action: 'reboot' }),
     event('transition', 4_050, { transition: '1.2', steps: start }),
     event('transition-ended', 4_500, { transition: '1.2', phase: 'complete' }),
-    // Somebody starts another service later: no failover.
+    // A later start of another service is not a failover.
     event('transition', 90_000, { transition: '1.3', steps: start }),
     event('transition-ended', 95_000, { transition: '1.3', phase: 'complete' }),
   ])
@@ -59,7 +59,7 @@ test('a failover is told in its phases', async () => {
   ]);
 });
 
-test('a failover whose plan news cut short counts once everything has started', async () => {
+test('a failover whose transition is superseded is counted once everything has started', async () => {
   const starts = (name: string) => [{ operation: 'start', resource: name, node: 'n1' }];
   const lost = [
     event('member-lost', 1_000, { node: 'n2', incarnation: 1, unsafe: false, silentMs: 1_000 }),
@@ -81,7 +81,7 @@ test('a failover whose plan news cut short counts once everything has started', 
   expect(await measured([goesOn, ended])).toBe(told(2));
 });
 
-test('of two voters one is fenced before it can be called lost', async () => {
+test('measures a two-voter failover, in which the peer is fenced before it is declared lost', async () => {
   const meter = new FailoverMeter();
   for (const each of [
     event('fence-run-ended', 4_000, { target: 'n2', ok: true, tookMs: 3_000 }),
@@ -97,7 +97,7 @@ test('of two voters one is fenced before it can be called lost', async () => {
   ]);
 });
 
-test('runs of agents are measured, and go on as before', async () => {
+test('agent runs are measured and passed through unchanged', async () => {
   const meter = new AgentMeter();
   let answer: (result: AgentResult) => void = () => undefined;
   const begun: number[] = [];

@@ -5,7 +5,7 @@ import { writeMetrics } from '../../src/metrics/metric-family.ts';
 
 const gauge = { type: 'gauge', help: 'Help' } as const;
 
-test('a family has one HELP and one TYPE, and none without lines', async () => {
+test('a family has one HELP and one TYPE line, and is omitted if it has no samples', async () => {
   const samples = [
     { labels: { node: 'n1' }, value: 1 },
     { labels: { node: 'n2' }, value: 0.25 },
@@ -21,7 +21,7 @@ test('a family has one HELP and one TYPE, and none without lines', async () => {
   );
 });
 
-test('values of labels are escaped, and infinities are written as Prometheus reads them', async () => {
+test('label values are escaped, and infinities use the Prometheus notation', async () => {
   const samples = [
     { labels: { value: 'C:\\x "y"\nz' }, value: Number.POSITIVE_INFINITY },
     { labels: { value: 'ü{},=' }, value: Number.NEGATIVE_INFINITY },
@@ -34,7 +34,7 @@ test('values of labels are escaped, and infinities are written as Prometheus rea
   ]);
 });
 
-test('a histogram counts up to each bound', async () => {
+test('histogram buckets are cumulative', async () => {
   const histogram = new Histogram([0.5, 1]);
   for (const seconds of [0.5, 0.7, 30]) histogram.observe({ agent: 'x' }, seconds);
   const text = await writeMetrics([
@@ -49,7 +49,7 @@ test('a histogram counts up to each bound', async () => {
   ]);
 });
 
-test('what may happen is told as 0 before it has', () => {
+test('an expected label set is exported as 0 before its first increment', () => {
   const counter = new Counter();
   counter.expect({ name: 'a' });
   counter.add({ name: 'b' });
@@ -57,7 +57,7 @@ test('what may happen is told as 0 before it has', () => {
   expect([...counter.samples()].map(({ value }) => value)).toEqual([0, 1]);
 });
 
-test('sets of labels beyond the limit are not kept', () => {
+test('label sets beyond the limit are dropped', () => {
   const counter = new Counter(2);
   for (const name of ['a', 'b', 'c', 'a']) counter.add({ name });
   expect([...counter.samples()]).toEqual([

@@ -13,7 +13,7 @@ afterEach(async () => {
   logged.length = 0;
 });
 
-/** A port that nobody has at the moment, and the server that keeps it until then. */
+/** Listens on a free port, and returns that port with the server that occupies it. */
 async function takenPort() {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, host, resolve));
@@ -37,7 +37,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-test('tells metrics, the name of the node if asked for it, and nothing else', async () => {
+test('serves metrics, adds the node name on request, and serves no other path', async () => {
   const port = await freePort();
   let made = 0;
   await listen(port, async () => `a ${++made}\n`);
@@ -53,7 +53,7 @@ test('tells metrics, the name of the node if asked for it, and nothing else', as
   expect((await ask('/v1/status'))[0]).toBe(404);
 });
 
-test('what is no request ends the connection, and the listener goes on', async () => {
+test('an invalid request closes its connection without affecting the listener', async () => {
   const port = await freePort();
   await listen(port, async () => 'a 1\n');
   for (const line of ['GET // HTTP/1.0', 'GET http://[ HTTP/1.0', 'PUT /metrics HTTP/1.0', '\u0000\u0001']) {
@@ -64,7 +64,7 @@ test('what is no request ends the connection, and the listener goes on', async (
   expect((await fetch(`http://${host}:${port}/metrics`)).status).toBe(200);
 });
 
-test('an address that is taken is tried again, and complained about once', async () => {
+test('retries an address that is in use and logs the problem only once', async () => {
   const { server, port } = await takenPort();
   const listening = listen(port, async () => 'a 1\n');
   await new Promise((resolve) => setTimeout(resolve, 200));

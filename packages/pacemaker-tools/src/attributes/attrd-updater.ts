@@ -25,19 +25,19 @@ const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** `attrd_updater`: what members say of themselves until their next boot, with dampening. */
+/** Implements `attrd_updater`, which reads and writes transient node attributes, with dampening. */
 export async function attrdUpdater(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
   const command =
     lastOf(given, ['update', 'update-both', 'update-delay', 'delete', 'refresh', 'query']) ?? 'query';
-  // Every value is on its way already.
+  // There is nothing to flush, because every update is already being propagated.
   if (command === 'refresh') return say('');
   const name = given.get('name');
   if (name === undefined) throw new CommandFailure(EXIT.usage, 'Command requires --name argument');
   if (given.has('claim')) return claim(call, cluster, { command, name, value: given.get('update') ?? '' });
   const wanted = given.get('node');
   if (command === 'query') {
-    // Agents ask about their own machine; elsewhere the reference answers for all.
+    // An agent's query defaults to its own node. For other callers Pacemaker lists all nodes.
     const asked = given.has('all') ? undefined : (wanted ?? call.environment.OCF_RESKEY_CRM_meta_on_node);
     return query(given.get('output-as') === 'xml' ? call : undefined, cluster, name, asked);
   }
@@ -54,13 +54,13 @@ export async function attrdUpdater(call: CommandCall, cluster: Cluster): Promise
   const dampenMs = delay === undefined ? undefined : parseDurationMs(delay);
   const dampening = dampenMs === undefined ? {} : { dampenMs };
   const attribute = { node, name: key, value: next, lifetime: 'reboot', ...dampening } as const;
-  // Nobody to tell it, as for a node that was removed: the reference's daemon takes any name.
+  // An update for an unknown or removed node is ignored, because Pacemaker accepts any node name.
   if (cluster.nodes().some((each) => each.name === node))
     await ask(cluster, { kind: 'attribute', ...attribute, origin: 'agent' });
   return say('');
 }
 
-/** An attribute that was private when it was made stays so, whatever later calls say. */
+/** Returns the key under which the attribute is stored. Whether it is private is fixed at creation. */
 function keyOf(cluster: Cluster, name: string, isPrivate: boolean): string {
   const own = privateAttribute(name);
   const has = (key: string) =>
@@ -68,7 +68,7 @@ function keyOf(cluster: Cluster, name: string, isPrivate: boolean): string {
   return has(own) || (isPrivate && !has(name)) ? own : name;
 }
 
-/** Of one node, or of all that have it. @param call where XML is wanted */
+/** Prints the attribute of one node, or of all nodes that have it. @param call set for XML output */
 function query(
   call: CommandCall | undefined,
   cluster: Cluster,

@@ -8,23 +8,23 @@ import {
 import { ask, type Cluster, hearOfIt, nodeNumber } from '../cluster.ts';
 import { commit } from '../commit.ts';
 
-/** Lists of named values in the configuration that commands read and write, by the name of the section. */
+/** The CIB sections that hold options and defaults, by section name. */
 export const OPTION_SECTIONS = {
   crm_config: { list: 'options', set: 'cib-bootstrap-options' },
   rsc_defaults: { list: 'resourceDefaults', set: 'rsc_defaults-options' },
   op_defaults: { list: 'operationDefaults', set: 'op_defaults-options' },
 } as const;
 
-/** Name of a section of options. */
+/** Name of a CIB section that holds options or defaults. */
 export type OptionSection = keyof typeof OPTION_SECTIONS;
 
-/** Place of a value in the configuration. With ids only that pair is meant, or the one in that set. */
+/** Where in the configuration an attribute is stored. `ids` restricts it to one set or one nvpair. */
 export type AttributePlace = { readonly ids?: PairIds } & (
   | { readonly section: OptionSection }
   | { readonly section: 'nodes'; readonly node: string; readonly utilization: boolean }
 );
 
-/** A value with its id, as people are told it. */
+/** An nvpair with the id under which it is displayed. */
 export interface FoundPair {
   readonly id: string;
   readonly name: string;
@@ -42,7 +42,7 @@ function isPlain({ rules, idRef }: AttributeBlock): boolean {
   return rules.length === 0 && idRef === undefined;
 }
 
-/** All values of a place that always apply, the first of each name. */
+/** Returns the first nvpair of each name at a location. Sets with rules are skipped unless named by id. */
 export function pairsAt(cluster: Cluster, place: AttributePlace): FoundPair[] {
   const { set } = place.ids ?? {};
   const blocks = blocksOf(cluster, place).filter((each) =>
@@ -52,7 +52,7 @@ export function pairsAt(cluster: Cluster, place: AttributePlace): FoundPair[] {
   return [...names].flatMap((name) => pairAt(cluster, place, name) ?? []);
 }
 
-/** The pair of a name at a place, or the one that its id alone names. */
+/** Finds the nvpair at a location by name, or by id alone if `name` is undefined. */
 export function pairAt(
   cluster: Cluster,
   place: AttributePlace,
@@ -63,7 +63,7 @@ export function pairAt(
   return { id: pair.id ?? `${block?.id ?? ''}-${pair.name}`, name: pair.name, value: pair.value };
 }
 
-/** Sets a value, or with null removes it, and waits until the cluster has it. @throws CommandFailure */
+/** Sets an attribute, or removes it if null, and waits until applied locally. @throws CommandFailure */
 export async function writeAt(
   cluster: Cluster,
   place: AttributePlace,
@@ -113,7 +113,7 @@ function changed(cluster: Cluster, place: AttributePlace, name: string, value: s
   const found = findPair(blocks, name, ids)?.block;
   const id = found?.id ?? ids?.set ?? usualSet(blocks, set);
   const block = found ?? blocks.find((each) => each.id === id) ?? { id, rules: [], pairs: [] };
-  // A set whose last value is removed stays, without any.
+  // A set stays in the configuration when its last nvpair is removed.
   const [next = { ...block, pairs: [] }] = withIds(
     setInBlocks([block], name, value, undefined, { ...ids, set: id }),
     id,
@@ -127,7 +127,7 @@ function withEntry<T extends { readonly id?: string }>(list: readonly T[], entry
   return at < 0 ? [...list, entry] : list.with(at, entry);
 }
 
-/** The set for new values: the usual one, or another that always applies where that has rules. */
+/** Returns the id of the set for new values: the default set or, if that has rules, one without. */
 function usualSet(blocks: readonly AttributeBlock[], usual: string): string {
   const known = blocks.find((each) => each.id === usual);
   if (!known || isPlain(known)) return usual;
@@ -138,7 +138,7 @@ function usualSet(blocks: readonly AttributeBlock[], usual: string): string {
   return id;
 }
 
-/** Names what is new the way the reference does. */
+/** Gives new sets and nvpairs the ids that Pacemaker would generate. */
 function withIds(blocks: readonly AttributeBlock[], id: string): AttributeBlock[] {
   return blocks.map((block) => {
     if (block.idRef !== undefined) return block;

@@ -31,19 +31,19 @@ const RULES: readonly OptionRule[] = [
   { names: ['output-as'], value: 'text' },
 ];
 
-/** Owner of an attribute: the cluster's configuration, or a member until its next boot. */
+/** Where an attribute is stored: in the configuration, or in a node's transient status. */
 type Scope = AttributePlace | { readonly section: 'status'; readonly node: string };
 
 const NOT_FOUND = 'Error performing operation: No such device or address';
 
-/** `crm_attribute`: reads and writes attributes of nodes, promotion scores and options of the cluster. */
+/** Implements `crm_attribute` for node attributes, promotion scores and cluster options. */
 export async function crmAttribute(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
   const promotion = given.has('promotion') ? promotionScoreName(given, call) : undefined;
   const scope = scopeOf(given, cluster, promotion !== undefined);
   const command = lastOf(given, ['update', 'delete', 'query']) ?? 'query';
   const named = promotion ?? given.get('name');
-  // What has an id needs no name to get another value.
+  // An nvpair given by id can be updated without its name.
   const isById = command === 'update' && named === undefined && given.has('id') && scope.section !== 'status';
   const name = isById ? pairAt(cluster, scope, undefined)?.name : named;
   if (command === 'query') return query(given, { call, cluster, scope, name });
@@ -67,7 +67,7 @@ export async function crmAttribute(call: CommandCall, cluster: Cluster): Promise
   return say(id === '' || given.has('quiet') ? '' : `Deleted ${kind}: id=${id}${set} name=${name}\n`);
 }
 
-/** @param given options with the value; null removes the attribute */
+/** Sets a transient attribute to the `--update` value in `given`, or removes it if `given` is null. */
 async function setUntilBoot(
   cluster: Cluster,
   node: string,
@@ -78,7 +78,7 @@ async function setUntilBoot(
   await ask(cluster, { kind: 'attribute', node, name, value, lifetime: 'reboot', origin: 'agent' });
 }
 
-/** The attribute that holds the promotion score of a resource. */
+/** Returns the name of the attribute that holds a resource's promotion score. */
 function promotionScoreName(given: GivenOptions, { environment }: CommandCall): string {
   const resource = given.get('promotion') || environment.OCF_RESOURCE_INSTANCE;
   if (resource) return `master-${resource}`;
@@ -144,7 +144,7 @@ function query(
   return say(`${lines.join('\n')}\n`);
 }
 
-/** The value of a name in a scope, in a list of at most one. */
+/** Looks up an attribute in a scope. Returns a list of zero or one elements. */
 function foundAt(
   cluster: Cluster,
   scope: Scope,

@@ -6,7 +6,7 @@ import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 const RULES: readonly OptionRule[] = [
   { names: ['query', 'G', 'get-value'], value: 'none' },
   { names: ['delete', 'D', 'delete-attr'], value: 'none' },
-  // The old way to forget failures was to set their number to 0.
+  // The legacy way to clear a fail count is to set it to 0.
   { names: ['update', 'v', 'attr-value'], value: 'text' },
   { names: ['id', 'i'], value: 'text' },
   { names: ['resource', 'r', 'resource-id'], value: 'text' },
@@ -17,7 +17,7 @@ const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** `crm_failcount`: how often a resource has failed on a node, and forgetting it. */
+/** Implements `crm_failcount`, which queries or clears a resource's fail count on a node. */
 export async function crmFailcount(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
   const resource = given.get('resource');
@@ -29,7 +29,7 @@ export async function crmFailcount(call: CommandCall, cluster: Cluster): Promise
   if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);
   const operation = given.get('operation');
   const interval = given.get('interval');
-  // An operation without an interval is one that does not come again.
+  // An operation given without an interval means the non-recurring one.
   const isAny = interval === undefined && operation === undefined;
   const intervalMs = isAny ? undefined : (parseDurationMs(interval ?? '0') ?? 0);
   if (command === 'delete') {
@@ -46,11 +46,11 @@ interface Counted {
   readonly resource: string;
   readonly node: string;
   readonly operation: string | undefined;
-  /** Undefined: whatever it is. */
+  /** Undefined matches any interval. */
   readonly intervalMs: number | undefined;
 }
 
-/** The member's own word is the newest; what others have counted the leader tells. */
+/** Sums the matching fail counts: from the local attributes for this node, else from the leader's status. */
 async function countOf(
   cluster: Cluster,
   { resource, node, operation, intervalMs }: Counted,

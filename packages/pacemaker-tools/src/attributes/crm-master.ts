@@ -9,7 +9,7 @@ This command is deprecated. Use crm_attribute with the --promotion option
 instead.
 `;
 
-/** `crm_master`: the older way to a promotion score, which lasts for good unless it is told otherwise. */
+/** Implements the deprecated `crm_master`, which sets a promotion score, permanently by default. */
 export async function crmMaster(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const { args, environment } = call;
   if (args.includes('--help')) return say(USAGE);

@@ -15,11 +15,11 @@ const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** `crm_standby`: whether a node may run resources, for good or until its next boot. */
+/** Implements `crm_standby`, which manages a node's permanent or transient `standby` attribute. */
 export async function crmStandby(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const words: string[] = [];
   const given = readOptions(call.args, RULES, undefined, words);
-  // A name without its option would leave the command to this machine.
+  // Ignoring a node name given without `--node` would apply the command to the local node.
   if (words.length > 0)
     throw new CommandFailure(
       EXIT.usage,
@@ -28,7 +28,7 @@ export async function crmStandby(call: CommandCall, cluster: Cluster): Promise<C
   const command = lastOf(given, ['query', 'delete', 'update']) ?? 'query';
   const node = nodeName(cluster, given.get('node') ?? cluster.self) ?? given.get('node') ?? '';
   const isStored = pairAt(cluster, { section: 'nodes', node, utilization: false }, 'standby') !== undefined;
-  // Asked without a lifetime, what is stored comes first.
+  // A query without a lifetime prefers the permanent attribute.
   const lifetime = given.get('lifetime') ?? (command === 'query' && !isStored ? 'reboot' : 'forever');
   const pair = given.get('id');
   const about = [
@@ -41,7 +41,7 @@ export async function crmStandby(call: CommandCall, cluster: Cluster): Promise<C
     ...(pair ? ['--id', pair] : []),
   ];
   const what = {
-    // Who asks about one lifetime wants to know whether it is said there.
+    // A query for a specific lifetime gets no default, so that it shows whether the attribute is set.
     query: [
       '--query',
       ...(given.has('lifetime') ? [] : ['--default', 'off']),

@@ -2,16 +2,16 @@ import type { XmlElement } from '@holdfast/formats';
 import { CommandFailure, EXIT } from '../command-call.ts';
 import { digestOf, VERSION_FIELDS } from './make-patch.ts';
 
-/** An element with the one that it is in. */
+/** An element together with its parent. */
 interface Place {
   readonly element: XmlElement;
   readonly parent: XmlElement | undefined;
 }
 
 /**
- * Changes a document by a patch in the reference's format 2 (`xml_apply_patchset`).
- * @param checksVersion refuse one that was made for another version of the document
- * @throws CommandFailure where it does not fit; the document may have been changed in part then
+ * Applies a patch in Pacemaker's format 2 to a document in place (`xml_apply_patchset`).
+ * @param checksVersion whether to reject a patch made for another version of the document
+ * @throws CommandFailure if the patch does not apply; the document may then be partly changed
  */
 export function applyPatch(document: XmlElement, patch: XmlElement, checksVersion: boolean): void {
   if (patch.name !== 'diff' || patch.attributes.format !== '2')
@@ -22,7 +22,7 @@ export function applyPatch(document: XmlElement, patch: XmlElement, checksVersio
     const { operation, path = '', position } = change.attributes;
     const place = find(document, path);
     if (!place) {
-      // It is gone already.
+      // Deleting a missing element is a no-op.
       if (operation === 'delete') continue;
       throw failed();
     }
@@ -31,11 +31,11 @@ export function applyPatch(document: XmlElement, patch: XmlElement, checksVersio
     else if (operation === 'modify') element.attributes = resultOf(change);
     else if (operation === 'create' || operation === 'move') {
       later.push({ change, place, position: Number(position ?? 0) });
-      // Out of the way of the others until it gets its place.
+      // Park the element at the end so that it does not shift the positions of its siblings.
       if (operation === 'move' && parent) putAt(parent, element, parent.children.length);
     } else throw failed();
   }
-  // A place counts only when everything before it is there.
+  // Insert in ascending order, because a position is valid only once all earlier siblings are in place.
   for (const { change, place, position } of later.sort((a, b) => a.position - b.position)) {
     const { element, parent } = place;
     const [created] = change.children;
@@ -52,19 +52,19 @@ function putAt({ children }: XmlElement, element: XmlElement, position: number):
   children.splice(position, 0, element);
 }
 
-/** Attributes that an element has after a change. @throws CommandFailure */
+/** Returns the attributes of an element after a `modify` change. @throws CommandFailure */
 function resultOf(change: XmlElement): Record<string, string> {
   const result = change.children.find(({ name }) => name === 'change-result')?.children[0];
   if (result) return { ...result.attributes };
   throw failed();
 }
 
-/** A copy that shares nothing, as the same patch may be applied again. */
+/** Returns a deep copy, because the same patch may be applied again. */
 function copyOf({ name, attributes, children, text, line, column }: XmlElement): XmlElement {
   return { name, attributes: { ...attributes }, children: children.map(copyOf), text, line, column };
 }
 
-/** The element at a path of names, each with an id where it has one. */
+/** Finds the element at a path whose steps are element names with optional `[@id='...']` predicates. */
 function find(document: XmlElement, path: string): Place | undefined {
   let found: Place | undefined;
   for (const [, name, id] of path.matchAll(/\/([^/[\]]+)(?:\[@id='([^']*)'\])?/g)) {
@@ -76,7 +76,7 @@ function find(document: XmlElement, path: string): Place | undefined {
   return found;
 }
 
-/** The document has to have the version that the patch names, if any, and gets a newer one. @throws CommandFailure */
+/** Checks that the document is at the patch's source version and the target is newer. @throws CommandFailure */
 function checkVersion({ attributes }: XmlElement, patch: XmlElement): void {
   const versions = patch.children.find(({ name }) => name === 'version')?.children ?? [];
   const versionOf = (wanted: string) => versions.find(({ name }) => name === wanted)?.attributes;

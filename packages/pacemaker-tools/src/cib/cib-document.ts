@@ -2,21 +2,21 @@ import { formatCib, readXml, type XmlElement } from '@holdfast/formats';
 import type { PreviewAnswer } from '@holdfast/protocol';
 import { ask, type Cluster } from '../cluster.ts';
 
-/** The configuration as this member has it, in the reference's document. */
+/** Returns this node's configuration as a CIB with an empty status section. */
 export function configurationDocument(cluster: Cluster): XmlElement {
   const { configuration } = cluster.configuration();
   const header = { 'validate-with': 'pacemaker-3.9' };
   return readXml(formatCib({ header, configuration, status: { nodes: [], tickets: [] } }));
 }
 
-/** The same with what the leader knows of the nodes. @throws CommandFailure */
+/** Returns the full CIB: the configuration and the leader's view of the status. @throws CommandFailure */
 export async function cibDocument(cluster: Cluster): Promise<XmlElement> {
   const { now } = (await ask(cluster, { kind: 'preview' })) as PreviewAnswer;
-  // The leader's view has options as the policy engine is to see them, not as they were written.
+  // Use the local configuration, because the leader's has options adjusted for the policy engine.
   return readXml(formatCib({ ...now, configuration: cluster.configuration().configuration }));
 }
 
-/** An element of the document anywhere below another one. */
+/** Returns the first element in document order that matches the predicate, including the root. */
 export function findElement(
   root: XmlElement,
   isWanted: (element: XmlElement) => boolean,

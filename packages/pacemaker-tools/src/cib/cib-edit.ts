@@ -8,15 +8,15 @@ import type { GivenOptions } from '../read-options.ts';
 import { applyPatch } from './apply-patch.ts';
 import { cibDocument, configurationDocument, findElement } from './cib-document.ts';
 
-/** Change that is to be made to the document. */
+/** A `cibadmin` command that modifies the CIB. */
 interface Edit {
   readonly command: 'create' | 'modify' | 'replace' | 'patch' | 'delete' | 'delete-all' | 'erase';
   readonly given: GivenOptions;
-  /** XML that the command is given. */
+  /** The XML input of the command. */
   readonly text: string | undefined;
 }
 
-/** Changes the document and has the cluster take the difference, as one change. @throws CommandFailure */
+/** Applies the edit to the CIB and commits the difference as one transaction. @throws CommandFailure */
 export async function editCib(cluster: Cluster, edit: Edit): Promise<CommandAnswer> {
   const { command, text } = edit;
   const element = text === undefined ? undefined : readGiven(text);
@@ -50,7 +50,7 @@ function applyEdit(
     throw new CommandFailure(EXIT.usage, 'The XML is given with --xml-text, --xml-file or --xml-pipe');
   else if (command === 'patch') patch(root, element);
   else EDITS[command](root, element, given);
-  // A whole document brings along what was so when it was read.
+  // A complete CIB includes the status from when it was read, which is ignored instead of rejected.
   if (element?.name !== 'cib' && command !== 'patch')
     refuseState(root, command.startsWith('delete') ? (xpath ?? element?.name) : given.get('scope'));
   const edited = read(root, () => configurationDocument(cluster));
@@ -58,16 +58,16 @@ function applyEdit(
   return isExplicit ? edited : withRecordsOf(before, edited);
 }
 
-/** True for a single pair, or a set of nothing but runtime records: the caller means exactly what it names. */
+/** Whether the element is one nvpair or holds only runtime records, so that it edits them deliberately. */
 function isRecordOnly({ name, children }: XmlElement): boolean {
   const isRecord = (each: XmlElement) => each.name === 'nvpair' && isRuntimeRecord(each.attributes.name);
   return name === 'nvpair' || (children.length > 0 && children.every(isRecord));
 }
 
-/** Parts of the document that tell what is so, and not what is wanted. */
+/** Names of the CIB elements that belong to the status instead of the configuration. */
 const STATE = /\b(status|node_state|lrm\w*|transient_attributes|tickets|ticket_state)\b/;
 
-/** Refuses to write the state, which members report: it must not look as if it had been. @throws CommandFailure */
+/** Rejects a write to the status section, which would otherwise appear to succeed. @throws CommandFailure */
 function refuseState(root: XmlElement, subject: string | undefined): void {
   const status = root.children.find(({ name }) => name === 'status');
   if (!STATE.test(subject ?? '') && (status?.children.length ?? 0) === 0) return;
@@ -79,7 +79,7 @@ function stateRefused(): CommandFailure {
   return new CommandFailure(EXIT.unimplemented, `The status is what the members report: ${instead}`);
 }
 
-/** XML as it was given. @throws CommandFailure */
+/** Parses the XML input of a command. @throws CommandFailure */
 export function readGiven(text: string): XmlElement {
   try {
     return readXml(text);
@@ -88,7 +88,7 @@ export function readGiven(text: string): XmlElement {
   }
 }
 
-/** The configuration in a changed document. @throws CommandFailure for what would be left out */
+/** Parses the edited CIB. @throws CommandFailure if the edit added anything that would be dropped */
 function read(root: XmlElement, unchanged: () => XmlElement): Configuration {
   const problems: string[] = [];
   const parse = (document: XmlElement, found: string[]) =>
@@ -106,7 +106,7 @@ function read(root: XmlElement, unchanged: () => XmlElement): Configuration {
   }
 }
 
-/** A patch was made of whole documents, of which only the configuration can be changed. @throws CommandFailure */
+/** Applies a patch of the whole CIB, unless it changes the status section. @throws CommandFailure */
 function patch(root: XmlElement, changes: XmlElement): void {
   const paths = changes.children.map(({ attributes }) => attributes.path ?? '');
   if (paths.some((path) => path.startsWith('/cib/status'))) throw stateRefused();
@@ -126,7 +126,7 @@ const EDITS: Readonly<
 > = {
   create: (root, element, options) => {
     const section = sectionFor(root, options.get('scope'));
-    // A whole section is what is in it.
+    // If the input is the section element itself, its children are created.
     for (const each of element.name === section.name ? element.children : [element]) {
       if (same(root, each)) throw exists(each);
       section.children.push(each);
@@ -135,7 +135,7 @@ const EDITS: Readonly<
   modify: (root, element, options) => {
     const present = same(root, element);
     const xpath = options.get('xpath');
-    // So agents write only in the place of what they have read.
+    // Agents combine `--modify` with `--xpath` as a compare-and-swap.
     if (xpath !== undefined && !(present && isSelected(root, xpath, present))) throw missing('cib_modify');
     if (present) merge(present, element);
     else if (options.has('allow-create')) sectionFor(root, options.get('scope')).children.push(element);
@@ -156,7 +156,7 @@ const EDITS: Readonly<
   },
 };
 
-/** A whole document that was read before the last change would take that back. @throws CommandFailure */
+/** Rejects a CIB older than the current one, because it would undo later changes. @throws CommandFailure */
 function refuseOutdated(present: XmlElement, next: XmlElement): void {
   const versions = ['admin_epoch', 'epoch'].map((name) => {
     const [known, given] = [present, next].map(({ attributes }) => Number(attributes[name] ?? 0));
@@ -168,7 +168,7 @@ function refuseOutdated(present: XmlElement, next: XmlElement): void {
   throw new CommandFailure(EXIT.outdated, told);
 }
 
-/** The element that another one is about: of the same name, and of the same id where it has one. */
+/** Finds the element with the same name and id as the given one. */
 function same(root: XmlElement, { name, attributes }: XmlElement): XmlElement | undefined {
   return findElement(root, (each) => each.name === name && each.attributes.id === attributes.id);
 }

@@ -55,10 +55,10 @@ const COMMANDS = [
   'md5-sum',
   'md5-sum-versioned',
 ] as const;
-/** Commands that are carried out only with --force. */
+/** Commands that require `--force`. */
 const DANGEROUS: readonly string[] = ['delete-all', 'erase', 'upgrade'];
 
-/** `cibadmin`: reads the configuration with the state of the nodes as XML, and changes the configuration. */
+/** Implements `cibadmin`, which queries the CIB as XML and modifies its configuration section. */
 export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const words: string[] = [];
   const given = readOptions(call.args, RULES, undefined, words);
@@ -81,7 +81,7 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Com
       return say(digestText(textOf(call, given), command === 'md5-sum'));
     case 'upgrade':
     case 'bump':
-      // Always of the newest form, and each change is counted.
+      // Both are no-ops: the schema is always the latest, and every change increments the version.
       return say('');
     case 'query': {
       const root = await cibDocument(cluster);
@@ -93,14 +93,14 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Com
   }
 }
 
-/** XML that is given in one of three ways. */
+/** Returns the XML input from `--xml-pipe`, `--xml-file` or `--xml-text`. */
 function textOf(call: CommandCall, given: GivenOptions): string | undefined {
   if (given.has('xml-pipe')) return inputOf(call, '-');
   const file = given.get('xml-file');
   return file === undefined ? given.get('xml-text') : inputOf(call, file);
 }
 
-/** Digest of a given document, by which two of them are compared. @throws CommandFailure */
+/** Computes the digest for `--md5-sum` or `--md5-sum-versioned`. @throws CommandFailure */
 function digestText(text: string | undefined, isOfFile: boolean): string {
   if (text === undefined)
     throw new CommandFailure(EXIT.usage, 'Please supply XML to process with -X, -x or -p');
@@ -108,10 +108,10 @@ function digestText(text: string | undefined, isOfFile: boolean): string {
   return `${isOfFile ? fileDigestOf(document) : digestOf(document)}\n`;
 }
 
-/** That of the version whose commands these follow. */
+/** CRM feature set of the emulated Pacemaker version. */
 const FEATURE_SET = '3.16.1';
 
-/** A document without anything in it. @param schema that it names */
+/** Returns an empty CIB. @param schema value of its `validate-with` attribute */
 export function emptyCib(schema: string | undefined): string {
   const section = (name: string, children: readonly XmlOutput[] = []): XmlOutput => ({
     name,
@@ -143,7 +143,7 @@ function selected(root: XmlElement, xpath: string, given: GivenOptions): string 
   return formatXml({ name: 'xpath-query', attributes: {}, children: elements });
 }
 
-/** The element of the document behind a node of the tree that was asked. */
+/** Maps a node of an XPath result back to its element in the document. */
 function elementOf(root: XmlElement, node: AccessNode): XmlElement {
   const parent = node.parentElement;
   if (!parent) return root;

@@ -17,7 +17,7 @@ export const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** `crm_diff`: what makes one configuration of another, as a patch, and a configuration after a patch. */
+/** Implements `crm_diff`, which computes the patch between two XML documents or applies a patch. */
 export async function crmDiff(call: CommandCall): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
   const [asCib, withoutVersion] = [given.has('cib'), given.has('no-version')];
@@ -31,7 +31,7 @@ export async function crmDiff(call: CommandCall): Promise<CommandAnswer> {
       throw new CommandFailure(EXIT.data, told);
     }
   };
-  // Standard input is the one that is not named.
+  // With `--stdin`, the document that is not given as a file is read from standard input.
   const piped = given.has('stdin') ? '-' : undefined;
   const before = read(given.get('original') ?? piped, given.get('original-string'), 'first');
   const patch = given.get('patch');

@@ -40,8 +40,8 @@ const UNSET = `Please remember to unset the CIB_shadow variable by pasting the f
 `;
 
 /**
- * `crm_shadow`: copies of the configuration to try something on. It starts no shell of its own: it says what chooses the
- * copy, as the reference does with `--batch`.
+ * Implements `crm_shadow`, which manages shadow CIBs. It never starts a shell, and instead prints the command that
+ * selects the shadow CIB, as Pacemaker does with `--batch`.
  */
 export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
@@ -89,7 +89,7 @@ export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<Co
   }
 }
 
-/** @throws CommandFailure where there is no such copy */
+/** Reads a shadow CIB. @throws CommandFailure if it does not exist */
 function readCopy(copies: ConfigurationCopies, name: string): string {
   try {
     return copies.read(name);
@@ -123,20 +123,20 @@ async function wholeText(cluster: Cluster): Promise<string> {
   return formatXml(await cibDocument(cluster));
 }
 
-/** The part of a document that is no state. */
+/** Extracts the configuration section from a CIB. */
 function configurationIn(text: string): string {
   const element = findElement(readXml(text), ({ name }) => name === 'configuration');
   if (element) return formatXml(element);
   throw new CommandFailure(EXIT.data, 'The copy has no configuration');
 }
 
-/** The configuration of a document without its runtime records. */
+/** Returns the configuration section of a CIB without its runtime records. */
 function comparable(text: string): string {
   const document = parseCib(text);
   return configurationIn(formatCib({ ...document, configuration: withoutRecords(document.configuration) }));
 }
 
-/** Lines that only one of them has, with the exit code 1 where there are any. */
+/** Prints the lines that differ between the live and the shadow CIB. Exits with 1 if there are any. */
 function difference(present: string, copy: string): CommandAnswer {
   const [before, after] = [present.split('\n'), copy.split('\n')];
   const removed = before.filter((line) => !after.includes(line)).map((line) => `- ${line}\n`);

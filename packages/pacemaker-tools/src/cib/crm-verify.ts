@@ -25,8 +25,8 @@ export const RULES: readonly OptionRule[] = [
 ];
 
 /**
- * `crm_verify`: silent about a configuration that can be used, as scripts expect. What is wrong is told as an error,
- * and with `-V` also what is worth a thought.
+ * Implements `crm_verify`. Prints nothing for a valid configuration, as scripts expect. Errors are always printed,
+ * warnings only with `-V`.
  * @param cluster needed only for `--live-check`
  */
 export async function crmVerify(call: CommandCall, cluster?: Cluster): Promise<CommandAnswer> {
@@ -66,7 +66,7 @@ async function sourceOf(
   }
 }
 
-/** The reference has a code of its own for a file that cannot be read. */
+/** Reads the input file. Pacemaker's `crm_verify` exits with 1 instead of 66 if it is unreadable. */
 function fileText(call: CommandCall, path: string): string {
   try {
     return inputOf(call, path);
@@ -81,7 +81,7 @@ interface Findings {
   readonly warnings: readonly string[];
 }
 
-/** @throws CommandFailure for a document that is no configuration */
+/** Validates a configuration. @throws CommandFailure for XML whose root is not `cib` */
 function findingsIn(text: string): Findings {
   const told: string[] = [];
   const notes: string[] = [];
@@ -105,7 +105,7 @@ function findingsIn(text: string): Findings {
   }
 }
 
-/** Scripts ask for this before they let a cluster go to work. */
+/** Reports fencing that is enabled without a fence device. Deployment scripts rely on this check. */
 function withoutFencing(configuration: Configuration): string[] {
   const { resources, templates } = configuration;
   const isFencing = new ConfigurationFacts(configuration).value('fencing-enabled');
@@ -117,7 +117,7 @@ function withoutFencing(configuration: Configuration): string[] {
   return ['fencing is enabled, and there is no fence device: configure one, or set stonith-enabled=false'];
 }
 
-/** The text as a CIB, also where it has statements. */
+/** Returns the input as CIB XML, converting it from crm syntax if necessary. */
 function documentOf(text: string): string {
   if (isXml(text)) return formatXml(readXml(text));
   const header = { 'validate-with': 'pacemaker-3.9' };

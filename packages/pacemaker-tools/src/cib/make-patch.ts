@@ -1,21 +1,21 @@
 import { createHash } from 'node:crypto';
 import { formatXml, type XmlElement, type XmlOutput } from '@holdfast/formats';
 
-/** Parts of a document's version, the weightiest first. */
+/** The attributes that make up a CIB version, most significant first. */
 export const VERSION_FIELDS = ['admin_epoch', 'epoch', 'num_updates'] as const;
 
-/** Attributes that tell who changed a document, which its digest leaves out. */
+/** Attributes that record who changed the CIB. They are excluded from the digest. */
 const ABOUT_CHANGE = /^(origin|crm-debug-origin|cib-last-written|update-(origin|client|user))$/;
 
-/** Ways to compare two documents. */
+/** Options for comparing two documents. */
 export interface Comparison {
-  /** As two states of one configuration: another order of attributes is no change, and a digest tells the result. */
+  /** Whether to compare as CIBs: attribute order is ignored, and the patch includes a digest of the result. */
   readonly asCib: boolean;
-  /** The versions are neither compared nor told. */
+  /** Whether to ignore the version attributes and omit them from the patch. */
   readonly withoutVersion: boolean;
 }
 
-/** The patch, in the reference's format 2, that makes one document of another. Undefined: they are the same. */
+/** Returns the patch from `before` to `after` in Pacemaker's format 2, or undefined if they are equal. */
 export function makePatch(before: XmlElement, after: XmlElement, how: Comparison): XmlOutput | undefined {
   const { asCib, withoutVersion } = how;
   const next = withoutVersion ? withVersionOf(before, after) : after;
@@ -33,12 +33,12 @@ export function makePatch(before: XmlElement, after: XmlElement, how: Comparison
   };
 }
 
-/** An element as the reference prints it. */
+/** Formats an element as Pacemaker prints it. */
 export function patchText(element: XmlOutput): string {
   return formatXml(element).replaceAll("'", '&apos;');
 }
 
-/** Digest by which members of the reference see that they have the same document. */
+/** Returns the digest with which Pacemaker nodes check that their CIBs are equal. */
 export function digestOf(document: XmlElement): string {
   const withoutAuthor = ({ name, attributes, children, text }: XmlElement): XmlOutput => {
     const kept = Object.entries(attributes).filter(([key]) => !ABOUT_CHANGE.test(key));
@@ -47,7 +47,7 @@ export function digestOf(document: XmlElement): string {
   return md5(inOneLine(withoutAuthor(document)));
 }
 
-/** Digest of a document in a file, as the reference keeps it beside its own. */
+/** Returns the digest that Pacemaker stores beside a CIB file on disk. */
 export function fileDigestOf(document: XmlElement): string {
   return md5(` ${inOneLine(document)}\n`);
 }
@@ -68,25 +68,25 @@ function withVersionOf({ attributes }: XmlElement, after: XmlElement): XmlElemen
   return { ...after, attributes: { ...after.attributes, ...Object.fromEntries(versions) } };
 }
 
-/** The element that another one is compared with: of its name, and of its id where it has one. */
+/** Finds the child with the same name as the given element, and the same id if that has one. */
 function counterpart({ children }: XmlElement, { name, attributes }: XmlElement): XmlElement | undefined {
   const { id } = attributes;
   return children.find((each) => each.name === name && (id === undefined || each.attributes.id === id));
 }
 
-/** Step of a path to an element. */
+/** Returns the XPath step that selects the element. */
 function stepTo({ name, attributes }: XmlElement): string {
   return attributes.id === undefined ? `/${name}` : `/${name}[@id='${attributes.id}']`;
 }
 
-/** Place among those before it that count. */
+/** Returns the index of an item, not counting the skipped items before it. */
 function placeOf<T>(all: readonly T[], one: T, skipped: ReadonlySet<T>): number {
   return all.slice(0, all.indexOf(one)).filter((each) => !skipped.has(each)).length;
 }
 
 /**
- * Finds changes in the order of the reference (`mark_xml_changes`): what is gone first, then element by element what was
- * set, made or moved. Of two that have changed places one counts as moved.
+ * Lists changes in Pacemaker's order (`mark_xml_changes`): deletions first, then modifications, creations and moves
+ * element by element. If two elements have swapped positions, only one counts as moved.
  */
 class PatchMaker {
   readonly #isLazy: boolean;
@@ -160,7 +160,7 @@ function change(
   return { name: 'change', attributes: { operation, path, ...at }, children };
 }
 
-/** Attributes that were set, also those in another place unless `isLazy`, then those that are gone. */
+/** Lists the attributes that were set, then those removed. Reordered ones count as set unless `isLazy`. */
 function attributeChanges(before: XmlElement, after: XmlElement, isLazy: boolean): readonly XmlOutput[] {
   const [oldNames, names] = [before, after].map(({ attributes }) => Object.keys(attributes)) as [
     string[],

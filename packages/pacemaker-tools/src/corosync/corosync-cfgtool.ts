@@ -19,7 +19,7 @@ const INSTEAD = {
   'shutdown H force': 'systemctl stop holdfastd',
 };
 
-/** Protocol of the members' links. */
+/** Transport name printed for the links. */
 const TRANSPORT = 'tcp';
 
 interface Member extends MemberReach {
@@ -27,11 +27,11 @@ interface Member extends MemberReach {
   readonly isSelf: boolean;
 }
 
-/** `corosync-cfgtool`: the links of this member to the others. */
+/** Implements `corosync-cfgtool`, which shows the state of this node's links. */
 export async function corosyncCfgtool(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readCorosyncOptions(call, RULES, INSTEAD);
   const command = lastOf(given, ['status', 'nodes', 'address']);
-  // Without a command it tells how it is used.
+  // Without a command, this throws to print the usage.
   if (command === undefined) readOptions(['--help'], RULES);
   const members = ((await cluster.reach?.()) ?? [])
     .map((each): Member => {
@@ -52,7 +52,7 @@ export async function corosyncCfgtool(call: CommandCall, cluster: Cluster): Prom
   return say(`${head}${text}`);
 }
 
-/** Each link with its state to every member. */
+/** Formats each link with its state towards every node (`-s`). */
 function linksText({ addresses }: Member, members: readonly Member[], isBrief: boolean): string {
   const links = addresses.map((address, link) => {
     const states = members.map(({ id, isSelf, connected }) => {
@@ -67,7 +67,7 @@ function linksText({ addresses }: Member, members: readonly Member[], isBrief: b
   return links.join('');
 }
 
-/** Each member that is reached, with its links. */
+/** Formats each reachable node with its links (`-n`). */
 function nodesText(self: Member, members: readonly Member[]): string {
   const reached = members.filter(({ isSelf, connected }) => !isSelf && connected.includes(true));
   const texts = reached.map(({ id, addresses, connected }) => {

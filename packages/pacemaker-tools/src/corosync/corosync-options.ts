@@ -1,17 +1,17 @@
 import { type CommandCall, CommandFailure, EXIT } from '../command-call.ts';
 import { type GivenOptions, type OptionRule, readOptions } from '../read-options.ts';
 
-/** Corosync's version whose tools these follow. */
+/** The Corosync version that the tools emulate. */
 const COROSYNC_VERSION = '3.1.7';
 
-/** Text with which a tool tells its version. */
+/** Returns the version line of a Corosync tool. */
 export function versionText(program: string): string {
   return `${program} version: ${COROSYNC_VERSION}\n`;
 }
 
 /**
- * Reads arguments of a tool of Corosync, which ends with 1 for those that it does not know.
- * @param instead options that change what is no part of Holdfast, or done by another command, which is named
+ * Parses the arguments of a Corosync tool. As in Corosync, a usage error exits with 1.
+ * @param instead unsupported options, each with the alternative to suggest
  * @throws CommandFailure
  */
 export function readCorosyncOptions(

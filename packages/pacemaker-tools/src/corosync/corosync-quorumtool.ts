@@ -25,7 +25,7 @@ const INSTEAD = {
 /** Exit code of `-s` without quorum. */
 const NOT_QUORATE = 2;
 
-/** `corosync-quorumtool`: whether there is quorum, by how many votes, and who is there. */
+/** Implements `corosync-quorumtool`, which shows the quorum state, the votes and the online nodes. */
 export async function corosyncQuorumtool(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readCorosyncOptions(call, RULES, INSTEAD);
   if (given.has('V')) return say(versionText(call.program));
@@ -69,7 +69,7 @@ async function memberTable(
   const rows = present.map(({ name }) => {
     const known = reach.find((each) => each.name === name)?.addresses ?? [];
     const [first = name, ...others] = known.map((each) => each.replace(/:\d+$/, ''));
-    // Addresses are not looked up: the member's name stands for the first.
+    // The node name stands in for a reverse lookup of the first address.
     const all = [given.has('i') ? first : name, ...(given.has('a') ? others : [])];
     return { name, id: nodeNumber(cluster, name), shown: all.join(', ') };
   });
@@ -89,7 +89,7 @@ interface Row {
   readonly shown: string;
 }
 
-/** By address is the order in which Corosync has them: that of their numbers. @throws CommandFailure */
+/** Returns the comparator for `-o`. Address order equals node id order, as in Corosync. @throws CommandFailure */
 function orderOf(text: string): (a: Row, b: Row) => number {
   if (/^[ai]/.test(text)) return (a, b) => Number(a.id) - Number(b.id);
   if (text.startsWith('n')) return (a, b) => (a.shown < b.shown ? -1 : 1);

@@ -1,6 +1,6 @@
 import type { XmlOutput } from '@holdfast/formats';
 
-/** The only nodes or resources that are asked about. */
+/** The nodes and resources selected by `--node` and `--resource`. Undefined selects all. */
 export interface MonitorChoice {
   readonly nodes: readonly string[] | undefined;
   readonly resources: readonly string[] | undefined;
@@ -8,7 +8,7 @@ export interface MonitorChoice {
 
 type XmlValue = XmlOutput['attributes'][string];
 
-/** Parts of the monitor's document with what is about one node or resource. */
+/** Filters the sections of `crm_mon`'s XML output to the selected nodes and resources. */
 export function onlyAbout(parts: readonly XmlOutput[], choice: MonitorChoice): readonly XmlOutput[] {
   if (choice.nodes === undefined && choice.resources === undefined) return parts;
   return parts.flatMap((part) => {
@@ -21,7 +21,7 @@ function withChosen(element: XmlOutput, choice: MonitorChoice): XmlOutput {
   return { ...element, children: element.children.flatMap((each) => chosen(each, choice)) };
 }
 
-/** The element, or what is left of it; nothing where it is about others. */
+/** Filters one element. Returns an empty list if it concerns only other nodes or resources. */
 function chosen(element: XmlOutput, choice: MonitorChoice): readonly XmlOutput[] {
   const { name, attributes, children } = element;
   const { nodes, resources } = choice;
@@ -52,7 +52,7 @@ function chosen(element: XmlOutput, choice: MonitorChoice): readonly XmlOutput[]
   }
 }
 
-/** The element with fewer parts; nothing where it has lost all of them. */
+/** Filters the children of an element, and drops the element if that removes all of them. */
 function whatIsLeft(element: XmlOutput, choice: MonitorChoice): readonly XmlOutput[] {
   const left = withChosen(element, choice);
   return left.children.length === 0 && element.children.length > 0 ? [] : [left];

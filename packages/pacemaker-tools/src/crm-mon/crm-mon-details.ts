@@ -9,7 +9,7 @@ export function instanceCount({ allResources }: ClusterState): number {
   return allResources.filter(({ isPrimitive }) => isPrimitive).length;
 }
 
-/** Failed operations, one line each, with what the agent said. */
+/** Formats each failed operation as one line, with the agent's exit reason. */
 export function failureLines({ failedOperations }: ClusterState): StatusLine[] {
   return failedOperations.map(({ resource, node, record }) => {
     const { operation, intervalMs, opStatus, rcCode, exitReason, lastRcChange, execTimeMs } = record;
@@ -25,7 +25,7 @@ export function failureLines({ failedOperations }: ClusterState): StatusLine[] {
   });
 }
 
-/** `1h1m1.001s`, `20ms` */
+/** Formats a duration as Pacemaker does, such as `1h1m1.001s` or `20ms`. */
 function spanText(ms: number): string {
   if (ms < 1000) return `${ms}ms`;
   const [hours, minutes] = [Math.floor(ms / 3_600_000), Math.floor(ms / 60_000) % 60];
@@ -33,7 +33,7 @@ function spanText(ms: number): string {
   return `${hours > 0 ? `${hours}h` : ''}${minutes > 0 ? `${minutes}m` : ''}${seconds > 0 ? `${seconds}s` : ''}`;
 }
 
-/** Tickets that this site knows. */
+/** Formats the "Tickets" section. */
 export function ticketLines({ input }: ClusterState): StatusLine[] {
   return input.status.tickets.map(({ id, granted, standby, lastGranted }) => {
     const state = isTrue(granted) ? 'granted' : 'revoked';
@@ -43,7 +43,7 @@ export function ticketLines({ input }: ClusterState): StatusLine[] {
   });
 }
 
-/** Constraint that keeps a resource from a node. */
+/** A location constraint with a negative score. */
 export interface Ban {
   readonly id: string;
   readonly resource: string;
@@ -52,7 +52,7 @@ export interface Ban {
   readonly isForPromoted: boolean;
 }
 
-/** Constraints that keep resources from nodes. @param prefix beginning of the ids that are wanted */
+/** Returns the negative location constraints whose ids start with `prefix`. */
 export function bansIn({ input }: ClusterState, prefix: string): Ban[] {
   return input.configuration.constraints.flatMap((each): Ban[] => {
     if (each.kind !== 'location' || !each.id.startsWith(prefix)) return [];
@@ -63,7 +63,7 @@ export function bansIn({ input }: ClusterState, prefix: string): Ban[] {
   });
 }
 
-/** The same as lines. */
+/** Formats the "Negative Location Constraints" section. */
 export function banLines(state: ClusterState, prefix: string): StatusLine[] {
   return bansIn(state, prefix).map(({ id, resource, node, isForPromoted }) => {
     return statusLine(
@@ -72,7 +72,7 @@ export function banLines(state: ClusterState, prefix: string): StatusLine[] {
   });
 }
 
-/** Fencings in one state. */
+/** Formats the fencing events that are in the given state. */
 export function fenceLines(events: readonly FenceReport[], state: FenceReport['state']): StatusLine[] {
   const words = { done: 'successful', failed: 'failed', pending: 'pending' };
   return events

@@ -21,18 +21,18 @@ export function spanLine(...spans: readonly Span[]): PageLine {
   return { text: spans.map(([text]) => text).join(''), spans, children: [] };
 }
 
-/** Choices that people make about the page. */
+/** Options of `crm_mon`'s HTML output. */
 export interface PageView {
-  /** Browsers load it again after this time. Undefined: never. */
+  /** Interval at which browsers reload the page. Undefined disables reloading. */
   readonly refreshSeconds?: number | undefined;
   readonly title?: string | undefined;
-  /** Address of a style sheet. */
+  /** URL of an additional style sheet. */
   readonly stylesheet?: string | undefined;
 }
 
 /**
- * Colours of the classes, whose names are those that style sheets for the reference's page use: green is well, amber
- * wants a look, red is broken, blue is somebody's choice. Each has a contrast of at least 4.5 to white.
+ * Default styles, with the class names of Pacemaker's HTML output: green is healthy, amber needs attention, red has
+ * failed, and blue was set by an operator. Each colour has a contrast ratio of at least 4.5 against white.
  */
 const STYLE = [
   'body { font-family: system-ui, sans-serif; line-height: 1.5; margin: 2rem }',

@@ -1,17 +1,17 @@
 import { CommandFailure, EXIT } from '../command-call.ts';
 
-/** Parts of the monitor's output that are chosen by name. */
+/** The sections of `crm_mon`'s output that `--include` and `--exclude` accept, by group. */
 const SETS = {
   summary: ['stack', 'dc', 'times', 'counts', 'options', 'maint-mode'],
   fencing: ['fencing-failed', 'fencing-pending', 'fencing-succeeded'],
   others: ['nodes', 'resources', 'attributes', 'failcounts', 'operations', 'failures', 'tickets', 'bans'],
 } as const;
 
-/** One part of the output. */
+/** One section of `crm_mon`'s output. */
 export type Section = (typeof SETS)[keyof typeof SETS][number];
 
 const ALL: readonly Section[] = Object.values(SETS).flat();
-/** Parts that a text has unless it is told otherwise. */
+/** Default sections of the text output. */
 const USUAL: readonly Section[] = [
   'stack',
   'dc',
@@ -25,15 +25,15 @@ const USUAL: readonly Section[] = [
   'fencing-pending',
 ];
 
-/** Chosen parts: the usual ones, changed by options in the order in which they are given. */
+/** The sections to show: the defaults, modified by the options in command-line order. */
 export class ChosenSections {
   readonly #chosen: Set<Section>;
-  /** Beginning of the ids of the constraints that are shown as bans. */
+  /** Only constraints whose ids start with this prefix are shown as bans. */
   banPrefix = '';
   /** Set by `resources:KIND`, with which `pcs` asks for a bare list of `stonith`, `resource` or `any` resources. */
   pcsList: string | undefined;
 
-  /** @param isWhole everything is usual, as in XML */
+  /** @param isWhole whether all sections are shown by default, as in XML output */
   constructor(isWhole: boolean) {
     this.#chosen = new Set(isWhole ? ALL : USUAL);
   }
@@ -42,7 +42,7 @@ export class ChosenSections {
     return sections.some((each) => this.#chosen.has(each));
   }
 
-  /** Takes `--include` or `--exclude` with a list of names. @throws CommandFailure for names that there are not */
+  /** Applies an `--include` or `--exclude` list. @throws CommandFailure for an unknown section */
   take(option: 'include' | 'exclude', list: string): void {
     for (const name of list.split(',')) {
       const isEmptied = name === (option === 'include' ? 'none' : 'all');

@@ -28,32 +28,32 @@ import { banLines, failureLines, fenceLines, instanceCount, ticketLines } from '
 import { nodeSpans, type PageLine, type PageView, type Span, spanLine, statusPage } from './crm-mon-page.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
 
-/** Choices that people make about the text. */
+/** Options of `crm_mon`'s text output. */
 export interface TextView {
   readonly sections: ChosenSections;
-  /** Also what is stopped. */
+  /** Whether stopped resources are shown too. */
   readonly inactive: boolean;
-  /** True where resources that run are listed with their node. */
+  /** Whether active resources are grouped by node. */
   readonly byNode: boolean;
-  /** Resources of an agent are counted. */
+  /** Whether resources are counted per agent instead of listed. */
   readonly brief: boolean;
-  /** True where operations have their times and results. */
+  /** Whether operations are shown with timing and results. */
   readonly timed: boolean;
-  /** Nodes have their numbers, each copy of a clone a line, and failures all that is on record. */
+  /** Whether to show node ids, each clone instance, and the full record of each failure. */
   readonly detailed: boolean;
   /** Writes HTML instead of text. */
   readonly page?: PageView | undefined;
-  /** The only nodes or resources that are asked about. */
+  /** If set, only these nodes are shown. `resources` filters likewise. */
   readonly nodes?: readonly string[] | undefined;
   readonly resources?: readonly string[] | undefined;
 }
 
-/** The cluster as the reference's monitor prints it for people. @throws CommandFailure */
+/** Formats the cluster status as `crm_mon`'s text output. @throws CommandFailure */
 export async function statusText(cluster: Cluster, status: StatusReport, view: TextView): Promise<string> {
   const { sections, resources, nodes } = view;
   const state = unpackCluster(await informationNow(cluster, status));
   const instances = instanceCount(state);
-  // Made for this text alone, so what is not asked about can be taken out.
+  // The state is private to this call, so it can be filtered in place.
   if (nodes !== undefined) {
     keepOnly(state.nodes, ({ name }) => nodes.includes(name));
     keepOnly(state.resources, (each) => isOn(each, nodes));
@@ -109,7 +109,7 @@ function keepOnly<T>(list: T[], isWanted: (each: T) => boolean): void {
   list.splice(0, list.length, ...list.filter(isWanted));
 }
 
-/** True if it runs on the node, or nowhere; of a clone or a group only such parts stay. */
+/** Whether the resource is stopped or runs on one of the nodes. Also prunes its children accordingly. */
 function isOn(resource: ResourceInstance, nodes: readonly string[]): boolean {
   const { isPrimitive, runningOn, children } = resource;
   if (isPrimitive) return runningOn.length === 0 || runningOn.some(({ name }) => nodes.includes(name));
@@ -167,7 +167,7 @@ function summaryLines(
   const disabled = resources.filter((each) => each.disabled).length;
   const written = writtenCluster(cluster);
   const change = cluster.lastChange?.() ?? (written && { time: '', user: '', client: '', origin: '' });
-  // Nobody leaves that out by accident.
+  // A missing DC is shown even if its section is excluded, so that it cannot be overlooked.
   const isLost = written ? written.dc === undefined : leader === null;
   const lines: PageLine[] = [];
   const fact = (name: string, ...value: Span[]) => spanLine([`${name}: `, 'bold'], ...value);
@@ -202,7 +202,7 @@ function leaderSpans({
   return [[`${name} -`], [' partition'], quorate ? [' with'] : [' WITHOUT', 'warning'], [' quorum']];
 }
 
-/** A document need not say all of it. */
+/** Formats the author of the last change, omitting the parts that the CIB does not record. */
 function authorOf({ user, client, origin }: LastChange): string {
   const parts = { by: user, via: client, on: origin };
   return Object.entries(parts)
@@ -228,7 +228,7 @@ function optionLines(cluster: Cluster): string[] {
   ];
 }
 
-/** One line for monitoring systems. */
+/** Formats the one-line status for monitoring systems (`--simple-status`). */
 export async function shortText(cluster: Cluster, status: StatusReport): Promise<string> {
   const { leader, nodes } = status;
   const offline = nodes.filter(({ state }) => state !== 'online').map(({ name }) => `offline node: ${name}`);

@@ -53,12 +53,12 @@ const RULES: readonly OptionRule[] = [
   { names: ['show-detail', 'R'], value: 'none' },
 ];
 
-/** How often a report is written unless it is told. */
+/** Default interval at which `--daemonize` rewrites the output file. */
 const INTERVAL_MS = 5000;
 
 /**
- * `crm_mon`: as text, as XML, as a page, or as one line for monitoring systems; once, unless it writes a file in the
- * background.
+ * Implements `crm_mon` with text, XML, HTML or one-line output. It runs once, unless `--daemonize` keeps rewriting a
+ * file in the background.
  */
 export async function crmMon(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
@@ -68,7 +68,7 @@ export async function crmMon(call: CommandCall, cluster: Cluster): Promise<Comma
   const report = reportOf(given);
   if (report && report.everySeconds > 0 && given.has('external-agent'))
     throw new CommandFailure(EXIT.usage, 'The cluster itself calls programs: crm configure alert NAME PATH');
-  // A process of the caller writes the file itself, once.
+  // In the CLI process, a one-off output file is produced without a second call.
   if (report?.everySeconds === 0 && call.readInput) return { ...(await show()), report };
   return report ? { ...say(''), report } : show();
 }
@@ -88,7 +88,7 @@ async function shown(
     resources: named(given.get('resource'), cluster),
   };
   const status = await cluster.status();
-  // An unknown state must not look like a cluster in which nothing runs.
+  // An unknown state must not look like a cluster with no running resources.
   if (status.ageMs === null)
     throw new CommandFailure(EXIT.disconnected, 'nothing was heard from a leader yet');
   if (given.has('simple-status')) return say(await shortText(cluster, status));
@@ -116,14 +116,14 @@ async function shown(
   return say(formatXml({ name: 'crm_mon', attributes: { version: PACEMAKER_VERSION }, children: parts }));
 }
 
-/** The id itself, and those that a tag of its name has. */
+/** Returns the id and, if it names a tag, the ids in that tag. */
 function named(id: string | undefined, cluster: Cluster): readonly string[] | undefined {
   if (id === undefined) return undefined;
   const tag = cluster.configuration().configuration.tags.find((each) => each.id === id);
   return [id, ...(tag?.members ?? [])];
 }
 
-/** Options that show a part of their own. */
+/** Options that are shorthands for including or excluding a section. */
 const SHOWS: Readonly<Record<string, Parameters<ChosenSections['take']>>> = {
   failcounts: ['include', 'failcounts'],
   operations: ['include', 'operations'],
@@ -133,7 +133,7 @@ const SHOWS: Readonly<Record<string, Parameters<ChosenSections['take']>>> = {
   'hide-headers': ['exclude', 'summary'],
   quiet: ['exclude', 'times'],
 };
-/** Parts that levels of `--fence-history` stand for. */
+/** The sections shown at each level of `--fence-history`. */
 const FENCE_LEVELS: readonly string[] = ['', 'fencing-failed,fencing-pending', 'fencing', 'fencing'];
 
 function sectionsOf(args: readonly string[], isWhole: boolean): ChosenSections {
@@ -156,7 +156,7 @@ function isXml(given: GivenOptions): boolean {
   return given.has('as-xml') || given.get('output-as') === 'xml';
 }
 
-/** The file that is wanted; undefined: standard output. */
+/** Returns the requested output file, or undefined for standard output. */
 function reportOf(given: GivenOptions): Report | undefined {
   const file = given.get('output-to') ?? given.get('as-html') ?? '-';
   const stays = given.has('daemonize') && !given.has('one-shot');

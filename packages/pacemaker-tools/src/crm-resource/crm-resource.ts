@@ -104,7 +104,7 @@ const COMMANDS = [
   'restart',
 ] as const;
 
-/** `crm_resource`: where something runs, moves and bans, single values, forgetting failures. */
+/** Implements `crm_resource`, which queries, moves, bans, configures and cleans up resources. */
 export async function crmResource(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const parameters: Record<string, string> = {};
   const note = (name: string, value: string) =>
@@ -129,17 +129,17 @@ export function resourceCommand(given: GivenOptions): (typeof COMMANDS)[number] 
   return lastOf(withQuiet(given), COMMANDS) ?? 'list';
 }
 
-/** A call of the command, as its options say it. */
+/** A parsed `crm_resource` invocation. */
 interface Asked {
   readonly given: GivenOptions;
   readonly command: (typeof COMMANDS)[number];
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Commands that write their documents themselves. */
+/** Commands that produce their own XML output. */
 const OWN_DOCUMENTS: readonly string[] = ['digests', 'list-operations', 'list-all-operations', 'why'];
 
-/** Answers in a document what `carryOut` says; a change has only how it ended. */
+/** Runs a command and converts its result to XML. For a change, the XML holds only the exit status. */
 async function inDocument(call: CommandCall, cluster: Cluster, asked: Asked): Promise<CommandAnswer> {
   const { given, command } = asked;
   const answer = await carryOut(call, cluster, asked).catch((error: unknown) => {
@@ -160,7 +160,7 @@ async function inDocument(call: CommandCall, cluster: Cluster, asked: Asked): Pr
   return { ...answer, stdout: resultXml(call, children, { code: answer.code, errors }), stderr: '' };
 }
 
-/** Answers in text, or as the command itself is asked to. */
+/** Runs a command. The output is text, unless the command produces XML itself. */
 async function carryOut(
   call: CommandCall,
   cluster: Cluster,
@@ -185,7 +185,7 @@ async function carryOut(
     case 'list-all-operations': {
       const isAll = command === 'list-all-operations';
       const resource = given.get('resource');
-      // What nobody knows has done nothing.
+      // An unknown resource has no operations, which is not an error.
       if (resource !== undefined && !isKnown(cluster, resource)) return say('');
       const wanted = { ...namedOf(given, cluster), isAll };
       if (!isXmlAsked(call)) return say(await operationLines(cluster, wanted));
@@ -232,7 +232,7 @@ async function carryOut(
   return say(given.has('quiet') ? '' : text);
 }
 
-/** Removes what has no effect any more, of all resources. */
+/** Removes the expired move and ban constraints of all resources. */
 async function clearAll(given: GivenOptions, cluster: Cluster): Promise<CommandAnswer> {
   const text = await commitDraft(cluster, (draft) =>
     clearConstraints(given, { cluster, draft, resource: undefined }),
@@ -240,7 +240,7 @@ async function clearAll(given: GivenOptions, cluster: Cluster): Promise<CommandA
   return say(given.has('quiet') ? '' : text);
 }
 
-/** Beside another command `-q` asked for less text in versions before 0.5.0, and scripts may rely on it. */
+/** Treats `-q` beside another command as `--quiet`, as versions before 0.5.0 did and scripts may expect. */
 function withQuiet(given: GivenOptions): GivenOptions {
   if (!given.has('query-xml') || !COMMANDS.some((each) => each !== 'query-xml' && given.has(each)))
     return given;
@@ -251,14 +251,14 @@ function isRun(command: string): command is RunOption {
   return (RUN_OPTIONS as readonly string[]).includes(command);
 }
 
-/** Longest wait for a cluster to settle unless it is told, as in the reference. */
+/** Default timeout of `--wait`, as in Pacemaker. */
 const SETTLE_MS = 3_600_000;
 const LOOK_MS = 250;
 
-/** Waits until nothing is planned or under way. */
+/** Waits until no transition is pending or in progress. */
 async function settle(given: GivenOptions, cluster: Cluster): Promise<CommandAnswer> {
   const endMs = performance.now() + (parseDurationMs(given.get('timeout') ?? '') ?? SETTLE_MS);
-  // A change that was made just before may not be planned for yet: it has to be quiet twice.
+  // Two idle polls are required, because the transition for a very recent change may not exist yet.
   for (let quiet = 0; ; ) {
     const { transition, leader } = await cluster.status();
     const isQuiet = transition === null || transition.state === 'idle' || transition.state === 'blocked';
@@ -270,7 +270,7 @@ async function settle(given: GivenOptions, cluster: Cluster): Promise<CommandAns
   }
 }
 
-/** A resource by its id, or by that of one copy. @throws CommandFailure */
+/** Finds a resource by its id or the id of one of its clone instances. @throws CommandFailure */
 function find(cluster: Cluster, id: string): Resource {
   const plain = id.replace(/:\d+$/, '');
   const found = allResources(cluster).find((each) => each.id === plain);
@@ -300,12 +300,12 @@ async function locate(given: GivenOptions, cluster: Cluster, resource: Resource)
   return say([...new Set(lines)].join(''));
 }
 
-/** The outermost resource that it is in, to which constraints are written. */
+/** Returns the top-level resource that contains the given one, to which constraints refer. */
 function topOf({ resources }: Configuration, { id }: Resource): Resource {
   return resources.find((each) => withMembers(each).some((own) => own.id === id)) as Resource;
 }
 
-/** Deletes a resource that is of the type that is named; of another one it is left, as the reference leaves it. */
+/** Deletes a resource. As in Pacemaker, nothing happens if `--resource-type` does not match. */
 async function deleteResource(
   given: GivenOptions,
   cluster: Cluster,
@@ -315,11 +315,11 @@ async function deleteResource(
   if (type === undefined)
     throw new CommandFailure(EXIT.noSuchObject, 'You need to specify a resource type with -t');
   if (type !== kind) return say('');
-  // With all that is in it, and only if nothing names it: no constraint goes without a word.
+  // This deletes its members too, but fails if it is referenced, so no constraint is dropped silently.
   return editCib(cluster, { command: 'delete', given: new Map(), text: `<${kind} id="${id}"/>` });
 }
 
-/** Resource and node that a question or a request is limited to. @throws CommandFailure */
+/** Resolves the `--resource` and `--node` options. @throws CommandFailure */
 function namedOf(given: GivenOptions, cluster: Cluster): OperationFilter {
   const id = given.get('resource');
   const resource = id === undefined ? undefined : find(cluster, id).id;
@@ -331,8 +331,8 @@ function namedOf(given: GivenOptions, cluster: Cluster): OperationFilter {
 }
 
 /**
- * A resource has failed, though its monitors may not say so. The reference wants to be told the node; an agent that
- * names none, as `linbit:drbd-attr`, means its own.
+ * Marks a resource as failed regardless of its monitors (`--fail`). Pacemaker requires `--node`, but an agent that
+ * omits it, such as `linbit:drbd-attr`, means its own node.
  */
 async function declareFailed(
   { environment }: CommandCall,
@@ -351,7 +351,7 @@ async function declareFailed(
   return say('');
 }
 
-/** Failures are forgotten, and what runs is looked at anew. */
+/** Clears failures and probes the resources again (`--cleanup` and `--refresh`). */
 async function forget(given: GivenOptions, cluster: Cluster, refresh: boolean): Promise<CommandAnswer> {
   const { resource, node } = namedOf(given, cluster);
   const operation = given.get('operation');

@@ -13,8 +13,8 @@ import type { GivenOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 
 /**
- * `crm_resource --digests`: the digests by which a cluster sees that parameters of a resource have changed since it was
- * started on a node. @throws CommandFailure
+ * Implements `crm_resource --digests`, which prints the digests by which the cluster detects that a resource's
+ * parameters have changed since it started on a node. @throws CommandFailure
  */
 export async function digests(
   call: CommandCall,
@@ -23,7 +23,7 @@ export async function digests(
     readonly given: GivenOptions;
     readonly resource: Resource;
     readonly node: string | undefined;
-    /** Values in place of the configured ones, to see what a change would do. */
+    /** Overrides of the configured parameters, to preview the effect of a change. */
     readonly parameters: Readonly<Record<string, string>>;
   },
 ): Promise<CommandAnswer> {
@@ -51,7 +51,7 @@ export async function digests(
   return say(resultXml(call, [{ name: 'digests', attributes: about, children }]));
 }
 
-/** Parameters that the agent called private when it was last started there. */
+/** Returns the parameters that the resource's operation history on the node marks as private. */
 function secretsOf({ input }: ClusterState, resource: string, node: string): ReadonlySet<string> {
   const histories = input.status.nodes.find(({ name }) => name === node)?.resources ?? [];
   const records = histories

@@ -16,22 +16,22 @@ import { type Cluster, nodeName } from '../cluster.ts';
 import { CommandFailure, EXIT } from '../command-call.ts';
 import type { GivenOptions } from '../read-options.ts';
 
-/** Subject of a move or a ban. */
+/** The resource to move or ban, with the draft that receives the constraints. */
 interface Subject {
   readonly cluster: Cluster;
   readonly draft: ConfigurationDraft;
   readonly resource: Resource;
 }
 
-/** Node that a resource is moved to or banned from. */
+/** The node that a resource is moved to or banned from. */
 export interface Aim {
   readonly command: 'ban' | 'move';
   readonly node: string;
-  /** The node that it is kept from beside a move that is forced. */
+  /** The current node, which a forced move also bans. */
   readonly from?: string | undefined;
 }
 
-/** The copies of a resource, or of what is inside it, that run or may run. */
+/** Returns the instances of a resource, or of its members, that are not stopped. */
 export async function activeCopies(cluster: Cluster, { id }: Resource): Promise<CopyReport[]> {
   const { resources } = await cluster.status();
   return resources
@@ -41,9 +41,9 @@ export async function activeCopies(cluster: Cluster, { id }: Resource): Promise<
 }
 
 /**
- * Finds the node that a move or a ban is about. Without one it is that of the running copy, of several that of the
- * promoted one; a move without a node is a ban of it.
- * @throws CommandFailure when no node, or more than one, could be meant
+ * Resolves the node of a move or ban. The default is the node of the only active instance, or else that of the promoted
+ * one. A move without a node becomes a ban of that node.
+ * @throws CommandFailure if there is no such node, or more than one
  */
 export async function aimOf(
   given: GivenOptions,
@@ -69,21 +69,21 @@ export async function aimOf(
   throw new CommandFailure(EXIT.usage, problem);
 }
 
-/** Keeps a resource from a node, or prefers one with all weight. Returns what people are told. */
+/** Adds the location constraints for a move or ban to the draft. Returns the message to print. */
 export function restrict(
   given: GivenOptions,
   { draft, resource, command, node, from }: Omit<Subject, 'cluster'> & Aim,
 ): string {
   const { id } = resource;
   const until = untilOf(given.get('lifetime'));
-  // A ban from being promoted takes nothing from what never is; without the role it would be stopped.
+  // A ban keeps the role even if the resource is not promotable, because without it the resource would stop.
   const isIgnored = given.has('promoted') && command === 'move' && !canBePromoted(draft, id);
   const isAboutPromoted = given.has('promoted') && !isIgnored;
   const options = { ...(isAboutPromoted ? { role: 'Promoted' } : {}), ...(until && { until }) };
   const ignored = isIgnored ? `Ignoring --promoted option: ${id} is not promotable\n` : '';
   const end = until === undefined ? ignored : `${ignored}Migration will take effect until: ${until}\n`;
   if (command === 'move') {
-    // Else an earlier ban of that node would keep it from there.
+    // An earlier ban of the target node would prevent the move.
     clearMoves(draft, id, node);
     preferNode(draft, id, { node, ...options });
   }
@@ -101,7 +101,7 @@ export function restrict(
   ].join('');
 }
 
-/** The end of a time that begins now. @throws CommandFailure */
+/** Converts an ISO 8601 lifetime to the time at which it expires. @throws CommandFailure */
 function untilOf(lifetime: string | undefined): string | undefined {
   if (lifetime === undefined) return undefined;
   const duration = parseCalendarDuration(lifetime);
@@ -110,8 +110,8 @@ function untilOf(lifetime: string | undefined): string | undefined {
 }
 
 /**
- * Takes back what moves and bans left, of one resource or of all; with `--expired` only what has no effect any more. A
- * node keeps its own, unless forced: then a move to another one goes, too.
+ * Removes the move and ban constraints of one resource or of all, or with `--expired` only the expired ones. `--node`
+ * limits this to one node, but `--force` then also removes a move to another node.
  */
 export function clearConstraints(
   given: GivenOptions,
@@ -136,20 +136,20 @@ function byId(one: Statement, other: Statement): number {
   return (statementId(one) ?? '') < (statementId(other) ?? '') ? -1 : 1;
 }
 
-/** A resource with all that is in it. */
+/** Returns the resource followed by all resources that it contains. */
 export function withMembers(resource: Resource): Resource[] {
   if (resource.kind === 'group') return [resource, ...resource.members];
   if (resource.kind === 'clone') return [resource, ...withMembers(resource.child)];
   return [resource, ...primitivesOf(resource).filter((own) => own !== resource)];
 }
 
-/** True for what has copies in the promoted role. */
+/** Whether the resource is, or belongs to, a promotable clone. */
 function canBePromoted(draft: ConfigurationDraft, id: string): boolean {
   const target = draft.get(commandTarget(draft, id));
   return target.kind === 'clone' && isTrue(findInBlocks(target.clone.meta, 'promotable'));
 }
 
-/** True for a move or ban that has no effect any more. */
+/** Whether the statement is a location constraint whose date rule has expired. */
 export function isExpired(statement: Statement): statement is Extract<Statement, { kind: 'constraint' }> {
   if (statement.kind !== 'constraint' || statement.constraint.kind !== 'location') return false;
   const dates = statement.constraint.rules.flatMap(({ expressions }) => expressions);

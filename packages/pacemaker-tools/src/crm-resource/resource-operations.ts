@@ -4,11 +4,11 @@ import { cibDocument } from '../cib/cib-document.ts';
 import type { Cluster } from '../cluster.ts';
 import { timeText } from '../time-text.ts';
 
-/** Operations of resources that are wanted; all where nothing is named. */
+/** Selects the operations to list. An absent field matches everything. */
 export interface OperationFilter {
   readonly resource?: string | undefined;
   readonly node?: string | undefined;
-  /** Also what was done before, and probes that found nothing. */
+  /** Whether to list the whole history instead of only the active operations. */
   readonly isAll?: boolean;
 }
 
@@ -18,13 +18,13 @@ type Attributes = Readonly<Record<string, string | undefined>>;
 interface KnownOperation {
   readonly id: string;
   readonly agent: string;
-  /** The state of the resource now. */
+  /** The current state of the resource. */
   readonly role: string;
   readonly node: string;
   readonly operation: Attributes;
 }
 
-/** A line for each operation by which a resource is what it is on a node, and for those under way. */
+/** Formats the selected operations as text, one line each. */
 export async function operationLines(cluster: Cluster, wanted: OperationFilter): Promise<string> {
   const found = await operationsOf(cluster, wanted);
   return found
@@ -35,7 +35,7 @@ export async function operationLines(cluster: Cluster, wanted: OperationFilter):
     .join('');
 }
 
-/** The same as elements of a document. */
+/** Formats the selected operations as XML. */
 export async function operationsXml(cluster: Cluster, wanted: OperationFilter): Promise<XmlOutput[]> {
   const children = (await operationsOf(cluster, wanted)).map(({ id, agent, node, operation }) => ({
     name: 'operation',
@@ -63,7 +63,7 @@ async function operationsOf(cluster: Cluster, wanted: OperationFilter): Promise<
     const name = node.attributes.uname ?? '';
     if (wanted.node !== undefined && name !== wanted.node) continue;
     const known = childrenOf(node, 'lrm', 'lrm_resources', 'lrm_resource');
-    // Whichever was looked at first there, in the order of the configuration; what is not in it any more comes last.
+    // Sort in configuration order, not probe order. Resources that are no longer configured come last.
     const placeOf = (each: XmlElement): number => places.get(plainName(each)) ?? places.size;
     for (const resource of known.toSorted((a, b) => placeOf(a) - placeOf(b))) {
       const { id = '', class: kind, provider, type } = resource.attributes;
@@ -81,12 +81,12 @@ async function operationsOf(cluster: Cluster, wanted: OperationFilter): Promise<
   return found;
 }
 
-/** Instances of a clone go by the name of what is cloned. */
+/** Returns the element's id without the instance number of a clone. */
 function plainName({ attributes }: XmlElement): string {
   return (attributes.id ?? '').replace(/:\d+$/, '');
 }
 
-/** Elements of that name after one step for each name. */
+/** Returns the descendants reached by following the path of element names. */
 function childrenOf(root: XmlElement, ...path: readonly string[]): readonly XmlElement[] {
   return path.reduce<readonly XmlElement[]>(
     (parents, name) => parents.flatMap(({ children }) => children.filter((each) => each.name === name)),
@@ -94,7 +94,7 @@ function childrenOf(root: XmlElement, ...path: readonly string[]): readonly XmlE
   );
 }
 
-/** Those since the last start; none where it was stopped after that. */
+/** Returns the operations since the last start, or only the pending ones if the resource has stopped. */
 function activeOperations(operations: readonly Attributes[]): readonly Attributes[] {
   const sorted = inOrder(operations);
   const lastOf = (...names: readonly string[]) =>

@@ -4,17 +4,17 @@ import { resourceValues } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import { activeCopies } from './resource-moves.ts';
 
-/** A resource that runs, or the reason why it does not, as far as the configuration says so. */
+/** Whether a resource is running and, if the configuration explains it, why not. */
 interface Reason {
   readonly id: string;
   readonly isRunning: boolean;
-  /** It is meant to be stopped. */
+  /** Whether it is stopped because of `target-role=Stopped`. */
   readonly isHeld: boolean;
-  /** The node that was asked about. */
+  /** The node given with `--node`. */
   readonly host?: string;
 }
 
-/** Every resource with its reason; of a node, what runs there. */
+/** Returns the state of every resource or, if a node is given, of the resources running there. */
 async function reasonsOf(cluster: Cluster, node: string | undefined): Promise<Reason[]> {
   if (node !== undefined) {
     const { resources } = await cluster.status();
@@ -33,7 +33,7 @@ async function reasonOf(cluster: Cluster, resource: Resource): Promise<Reason> {
   return { id, isRunning, isHeld };
 }
 
-/** The reasons as people are told them. */
+/** Formats the output of `crm_resource --why` as text. */
 export async function reasonLines(cluster: Cluster, node: string | undefined): Promise<string> {
   const lines = (await reasonsOf(cluster, node)).map(({ id, isRunning, isHeld, host }) => {
     const place = host === undefined ? '' : ` on host ${host}`;
@@ -43,7 +43,7 @@ export async function reasonLines(cluster: Cluster, node: string | undefined): P
   return lines.join('');
 }
 
-/** The same as a document, of one resource or of all. */
+/** Formats the output of `crm_resource --why` as XML, for one resource or for all. */
 export async function reasonsXml(
   cluster: Cluster,
   { node, resource }: { readonly node: string | undefined; readonly resource: Resource | undefined },

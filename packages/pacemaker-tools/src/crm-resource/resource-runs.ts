@@ -10,7 +10,7 @@ import type { GivenOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { activeCopies } from './resource-moves.ts';
 
-/** Options that have an agent run on this machine, with the actions they stand for. */
+/** The options that run an agent on the local node, with the action that each runs. */
 const ACTIONS = {
   'force-check': 'monitor',
   'force-start': 'start',
@@ -20,27 +20,27 @@ const ACTIONS = {
   validate: 'validate-all',
 } as const;
 
-/** One of these options. */
+/** A `crm_resource` option that runs an agent locally. */
 export type RunOption = keyof typeof ACTIONS;
 
-/** All of them. */
+/** All `crm_resource` options that run an agent locally. */
 export const RUN_OPTIONS = Object.keys(ACTIONS) as readonly RunOption[];
 
-/** After these something is active that was not. */
+/** Options that start or promote an instance, and therefore need a safety check. */
 const RAISING: readonly RunOption[] = ['force-start', 'force-promote'];
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** A run that a person wants, as the answer names it. */
+/** A manual agent run, as described in the output. */
 interface Wanted {
   readonly option: RunOption;
-  /** Absent for an agent without a resource. */
+  /** Resource id. Absent when an agent is validated without a resource. */
   readonly id?: string;
   readonly agent: Pick<AgentRun, 'class' | 'provider' | 'type'>;
-  /** Given on the command line, in place of configured ones. */
+  /** Parameters from the command line that override the configured ones. */
   readonly overrides: Readonly<Record<string, string>>;
 }
 
-/** Runs the agent of a resource here, whatever the cluster has decided. @throws CommandFailure */
+/** Runs a resource's agent on the local node, bypassing the cluster. @throws CommandFailure */
 export async function runResource(
   call: CommandCall,
   cluster: Cluster,
@@ -63,7 +63,7 @@ export async function runResource(
   return run(call, cluster, { given, attributes, wanted: { option, id: shown, agent, overrides: {} } });
 }
 
-/** Asks an agent whether it can work with some parameters. @throws CommandFailure */
+/** Runs an agent's `validate-all` action with the given parameters. @throws CommandFailure */
 export async function validateAgent(
   call: CommandCall,
   cluster: Cluster,
@@ -81,8 +81,8 @@ export async function validateAgent(
 }
 
 /**
- * A copy that the cluster does not know of is one too many as soon as it runs another. Where this member cannot know
- * what runs elsewhere, something may.
+ * Refuses a manual start or promotion that could duplicate an active instance. Without quorum it always refuses,
+ * because the resource may be running elsewhere.
  */
 async function demandSafety(cluster: Cluster, option: RunOption, resource: Resource): Promise<void> {
   const { quorate, leader } = await cluster.status();
@@ -177,7 +177,7 @@ function isXml(given: GivenOptions): boolean {
   return given.get('output-as') === 'xml';
 }
 
-/** An answer that ends with what its exit code means, unless that is 0. */
+/** Builds the result, appending the meaning of the exit code unless that is 0. */
 function failed(
   call: CommandCall,
   given: GivenOptions,

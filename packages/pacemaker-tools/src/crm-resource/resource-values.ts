@@ -17,7 +17,7 @@ import {
 import { type CommandAnswer, CommandFailure, EXIT, say } from '../command-call.ts';
 import { type GivenOptions, lastOf } from '../read-options.ts';
 
-/** The reference's names for the sets of a resource's values. */
+/** CIB element names of a resource's attribute sets. */
 const SET_NAMES: Readonly<Record<ResourceSection, string>> = {
   meta: 'meta_attributes',
   params: 'instance_attributes',
@@ -25,8 +25,9 @@ const SET_NAMES: Readonly<Record<ResourceSection, string>> = {
 };
 
 /**
- * One value of a resource, also when it comes from its template, from what it is in, or from the defaults: agents learn
- * so whether their clone notifies them. Without one, only people are told.
+ * Prints a resource's parameter or meta attribute, including one inherited from its template, its parent or the
+ * defaults. Agents use this to find out whether their clone has notifications. A missing value is reported on standard
+ * error, with exit code 0.
  */
 export function showValue(
   given: GivenOptions,
@@ -41,21 +42,21 @@ export function showValue(
   return { code: EXIT.ok, stdout: '', stderr: `Attribute '${name}' not found for '${id}'\n` };
 }
 
-/** A value that is to be set or removed. */
+/** A request to set or delete a resource's parameter or meta attribute. */
 interface ValueChange {
   readonly draft: ConfigurationDraft;
   readonly resource: Pick<Resource, 'id'>;
   readonly isSet: boolean;
 }
 
-/** Sets or removes one value, with `--recursive` also of what runs where the resource does. Returns what people are told. */
+/** Sets or deletes a value, with `--recursive` also on colocated dependents. Returns the message to print. */
 export function changeValues(given: GivenOptions, { draft, resource, isSet }: ValueChange): string {
   const ids = [resource.id];
   if (given.has('recursive') && given.has('meta')) {
     const pairs = draft
       .configuration()
       .constraints.flatMap((each) => (each.kind === 'colocation' ? [each] : []));
-    // Grows while it is walked over.
+    // The loop also visits the ids that it appends, which makes the search transitive.
     for (const id of ids)
       for (const { resource: other, withResource, score } of pairs)
         if (other && withResource === id && !score?.startsWith('-') && !ids.includes(other)) ids.push(other);
@@ -70,7 +71,7 @@ function changeValue(given: GivenOptions, { draft, resource, isSet }: ValueChang
   if (value === undefined || value === '')
     throw new CommandFailure(EXIT.usage, 'You need to supply a value with the -v option');
   const ids: PairIds = { set: given.get('set-name'), pair: given.get('nvpair') };
-  // Said of all copies, unless it is said of the one that is multiplied already.
+  // A meta attribute goes to the parent clone, unless the cloned resource already has it or `--force` is set.
   const isOwn =
     section !== 'meta' ||
     given.has('force') ||
@@ -98,7 +99,7 @@ interface NamedPair {
   readonly ids: PairIds;
 }
 
-/** Ids of a value and of the set that it is in, as the reference names what has none. */
+/** Returns the ids of an nvpair and its set, generating missing ones as Pacemaker does. */
 function pairOf(
   draft: ConfigurationDraft,
   { id, section, name, ids }: NamedPair,

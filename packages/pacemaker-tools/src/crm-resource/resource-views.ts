@@ -12,19 +12,19 @@ export async function stateOf(cluster: Cluster): Promise<ClusterState> {
   return unpackCluster(now);
 }
 
-/** Every resource with its state; where a single copy runs the reference does not say here. */
+/** Lists every resource with its state. As in Pacemaker, the node of a single instance is omitted. */
 export async function resourceList(cluster: Cluster): Promise<string> {
   const lines = resourceLines({ state: await stateOf(cluster), pending: true, omitNodes: true }, 'all');
   return formatSection(statusLine('Full List of Resources:', lines));
 }
 
-/** Names of all instances. */
+/** Lists the ids of all primitive instances (`--list-raw`). */
 export async function instanceNames(cluster: Cluster): Promise<string[]> {
   const { allResources } = await stateOf(cluster);
   return allResources.flatMap((each) => (each.isPrimitive ? [each.id] : []));
 }
 
-/** A resource as it is written; of a primitive that is made from a template also with what that says. */
+/** Returns a resource's XML. Unless `isRaw`, a primitive's template is merged into it. */
 export async function configuredXml(cluster: Cluster, { id }: Resource, isRaw: boolean): Promise<string> {
   const merged = isRaw
     ? undefined
@@ -45,11 +45,11 @@ function elementText(document: XmlElement, id: string): string {
   return element ? formatXml(element) : '';
 }
 
-/** State of a resource, and how it is configured. */
+/** Formats a resource's state and XML configuration (`--query-xml`). */
 export async function resourceXmlText(cluster: Cluster, resource: Resource, isRaw: boolean): Promise<string> {
   const ids = new Set(primitivesOf(resource).map(({ id }) => id));
   const state = await stateOf(cluster);
-  // Of several, those that do not run are left out.
+  // For a group, clone or bundle, stopped instances are omitted.
   const lines = state.allResources
     .filter((each) => each.isPrimitive && ids.has(each.configured.id))
     .filter((each) => resource.kind === 'primitive' || each.runningOn.length > 0)
@@ -57,7 +57,7 @@ export async function resourceXmlText(cluster: Cluster, resource: Resource, isRa
   return `${lines.join('')}Resource XML:\n${await configuredXml(cluster, resource, isRaw)}`;
 }
 
-/** Constraints of a resource, or of what it is in: its places, and with what it runs. */
+/** Formats the location and colocation constraints of a resource (`--constraints`). */
 export function constraintLines({ constraints }: Configuration, { id }: Resource): string {
   const locations = (resource: string, indent: string): string[] => {
     const own = constraints.flatMap((each) => {

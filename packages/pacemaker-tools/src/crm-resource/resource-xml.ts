@@ -6,7 +6,7 @@ import { statusContext } from '../node-view.ts';
 import { activeCopies } from './resource-moves.ts';
 import { configuredXml, instanceNames, stateOf } from './resource-views.ts';
 
-/** Questions of `crm_resource` that are answered as a document, too. */
+/** The `crm_resource` queries that `questionXml` can format as XML. */
 export const QUESTIONS_IN_XML = [
   'list',
   'list-raw',
@@ -17,21 +17,21 @@ export const QUESTIONS_IN_XML = [
   'constraints',
 ] as const;
 
-/** A question about a resource, or about all of them. */
+/** A query about one resource or about all of them. */
 export interface XmlQuestion {
   readonly question: (typeof QUESTIONS_IN_XML)[number];
   readonly id: string;
-  /** Absent: all resources. */
+  /** Absent for a query about all resources. */
   readonly resource?: Resource | undefined;
-  /** The resource, or what it is in, to which constraints are written. */
+  /** The top-level resource that contains `resource`, to which constraints refer. */
   readonly top?: Resource | undefined;
-  /** Name of the value that is asked for. */
+  /** Name of the parameter for `--get-parameter`. */
   readonly parameter: string;
-  /** The answer as a text. */
+  /** The text output of the same query. */
   readonly told: string;
 }
 
-/** Elements of the document, in the reference's order. */
+/** Returns the XML elements for a query, in Pacemaker's order. */
 export async function questionXml(cluster: Cluster, asked: XmlQuestion): Promise<readonly XmlOutput[]> {
   const { question, id, resource, top = resource, parameter, told } = asked;
   const items = (name: string, item: string, texts: readonly string[]): XmlOutput[] => {

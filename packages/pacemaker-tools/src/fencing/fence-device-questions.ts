@@ -7,12 +7,12 @@ import type { GivenOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import type { FenceQuestion } from './fence-questions.ts';
 
-/** Questions of `stonith_admin` about devices. */
+/** The `stonith_admin` commands that query fence devices. */
 export const DEVICE_QUESTIONS = ['list-registered', 'list', 'list-targets', 'query', 'validate'] as const;
 
 const DEFAULT_TIMEOUT_MS = 120_000;
 
-/** Answers one of them. @throws CommandFailure */
+/** Runs a `stonith_admin` query about fence devices. @throws CommandFailure */
 export async function answerAboutDevices(
   call: CommandCall,
   cluster: Cluster,
@@ -70,7 +70,7 @@ export async function answerAboutDevices(
   throw new CommandFailure(EXIT.error, `${failing}: ${problemOf(answer)}`);
 }
 
-/** True if a device can act on a target: one that its configuration does not name is asked for. */
+/** Whether a device can fence the target. With `dynamic-list`, the agent is queried for its targets. */
 async function reaches(
   cluster: Cluster,
   device: FenceDevice,
@@ -83,7 +83,7 @@ async function reaches(
   return answer.rcCode === 0 && targetsIn(answer).includes(target);
 }
 
-/** Asks an agent whether it can work with some parameters. */
+/** Runs a fence agent's `validate-all` action with the given parameters. */
 async function validate(
   call: CommandCall,
   cluster: Cluster,
@@ -117,7 +117,7 @@ async function ask(cluster: Cluster, question: FenceQuestion): Promise<FenceResu
   return cluster.askFenceAgent ? cluster.askFenceAgent(question) : refuseAgentRun(cluster);
 }
 
-/** One a line, with further names after commas. */
+/** Parses the output of the `list` action: one target per line, with aliases after commas. */
 function targetsIn({ output }: FenceResult): string[] {
   return output.split(/[\s,;]+/).filter((name) => name !== '');
 }

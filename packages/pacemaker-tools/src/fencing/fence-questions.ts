@@ -1,9 +1,9 @@
 import type { FenceResult, FenceRun, FenceRunner } from '@holdfast/ports';
 
-/** Ids of runs that people ask for: far above those of the node. */
+/** First run id for operator queries, far above the ids that the node assigns. */
 const FIRST_ID = 2 ** 40;
 
-/** The fence runner of a member, which people can have ask a device something. The node does not hear of that. */
+/** A fence runner that also runs operator queries, without reporting their results to the node. */
 export class FenceQuestions implements FenceRunner {
   readonly #runner: FenceRunner;
   readonly #asked = new Map<number, (result: FenceResult) => void>();
@@ -33,7 +33,7 @@ export class FenceQuestions implements FenceRunner {
     return this.#runner.stop();
   }
 
-  /** Has an agent answer. Nothing is done to any target. */
+  /** Runs a read-only fence agent action and resolves with its result. */
   ask(question: FenceQuestion): Promise<FenceResult> {
     return new Promise((tell) => {
       const runId = ++this.#newest;
@@ -43,8 +43,8 @@ export class FenceQuestions implements FenceRunner {
   }
 }
 
-/** A run that changes nothing. */
+/** A read-only fence agent run, such as `monitor` or `list`. */
 export interface FenceQuestion extends Pick<FenceRun, 'agent' | 'parameters' | 'timeoutMs' | 'attempts'> {
-  /** As the device names it (`pcmk_monitor_action`, `pcmk_list_action`). */
+  /** Action name as configured for the device (`pcmk_monitor_action`, `pcmk_list_action`). */
   readonly action: string;
 }

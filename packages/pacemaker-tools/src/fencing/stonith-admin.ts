@@ -48,7 +48,7 @@ const STATUS = { pending: 'pending', done: 'success', failed: 'failed' } as cons
 const DEVICE =
   'fence devices are resources here: "crm configure primitive NAME stonith:AGENT params ..." makes one';
 const LEVEL = 'levels are a part of the configuration: "crm configure fencing_topology ..." sets them';
-/** Commands whose effect would last until the next start of the reference. */
+/** Unsupported commands, each with its alternative. In Pacemaker their effect lasts only until a restart. */
 const DEFINITIONS = {
   register: DEVICE,
   deregister: DEVICE,
@@ -56,7 +56,7 @@ const DEFINITIONS = {
   'deregister-level': LEVEL,
 } as const;
 
-/** `stonith_admin`: has a machine fenced, and tells what was fenced. */
+/** Implements `stonith_admin`, which fences nodes and shows fence devices and the fencing history. */
 export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const parameters: Record<string, string> = {};
   const given = readOptions(call.args, RULES, (name, value) => {
@@ -97,13 +97,13 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
   return say(`${lines.join('')}${events.length} event${events.length === 1 ? '' : 's'} found\n`);
 }
 
-/** With `--as-node-id` the number of a node stands for it. */
+/** Resolves the target, which is a numeric node id if `--as-node-id` is given. */
 function targetOf(cluster: Cluster, given: GivenOptions, text: string): string {
   if (!given.has('as-node-id')) return text;
   return cluster.nodes().find(({ name }) => nodeNumber(cluster, name) === text)?.name ?? text;
 }
 
-/** True if a fencing of the node has ended so short a time ago that another one is not wanted. */
+/** Whether the node was fenced within the `--tolerance` period, so that fencing again is unnecessary. */
 async function wasFenced(cluster: Cluster, node: string, tolerance: string | undefined): Promise<boolean> {
   const toleranceMs = parseDurationMs(tolerance ?? '0') ?? 0;
   if (toleranceMs === 0) return false;

@@ -2,7 +2,7 @@ import type { ClaimReport } from '@holdfast/protocol';
 import { ask, type Cluster } from '../cluster.ts';
 import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
 
-/** A call about a claim; `value` only for an update. */
+/** A request to update, delete or query a claim. Only an update uses `value`. */
 export interface ClaimWish {
   readonly command: string;
   readonly name: string;
@@ -10,8 +10,8 @@ export interface ClaimWish {
 }
 
 /**
- * `attrd_updater --claim`, which only Holdfast has: a name that one copy in the cluster has at a time. @throws
- * CommandFailure with `exists` where another copy has it
+ * Implements the Holdfast extension `attrd_updater --claim`: a cluster-wide name that at most one instance holds at a
+ * time. @throws CommandFailure with `EXIT.exists` if another instance holds it
  */
 export async function claim(
   { environment }: CommandCall,

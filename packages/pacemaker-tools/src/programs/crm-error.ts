@@ -13,7 +13,7 @@ const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** `crm_error`: the names and meanings of error, result and exit codes. Agents put them into their reasons. */
+/** Implements `crm_error`, which explains Pacemaker's codes. Agents use it to build exit reasons. */
 export async function crmError(call: CommandCall): Promise<CommandAnswer> {
   const words: string[] = [];
   const given = readOptions(call.args, RULES, undefined, words);
@@ -37,7 +37,7 @@ export async function crmError(call: CommandCall): Promise<CommandAnswer> {
   return say(found.map((each) => `${isList ? listed(each, isNamed) : shown(each, isNamed)}\n`).join(''));
 }
 
-/** Numbers are read up to the first letter; what is none stands for a general error. */
+/** Looks up a code, parsed up to the first non-digit. A non-numeric argument gives the generic error. */
 function errorText(kind: ErrorKind, word: string): ErrorText {
   const number = Number.parseInt(word, 10);
   const code = kind === 'legacy' ? Math.abs(number) : number;

@@ -27,7 +27,7 @@ export const NODE_COMMANDS = [
   'remove',
 ] as const;
 
-/** `crm_node`: who the members are. */
+/** Implements `crm_node`, which shows node names, ids, membership and quorum. */
 export async function crmNode(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
   const nodes = cluster.nodes().map((node) => ({ ...node, id: nodeNumber(cluster, node.name) }));

@@ -17,7 +17,7 @@ export const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** Outcome of a look at one rule. */
+/** The result of checking one rule. */
 interface Checked {
   readonly id: string;
   readonly code: number;
@@ -30,7 +30,7 @@ const EFFECTS = {
   after: [EXIT.expired, 'is expired'],
 } as const;
 
-/** `crm_rule --check`: whether the date in a rule has come, or gone. */
+/** Implements `crm_rule --check`, which reports whether a date rule is in effect, expired or not yet due. */
 export async function crmRule(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const ids: string[] = [];
   const given = readOptions(call.args, RULES, (name, value) => {

@@ -31,17 +31,17 @@ const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** Options that stand for an attribute. */
+/** Options that are shorthands for setting a ticket attribute. */
 const SETS: Readonly<Record<string, readonly [name: string, value: string]>> = {
   grant: ['granted', 'true'],
   revoke: ['granted', 'false'],
   standby: ['standby', 'true'],
   activate: ['standby', 'false'],
 };
-/** Attributes that are times, in seconds since the epoch. */
+/** Attributes whose values are times, in seconds since the epoch. */
 const TIMES: readonly string[] = ['last-granted', 'expires'];
 
-/** `crm_ticket`: leave for this site to run what is bound to a ticket. */
+/** Implements `crm_ticket`, which manages the tickets that allow this site to run dependent resources. */
 export async function crmTicket({ args }: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const wanted = new Map<string, string | null>();
   let name: string | undefined;
@@ -90,7 +90,7 @@ export async function crmTicket({ args }: CommandCall, cluster: Cluster): Promis
     const warning = isTrue(wanted.get('granted') ?? undefined) ? grantWarning(id) : revokeWarning(id);
     throw new CommandFailure(EXIT.notAllowed, 'Ticket modification not allowed', warning);
   }
-  // Nothing is left behind of a ticket that nobody knows.
+  // Deleting attributes of an unknown ticket must not create the ticket.
   const isKnown = (await ticketsOf(cluster)).some((each) => each.id === id);
   if (isKnown || [...wanted.values()].some((each) => each !== null))
     await change(cluster, id, Object.fromEntries(wanted));
@@ -106,13 +106,13 @@ async function change(
   await hearOfIt(cluster);
 }
 
-/** Tickets that were ever granted, or changed otherwise. */
+/** Returns the tickets that have a state, that is, were ever granted or otherwise changed. */
 async function ticketsOf(cluster: Cluster): Promise<readonly TicketState[]> {
   const { now } = (await ask(cluster, { kind: 'preview' })) as PreviewAnswer;
   return now.status.tickets;
 }
 
-/** All that the site knows, also those that only constraints name; or one of them. @throws CommandFailure */
+/** Lists one ticket or all, including those that appear only in constraints. @throws CommandFailure */
 async function list(
   cluster: Cluster,
   id: string | undefined,

@@ -17,7 +17,7 @@ const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** `crmadmin`: who leads, who is there, and whether a plan is under way. */
+/** Implements `crmadmin`, which shows the DC, the nodes and whether a transition is in progress. */
 export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
   const command = lastOf(given, ['dc_lookup', 'nodes', 'status', 'pacemakerd']);
@@ -28,7 +28,7 @@ export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<Com
   if (command === 'nodes') {
     const types = (given.get('nodes') || 'all').split(',');
     const isAsked = types.includes('all') || types.includes('cluster');
-    // Guests and remote nodes do not exist here.
+    // Holdfast has no guest or remote nodes.
     const nodes = isAsked ? cluster.nodes().map(({ name }) => ({ name, id: nodeNumber(cluster, name) })) : [];
     const lines = nodes.map(({ name, id }) => {
       if (isQuiet) return `${name}\n`;

@@ -1,12 +1,12 @@
-/** A code with its name and what it means, as the reference prints them: scripts compare these texts. */
+/** A code with its name and description, exactly as Pacemaker prints them, since scripts compare them. */
 export interface ErrorText {
   readonly code: number;
-  /** `-`: the reference knows none, and does not list it. */
+  /** `-` if Pacemaker has no name for the code and omits it from lists. */
   readonly name: string;
   readonly text: string;
 }
 
-/** Error numbers of Linux. */
+/** Linux errno values. */
 const ERRNO = `
 1 EPERM Operation not permitted
 2 ENOENT No such file or directory
@@ -131,7 +131,7 @@ const ERRNO = `
 133 - Memory page has hardware error
 `;
 
-/** Results of older functions, beside error numbers. */
+/** Pacemaker's legacy return codes, used in addition to errno values. */
 const LEGACY = `
 201 pcmk_err_generic Error
 202 pcmk_err_no_quorum Operation requires quorum
@@ -152,7 +152,7 @@ const LEGACY = `
 217 pcmk_err_unknown_format Unknown output format
 `;
 
-/** Results of present functions, beside error numbers. */
+/** Pacemaker's standard return codes, used in addition to errno values. */
 const RESULTS = `
 -1033 pcmk_rc_duplicate_id Two or more XML elements have the same ID
 -1032 pcmk_rc_unpack_error Unable to parse CIB XML
@@ -189,7 +189,6 @@ const RESULTS = `
 -1001 pcmk_rc_error Error
 `;
 
-/** Exit codes. */
 const EXITS = `
 0 CRM_EX_OK OK
 1 CRM_EX_ERROR Error occurred
@@ -236,12 +235,12 @@ const EXITS = `
 193 CRM_EX_NONE No exit status available
 `;
 
-/** Kinds of codes: results of older and of present functions, and exit codes. */
+/** The kinds of Pacemaker codes: legacy return codes, standard return codes and exit codes. */
 export type ErrorKind = 'legacy' | 'result' | 'exit';
 
 const TABLES = { legacy: ERRNO + LEGACY, result: RESULTS + ERRNO, exit: EXITS } as const;
 
-/** All codes of a kind, in the order in which the reference lists them. */
+/** Returns all codes of a kind, in the order in which Pacemaker lists them. */
 export function errorTexts(kind: ErrorKind): ErrorText[] {
   const texts = TABLES[kind].split('\n').flatMap((line): ErrorText[] => {
     const [, code, name, text] = /^(\S+) (\S+) (.+)$/.exec(line) ?? [];

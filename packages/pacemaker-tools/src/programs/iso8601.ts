@@ -25,7 +25,7 @@ export const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** Seconds from the beginning of the year 1 to 1970. */
+/** Seconds from the start of year 1 to the Unix epoch. */
 const BEFORE_1970 = 62_135_596_800;
 
 /** A time with the offset from UTC in which it was written, both in seconds. */
@@ -34,7 +34,7 @@ interface WrittenTime {
   readonly offset: number;
 }
 
-/** `iso8601`: reads dates, periods and durations, and writes them in other forms. */
+/** Implements `iso8601`, which parses dates, periods and durations and prints them in other formats. */
 export async function iso8601(call: CommandCall): Promise<CommandAnswer> {
   const given = readOptions(call.args, RULES);
   const lines: string[] = [];
@@ -70,14 +70,14 @@ function invalid(what: string, text: string): CommandFailure {
   return new CommandFailure(EXIT.invalidParameter, `Invalid ${what} specified: ${text}`);
 }
 
-/** Reads up to the slash that ends the first time of a period. */
+/** Parses a time, ignoring everything from the slash that separates the two parts of a period. */
 function readTime(text: string, now: WrittenTime): WrittenTime | undefined {
   const [first = ''] = text.split('/');
   const epoch = parseTime(first, now.epoch, now.offset);
   return epoch === undefined ? undefined : { epoch, offset: writtenOffset(first, now.offset) };
 }
 
-/** Two times, or one of them and the duration between them. @throws CommandFailure */
+/** Parses a period: start/end, start/duration or duration/end. @throws CommandFailure */
 function readPeriod(text: string, now: WrittenTime): readonly [WrittenTime, WrittenTime] {
   const [first = '', second = ''] = text.split('/');
   const [from, to] = [readTime(first, now), readTime(second, now)];
@@ -88,7 +88,7 @@ function readPeriod(text: string, now: WrittenTime): readonly [WrittenTime, Writ
   throw invalid('interval', text);
 }
 
-/** A month is one of the calendar in which the time is written. */
+/** Adds a duration to a time. Months are counted in the time's own UTC offset. */
 function later({ epoch, offset }: WrittenTime, duration: CalendarDuration, sign: 1 | -1 = 1): WrittenTime {
   return { epoch: addDuration(epoch + offset, duration, sign) - offset, offset };
 }
@@ -117,7 +117,7 @@ function two(value: number): string {
   return String(value).padStart(2, '0');
 }
 
-/** In columns, as the reference prints it. */
+/** Formats a duration with Pacemaker's column widths. */
 function durationText({ years, months, days, seconds }: CalendarDuration): string {
   const date = [
     years === 0 ? '' : `${counted(years, 'year', 4)} `,

@@ -22,13 +22,13 @@ import { LosingSideChecker } from './s8-stops.ts';
 import { ZeroAuthorityChecker } from './s9-zero-authority.ts';
 import { ProofChecker } from './s10-proof.ts';
 
-/** Longest time after the loss of quorum in which a start may still be executed: the lease, with 5 % clock error. */
+/** How long after losing quorum a node may still execute a start: the lease, with 5 % clock error. */
 const LEASE_GRACE_MS = 1100;
 
-/** Operations after whose success a resource is active. */
+/** Operations whose success means that the resource is active. */
 const FINDS_ACTIVE: ReadonlySet<string> = new Set(['monitor', 'start', 'migrate_from']);
 
-/** All checkers of one world, fed by it, and what they found. */
+/** All invariant checkers of a simulation. Dispatches events to them and collects their findings. */
 export class Checkers {
   readonly findings: Finding[] = [];
   readonly exclusive: ExclusiveChecker;
@@ -50,14 +50,14 @@ export class Checkers {
   readonly #livingIncarnation: (host: string) => number | undefined;
   readonly #now: () => number;
   readonly #design: ClusterDesign;
-  /** Resources that may be active once only. */
+  /** Resources that may be active on at most one node. */
   readonly #once: ReadonlySet<string>;
 
   constructor(options: {
     design: ClusterDesign;
     now: () => number;
     livingIncarnation: (host: string) => number | undefined;
-    /** Of the machine that has the name now. */
+    /** Returns the peer id of the machine that currently has this node name. */
     identityOf: (host: string) => string | undefined;
   }) {
     this.#now = options.now;
@@ -94,7 +94,7 @@ export class Checkers {
     });
   }
 
-  /** Something outside of the numbered invariants went wrong: the core threw, or the end state is not as designed. */
+  /** Reports a violation outside the numbered invariants, such as an exception or a wrong final state. */
   report(checker: string, message: string): void {
     this.findings.push({ checker, atMs: this.#now(), message });
   }
@@ -104,7 +104,7 @@ export class Checkers {
   }
 
   started(host: string, resource: string): void {
-    // Things are named with their place.
+    // Dynamically configured resources are named `TYPE@LOCATION` and are exclusive too.
     if (this.#once.has(resource) || resource.includes('@'))
       this.exclusive.started(host, resource, this.#now());
   }
@@ -113,12 +113,12 @@ export class Checkers {
     this.exclusive.stopped(host, resource);
   }
 
-  /** An honest answer found a copy that an agent had said was stopped. */
+  /** Called when a monitor finds an instance that an agent had falsely reported as stopped. */
   found(host: string, resource: string): void {
     this.exclusive.found(host, resource, this.#now());
   }
 
-  /** A message leaves a member. */
+  /** Called when a node sends a message. */
   sent(from: string, to: string, { parts }: Envelope): void {
     for (const part of parts) {
       if (part.kind === 'report') this.#beliefs.reportSent(from, part, this.#now());
@@ -128,7 +128,7 @@ export class Checkers {
     }
   }
 
-  /** A message has reached a member. */
+  /** Called when a message reaches a node. */
   delivered(host: SimulatedHost, from: string, { parts }: Envelope): void {
     for (const part of parts) {
       if (part.kind === 'report') this.#beliefs.reportHeard(host.name, from, part);
@@ -146,12 +146,12 @@ export class Checkers {
     const promotes = run.operation === 'promote';
     const subject = promotes ? PROMOTED_DATABASE : run.resource;
     if ((run.operation !== 'start' && !arrives && !promotes) || !this.#once.has(subject)) return;
-    // Entries that this very step committed count: its outputs are carried out before it is looked at as a whole.
+    // Process this step's commits first, because its outputs are executed before `stepped` is called.
     this.stepped(host);
     const now = this.#now();
-    // Unsafe recovery is recovery without evidence; there only S1 itself can hold, within its time bounds.
+    // Unsafe recovery needs no fencing confirmation, so only S1 is checked there, within its time bounds.
     if (this.#design.shape !== 'unsafe') this.recovery.startCommanded(host.name, host.life, subject);
-    // In a live migration the service was active all the time, and so was what it needs.
+    // During a live migration the service and its dependencies stay active, so there is no order to check.
     if (!arrives && !promotes) this.#checkOrder(host, run);
     this.quorum.acts(host.name, `${run.operation} of ${run.resource}`, now);
     const incarnation = host.node?.inspect().incarnation ?? 0;
@@ -165,7 +165,7 @@ export class Checkers {
     this.order.startCommanded(name, run.resource, mark && orderName(name, run.resource, mark));
   }
 
-  /** An agent's answer as the executor saw it: evidence that a copy is gone, or that there is one. */
+  /** Records an agent result as the executor saw it: evidence that an instance is stopped or running. */
   answered(host: string, run: AgentRun, rcCode: number): void {
     const saysActive = rcCode === 0 && FINDS_ACTIVE.has(run.operation);
     const incarnation = this.#livingIncarnation(host) ?? 0;
@@ -179,7 +179,7 @@ export class Checkers {
       this.recovery.foundStopped(host, PROMOTED_DATABASE);
   }
 
-  /** After each step of a member's core. */
+  /** Called after each step of a node's core. */
   stepped(host: SimulatedHost): void {
     const view = host.node?.inspect();
     if (!view) return;
@@ -199,7 +199,7 @@ export class Checkers {
     this.needless.leads(host.name, host.life);
   }
 
-  /** A batch reached the disk of a host. */
+  /** Called when a batch has been synced to a host's disk. */
   synced(host: string, batch: readonly StoreOperation[]): void {
     for (const operation of batch) {
       if (operation.op !== 'put' || operation.key !== 'consensus/vote') continue;

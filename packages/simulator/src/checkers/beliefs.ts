@@ -1,42 +1,42 @@
 import type { ReplicatedCommand } from '@holdfast/node';
 import type { MemberReport } from '@holdfast/protocol';
 
-/** Answer of an agent on one host about a resource, lie or not. */
+/** An agent's result for a resource on one host. It may be false. */
 interface Answer {
   readonly saysActive: boolean;
-  /** Life of the daemon that was told. */
+  /** Incarnation of the daemon that received the result. */
   readonly incarnation: number;
   readonly atMs: number;
 }
 
-/** State of a member by the log. */
+/** A node's membership state according to the replicated log. */
 interface Standing {
   readonly incarnation: number;
   readonly status: 'admitted' | 'lost' | 'gone';
 }
 
 /**
- * Resources that a leader may take for active, whether they are or not: those of which the newest answer that has
- * reached it, from a life that the log acknowledges, said so. Answers travel with the reports of members: one counts
- * for a leader once it has got a report that was first sent afterwards. A member that the log calls lost has no word
- * any more, except where nothing is recovered from it without proof and what it held is left alone (rule 17).
+ * Tracks which resources a leader may legitimately consider active, whether or not they are: those whose latest agent
+ * result known to it, from an admitted incarnation, reported them active. A leader knows a result once it has received
+ * a node report that was first sent after it. Results from a lost node do not count, except without fencing, when its
+ * resources are left alone (rule 17).
  */
 export class Beliefs {
   readonly #leaveAlone: boolean;
-  /** Resource -> host -> answers that differ from the one before, oldest first. */
+  /** Agent results by resource and host, oldest first. Only changes are kept. */
   readonly #answers = new Map<string, Map<string, Answer[]>>();
-  /** Time at which each report was sent first: repetitions say nothing newer. */
+  /** Time at which each report was first sent. A retransmission contains nothing newer. */
   readonly #sentMs = new Map<string, number>();
-  /** Leader -> member -> what the leader has heard of it reaches up to here. */
+  /** By leader and node, the send time of the latest report that the leader has received. */
   readonly #heardMs = new Map<string, Map<string, number>>();
   readonly #standings = new Map<string, Standing>();
 
-  /** @param options.leaveAlone without fencing what a lost member may hold is left alone */
+  /** @param options.leaveAlone whether a lost node's resources are left alone because there is no fencing */
   constructor(options: { leaveAlone: boolean }) {
     this.#leaveAlone = options.leaveAlone;
   }
 
-  /** An answer reached the executor of a host. */
+  /** Records an agent result that reached a host's executor. */
   answered(host: string, resource: string, answer: Answer): void {
     const hosts = this.#answers.get(resource) ?? new Map<string, Answer[]>();
     this.#answers.set(resource, hosts);
@@ -59,7 +59,7 @@ export class Beliefs {
     heard.set(from, Math.max(sentMs, heard.get(from) ?? 0));
   }
 
-  /** Takes a command of the log; in order. */
+  /** Applies a committed log command. Must be called in log order. */
   committed(command: ReplicatedCommand): void {
     switch (command.kind) {
       case 'admit':
@@ -79,7 +79,7 @@ export class Beliefs {
     }
   }
 
-  /** True if that leader may take the resource for active somewhere. */
+  /** Returns true if the leader may consider the resource active on some node. */
   mayBelieve(leader: string, resource: string): boolean {
     for (const [host, answers] of this.#answers.get(resource) ?? []) {
       const standing = this.#standings.get(host);
@@ -93,7 +93,7 @@ export class Beliefs {
     return false;
   }
 
-  /** A word about an older life than the present one says nothing. */
+  /** Updates a node's state, ignoring commands about an older incarnation. */
   #follow(node: string, incarnation: number, status: Standing['status']): void {
     const known = this.#standings.get(node);
     if (known && known.incarnation <= incarnation)

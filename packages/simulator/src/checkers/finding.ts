@@ -1,4 +1,4 @@
-/** A checker fired: an invariant of the design does not hold in this world. */
+/** A violation of an invariant, reported by a checker. */
 export interface Finding {
   /** Name of the invariant, e.g. `S1-exclusive`. */
   readonly checker: string;

@@ -1,12 +1,12 @@
 import { PROMOTED_DATABASE } from '../workload/extras.ts';
 import type { World } from '../world/world.ts';
 
-/** Longest interval of a monitor, and time for its agent. Milliseconds. */
+/** The longest monitor interval plus the agent's run time, in milliseconds. */
 const WATCHED_WITHIN_MS = 45_000;
 
 /**
- * L1: after the faults end, a majority elects one leader, and every resource runs once and is watched. Called at the
- * end of the quiet phase. Failures of resources were cleaned up by the operator, so nothing may stay down.
+ * L1: after the faults stop, a majority elects one leader, and every resource runs once and is monitored. Called at the
+ * end of the quiet phase. The operator has cleaned up resource failures, so nothing may stay down.
  */
 export function checkSettled(world: World): void {
   const views = [...world.hosts.values()].map((host) => host.node?.inspect());
@@ -46,7 +46,7 @@ export function checkSettled(world: World): void {
   }
 }
 
-/** Recurring monitors look at what runs: a leader may not believe in them where its member has none. */
+/** Checks that a running resource has had a recurring monitor recently on its host. */
 export function checkWatched({ services, queue, checkers }: World, host: string, resource: string): void {
   const sinceMs = queue.nowMs - (services.get(host)?.watchedAtMs.get(resource) ?? 0);
   if (sinceMs <= WATCHED_WITHIN_MS) return;

@@ -1,15 +1,16 @@
 import type { AgentRun } from '@holdfast/ports';
 import type { Report } from './finding.ts';
 
-/** Longer than any election and the wait for a lease after it, with links that lose a quarter. Milliseconds. */
+/** Milliseconds that exceed any election plus the wait for a lease, even with 25 % packet loss. */
 const SETTLED_MS = 5000;
 
 /**
- * L3: a member that has been in good contact with a majority for a while stops nothing on its own account, whatever
- * becomes of the leader. A member that led in this life is left out: its orders to itself are no messages.
+ * L3: a node that has been well connected to a majority for a while stops no resource on its own, whatever happens to
+ * the leader. A node that was leader in this incarnation is exempt, because its commands to itself are not visible as
+ * messages.
  */
 export class NeedlessStopChecker {
-  /** `host#life resource` -> orders of a stop that were not executed yet: a new leader gives its own. */
+  /** Stop commands not yet executed, by `host#generation resource`. A new leader sends its own. */
   readonly #ordered = new Map<string, Set<string>>();
   readonly #led = new Set<string>();
   readonly #wellSinceMs = new Map<string, number>();
@@ -23,13 +24,13 @@ export class NeedlessStopChecker {
     this.#led.add(`${host}#${life}`);
   }
 
-  /** @param order the same for each time that one order is sent */
+  /** @param order identifies the command across retransmissions */
   stopOrdered(host: string, life: number, resource: string, order: string): void {
     const key = `${host}#${life} ${resource}`;
     this.#ordered.set(key, (this.#ordered.get(key) ?? new Set()).add(order));
   }
 
-  /** Told several times a second who can talk well to a majority at this moment. */
+  /** Called several times a second with the hosts that are currently well connected to a majority. */
   observe(nowMs: number, well: ReadonlySet<string>): void {
     for (const host of this.#wellSinceMs.keys()) if (!well.has(host)) this.#wellSinceMs.delete(host);
     for (const host of well) if (!this.#wellSinceMs.has(host)) this.#wellSinceMs.set(host, nowMs);

@@ -1,10 +1,10 @@
 import type { Report } from './finding.ts';
 
 const WINDOW_MS = 10_000;
-/** Even where everything fails there are news for a few plans a second, and pauses between plans without news. */
+/** Limit per window. Even constant failures justify only a few transitions a second, and retries back off. */
 const MOST = 400;
 
-/** L5: a plan that cannot be carried out is not made again without a pause. */
+/** L5: a transition that cannot be executed is not recomputed without a backoff. */
 export class PlanRateChecker {
   readonly #report: Report;
   #sinceMs = 0;

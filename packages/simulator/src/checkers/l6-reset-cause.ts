@@ -6,18 +6,18 @@ import type { ResetObserver } from '../world/world.ts';
 const ANNOUNCEMENT_MS = 500;
 
 /**
- * L6, first half: a node is reset only if it has failed, has lost contact with a majority, or an operator has asked
- * for it. It is not reset in cluster maintenance, after a clean exit, or by a peer that is itself shutting down.
+ * L6, first half: a node is reset only if it has failed, has lost contact with a majority, or an operator requested it.
+ * It is not reset in maintenance mode, after a clean exit, or by a peer that is itself shutting down.
  */
 export class ResetCauseChecker implements ResetObserver {
   readonly #site: Site;
-  /** Nodes that have applied `maintenance-mode`, with the time since which they have. */
+  /** Nodes that have applied `maintenance-mode`, with the time at which they did. */
   readonly #maintenanceSinceMs = new Map<string, number>();
   /** When a node last applied the end of `maintenance-mode`. */
   #maintenanceEndedMs = Number.NEGATIVE_INFINITY;
   /** Nodes whose running daemon has had authority. */
   readonly #admitted = new Set<string>();
-  /** Nodes whose admitted daemon has exited with code 0, and that have not started another one. */
+  /** Nodes whose admitted daemon exited with code 0 and has not been restarted. */
   readonly #exitedCleanly = new Set<string>();
 
   constructor(site: Site) {
@@ -46,7 +46,7 @@ export class ResetCauseChecker implements ResetObserver {
     const site = this.#site;
     const wasAdmitted = this.#admitted.delete(host);
     const wasLeaving = site.shutdowns.delete(host);
-    // An incarnation can be too short for any observation to see it.
+    // Clear the flag here too, because an incarnation can be too short for `observe` to see it.
     this.#exitedCleanly.delete(host);
     if (clean) {
       if (wasAdmitted && !this.#isDeclaredLost(host)) this.#exitedCleanly.add(host);
@@ -85,7 +85,7 @@ export class ResetCauseChecker implements ResetObserver {
     if (objection !== undefined) this.#report(`the watchdog resets ${host} ${objection}`);
   }
 
-  /** True for a node that was cut off, and that the leader has not admitted again. */
+  /** Returns true for a node that was partitioned and that the leader has not admitted again. */
   #isDeclaredLost(host: string): boolean {
     const site = this.#site;
     const report = site.statusOf(site.leader())?.nodes.find(({ name }) => name === host);
@@ -93,7 +93,7 @@ export class ResetCauseChecker implements ResetObserver {
   }
 
   #objectionToFencing(from: string, target: string): string | undefined {
-    // The leader's request can reach the node that runs the device before that node has applied the end of maintenance.
+    // A fencing request can reach the executing node before that node has applied the end of maintenance.
     const hasJustEnded = this.#site.nowMs - this.#maintenanceEndedMs < ANNOUNCEMENT_MS;
     if (!hasJustEnded && this.#wasInMaintenance(from, target)) return 'in cluster maintenance';
     if (!this.#site.world.isOn(target)) return undefined;
@@ -107,7 +107,7 @@ export class ResetCauseChecker implements ResetObserver {
     return this.#site.causes.troubleSinceMs(host) === undefined ? 'although it is healthy' : undefined;
   }
 
-  /** A reset for a failure from before the maintenance may still be carried out. */
+  /** Returns true if maintenance started before the target failed. An earlier failure may still be fenced. */
   #wasInMaintenance(actor: string, target: string): boolean {
     const sinceMs = this.#maintenanceSinceMs.get(actor);
     return sinceMs !== undefined && sinceMs < (this.#site.causes.troubleSinceMs(target) ?? this.#site.nowMs);

@@ -13,13 +13,13 @@ const REACTION_MS = 5000;
 const OBSERVATIONS_KEPT = 3;
 
 /**
- * L6, second half: a healthy service is stopped or demoted only for a cause (see `Causes`) that concerns the service,
- * its node or what it depends on, and never while it is unmanaged. S1 across sites is judged here too, from the same
- * agent runs: a service does not start without its ticket.
+ * L6, second half: a healthy service is stopped or demoted only for a cause (see `Causes`) that affects the service,
+ * its node or a dependency, and never while it is unmanaged. Also checks S1 across sites: a service does not start
+ * without its ticket.
  */
 export class StopCauseChecker implements AgentObserver {
   readonly #site: Site;
-  /** The configurations that each node had applied at the last observations. */
+  /** The configurations that each node had applied in the most recent observations. */
   readonly #recent = new Map<string, readonly (Configuration | undefined)[]>();
   /** Nodes on which the last member of the group has failed to start. Another failure there is no new cause. */
   readonly #failedOn = new Set<string>();
@@ -37,7 +37,7 @@ export class StopCauseChecker implements AgentObserver {
     }
   }
 
-  /** The cluster has settled, and all failures have been cleaned up. */
+  /** Called when the cluster has settled and all failures have been cleaned up. */
   settled(): void {
     this.#failedOn.clear();
   }
@@ -79,7 +79,7 @@ export class StopCauseChecker implements AgentObserver {
     return causes.interrupted.has(needed) || this.#isDisturbed(needed) || this.#isBeingEvacuated(needed);
   }
 
-  /** Maintenance that ends after the shutdown of a node has begun lets the cluster move its services. */
+  /** Returns true if a managed service runs on a node that is shutting down, as when maintenance ends late. */
   #isBeingEvacuated(service: string): boolean {
     const site = this.#site;
     const configuration = site.configuration();
@@ -96,7 +96,7 @@ export class StopCauseChecker implements AgentObserver {
     return causes.services.has(service) || this.#site.hostsRunning(service).some(isTroubled);
   }
 
-  /** Trouble delays the reaction to a failed start, and a restarted daemon forgets its failures. */
+  /** Returns true if a failed start may move the group. Faults delay that, and a restart clears fail counts. */
   #mayMoveGroup(): boolean {
     const { causes, nowMs } = this.#site;
     if (this.#failedOn.size === 0) return false;

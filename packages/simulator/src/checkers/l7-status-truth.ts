@@ -4,10 +4,10 @@ import { MONITOR_MS } from '../operator/site-design.ts';
 
 /** Time until a failure shows in every status: a monitor interval, failure detection and gossip. Milliseconds. */
 const DETECTION_MS = MONITOR_MS + 7000;
-/** The headline without a reservation about services that are not monitored. */
+/** Matches the status headline that claims all services run, with no caveat about unmonitored ones. */
 const ALL_RUNNING = /^(All \d+ services run|The one service runs)\./;
 
-/** L7: no node reports that all services run while one has been down for longer than it takes to notice. */
+/** L7: no node reports that all services run while one has been down for longer than detection takes. */
 export class StatusTruthChecker {
   readonly #site: Site;
   /** For each node and service, the time since which that node has wrongly reported that all services run. */

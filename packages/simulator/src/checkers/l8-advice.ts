@@ -6,12 +6,12 @@ import { type Script, waitFor } from '../operator/script.ts';
 import type { Site } from '../operator/site.ts';
 import { serviceOf } from '../world/service-name.ts';
 
-/** Time after which an accepted command must have had its effect, or a refused one must be accepted. Milliseconds. */
+/** Milliseconds within which a suggested command must resolve its problem. */
 const EFFECT_MS = 8000;
-/** Commands that only explain, or that the status recommends as a test. */
+/** Commands that only give information, or that the status suggests as a test. */
 const NO_REMEDY = /^holdfast (resource why|history|node fence|cluster recover --help|status)/;
 
-/** Throws the error with which a daemon would refuse `cluster recover`, given its own status. */
+/** Throws the error with which a daemon would reject `cluster recover`, given its own status. */
 export type RecoveryGuard = (host: string, status: StatusReport) => void;
 
 function commandsIn(status: StatusReport | undefined): string[] {
@@ -22,8 +22,8 @@ function commandsIn(status: StatusReport | undefined): string[] {
 }
 
 /**
- * L8: a command that the status names is accepted, and the problem for which it was named ends. The checker is the
- * operator: it types each command on the node that named it, after the faults are over.
+ * L8: a command that the status suggests is accepted and resolves the problem. The checker acts as the operator: after
+ * the faults are over, it runs each command on the node that suggested it.
  */
 export class AdviceChecker {
   readonly #site: Site;
@@ -34,7 +34,7 @@ export class AdviceChecker {
     this.#guardRecovery = guardRecovery;
   }
 
-  /** Runs the commands that the status of one node names. Returns true if one of them has changed anything. */
+  /** Runs the commands that one node's status suggests. Returns true if any of them changed something. */
   *follow(): Script<boolean> {
     const site = this.#site;
     const host = terminal(site);
@@ -56,7 +56,7 @@ export class AdviceChecker {
     return hasActed;
   }
 
-  /** An operator confirms only a machine whose daemon is down, and forces a recovery only while one is. */
+  /** An operator confirms fencing only if the node's daemon is down, and forces recovery only if one is down. */
   #applies(command: string): boolean {
     const site = this.#site;
     const [, noun, verb, subject = ''] = command.split(' ');
@@ -64,7 +64,7 @@ export class AdviceChecker {
     return verb !== 'recover' || site.hosts.some((host) => !site.isUp(host));
   }
 
-  /** Returns what is wrong with a command, or undefined if it has helped or is not named any more. */
+  /** Runs a command. Returns what went wrong, or undefined if it helped or is no longer suggested. */
   *#attempt(host: string, command: string, isNamed: () => boolean): Script<string | undefined> {
     this.#site.world.note(`operator on ${host}: ${command}`);
     let problem: string;
@@ -83,7 +83,7 @@ export class AdviceChecker {
     return (yield* waitFor(() => !isNamed(), EFFECT_MS, 250)) ? undefined : problem;
   }
 
-  /** A forced recovery is not carried out: the machines that are down come back later in the run. */
+  /** Validates a forced recovery without executing it, because the nodes that are down return later. */
   #refusalOfRecovery(host: string): string | undefined {
     const status = this.#site.statusOf(host);
     try {
@@ -115,7 +115,7 @@ export class AdviceChecker {
           host,
         );
       case 'ticket grant':
-        // The status of another node may not show yet a grant that was made a moment ago.
+        // Check the leader's status too, because another node's may not show a recent grant yet.
         if (
           site.ticket === 'granted' &&
           !site.causes.hasTrouble &&

@@ -1,4 +1,4 @@
-/** Members removed from the cluster, and when: by the log, for L2 and L3. */
+/** Records when the log declared each node lost, for L2 and L3. */
 export class Removals {
   readonly #removed: { readonly node: string; readonly atMs: number }[] = [];
 
@@ -6,7 +6,7 @@ export class Removals {
     this.#removed.push({ node, atMs });
   }
 
-  /** Names in order, one for each time that a member was declared lost since. */
+  /** Returns the nodes declared lost since a time, in order, once per occurrence. */
   since(atMs: number): readonly string[] {
     return this.#removed.filter((each) => each.atMs >= atMs).map(({ node }) => node);
   }

@@ -1,12 +1,12 @@
 import type { Report } from './finding.ts';
 
-/** Time in which a cluster that has just learned of a copy may still carry out what it began before. */
+/** Grace period after the cluster discovers an instance, in which actions already in flight may complete. */
 const LEARNING_MS = 30_000;
 
-/** S1: at no instant two active copies of an exclusive resource, counted from the services' own side. */
+/** S1: an exclusive resource never has two active instances, judged by the services' actual state. */
 export class ExclusiveChecker {
   readonly #activeOn = new Map<string, Set<string>>();
-  /** Copies that an agent had denied and a later one found, by resource and host: when they were found. */
+  /** When each instance that was falsely reported as stopped was found again, by resource and host. */
   readonly #foundMs = new Map<string, number>();
   readonly #report: Report;
 
@@ -24,8 +24,8 @@ export class ExclusiveChecker {
   }
 
   /**
-   * A copy that an agent had said was stopped was found by an honest answer. It counts again; that it is there is the
-   * agent's doing, what happens from now on is the cluster's.
+   * Records that a monitor found an instance that was falsely reported as stopped. The duplicate is the agent's fault,
+   * but the cluster is responsible for what happens from now on.
    */
   found(host: string, resource: string, nowMs: number): void {
     this.#hostSet(resource).add(host);
@@ -37,7 +37,7 @@ export class ExclusiveChecker {
     this.#foundMs.delete(`${resource}@${host}`);
   }
 
-  /** Hosts where the resource is active now. */
+  /** Returns the hosts on which the resource is currently active. */
   hostsOf(resource: string): readonly string[] {
     return [...(this.#activeOn.get(resource) ?? [])];
   }

@@ -1,10 +1,10 @@
 import type { Report } from './finding.ts';
 
-/** S10: no proof without an end: when a proof about a life is committed, that life has really ended. */
+/** S10: when a fencing confirmation is committed, the incarnation that it names is really dead. */
 export class ProofChecker {
   readonly #livingIncarnation: (host: string) => number | undefined;
   readonly #identityOf: (host: string) => string | undefined;
-  /** Whose life it was that the log acknowledged, by name and number: a new machine numbers its lives anew. */
+  /** Peer id of each admitted incarnation, by `node#incarnation`. A replaced machine restarts the numbering. */
   readonly #acknowledged = new Map<string, string | undefined>();
   readonly #runsAnything: (host: string) => boolean;
   readonly #report: Report;
@@ -12,9 +12,9 @@ export class ProofChecker {
 
   constructor(options: {
     livingIncarnation: (host: string) => number | undefined;
-    /** Of the machine that has the name now. */
+    /** Returns the peer id of the machine that currently has this node name. */
     identityOf: (host: string) => string | undefined;
-    /** Something exclusive is active on the host. */
+    /** Returns true if an exclusive resource is active on the host. */
     runsAnything: (host: string) => boolean;
     report: Report;
   }) {
@@ -36,11 +36,11 @@ export class ProofChecker {
     this.proofs++;
     const living = this.#livingIncarnation(proof.target);
     if (living !== proof.targetIncarnation) return;
-    // The first life of a machine that was given the name since, which no leader has acknowledged.
+    // A replacement machine with the same name can have the same incarnation number before it is admitted.
     const identity = this.#acknowledged.get(`${proof.target}#${living}`);
     if (identity !== undefined && identity !== this.#identityOf(proof.target)) return;
-    // A member without a lease on which nothing exclusive runs may feed its watchdog (rule 11): nothing is recovered
-    // from it, it may start nothing, and it ends as soon as it learns of the proof.
+    // A node with no lease and no exclusive resource may keep petting its watchdog (rule 11). Nothing is recovered from
+    // it, it may start nothing, and it exits once it learns of the fencing confirmation.
     if (proof.method === 'watchdog' && !this.#runsAnything(proof.target)) return;
     this.#report(
       'S10-proof',

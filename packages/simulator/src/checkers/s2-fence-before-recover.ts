@@ -6,9 +6,9 @@ interface Holding {
 }
 
 /**
- * S2 and S10: a start on one host needs evidence that every earlier holder is gone. Evidence is a stop that succeeded
- * there, the end of power of that host, or that the daemon there came back in a newer life and found it stopped.
- * Kept from the world's own knowledge, not from the members'.
+ * S2 and S10: a resource is started only with evidence that no earlier host still runs it. Evidence is a successful
+ * stop, a power loss, or a probe by a later incarnation that found it stopped. Uses the simulator's ground truth, not
+ * the nodes' state.
  */
 export class FenceBeforeRecoverChecker {
   readonly #holdings = new Map<string, Map<string, Holding>>();
@@ -32,7 +32,7 @@ export class FenceBeforeRecoverChecker {
     holders.set(host, { host, life });
   }
 
-  /** A stop succeeded or a probe found it not running. */
+  /** Called when a stop succeeded or a probe found the resource not running. */
   foundStopped(host: string, resource: string): void {
     this.#holdings.get(resource)?.delete(host);
   }

@@ -1,23 +1,23 @@
 import type { Report } from './finding.ts';
 
-/** Least that a read has to return which begins at some moment, and its witness. */
+/** The minimum values that a read must return, given the time at which it started. */
 export interface ReadFloor {
   readonly acknowledged: ReadonlyMap<string, number>;
-  /** Indexes returned by reads that had ended before. */
+  /** The highest values returned by reads that had already completed. */
   readonly observed: ReadonlyMap<string, number>;
 }
 
 /** Values of all keys, as one read returned them. */
 type Values = ReadonlyMap<string, number>;
 
-/** Reads of which the newest is compared with each other. */
+/** Number of recent reads with which each new read is compared. */
 const KEPT_READS = 30;
 
 /**
- * S3 and S4: every acknowledged write is in the state of every later authority, and reads are linearizable. The
- * workload writes counters, each by one writer who writes each value once and waits for the answer, so that comparing
- * numbers decides it: a read returns no less than what was acknowledged, or returned by another read, before it began,
- * nothing that was not asked for, and any two reads saw the writes in one order.
+ * S3 and S4: every acknowledged write survives, and reads are linearizable. The workload writes increasing counters,
+ * each from a single writer that waits for the response, so comparing numbers is enough. A read returns at least what
+ * was acknowledged or read before it started, and never a value that was not written. Any two reads see the writes in
+ * the same order.
  */
 export class AcknowledgedWritesChecker {
   readonly #acknowledged = new Map<string, number>();
@@ -40,12 +40,12 @@ export class AcknowledgedWritesChecker {
     this.#acknowledged.set(key, Math.max(value, this.#acknowledged.get(key) ?? 0));
   }
 
-  /** Least that a read has to return which begins now. */
+  /** Returns the minimum values for a read that starts now. */
   floor(): ReadFloor {
     return { acknowledged: new Map(this.#acknowledged), observed: new Map(this.#observed) };
   }
 
-  /** A read returned these values; `floor` was taken when it began. */
+  /** Checks the values that a read returned against the `floor` taken when it started. */
   read(who: string, floor: ReadFloor, values: Values): void {
     for (const [key, least] of floor.acknowledged) {
       const found = values.get(key) ?? 0;
@@ -66,7 +66,7 @@ export class AcknowledgedWritesChecker {
     this.#compareOrder(who, values);
   }
 
-  /** Reads that overlap may return either state, but states follow one another. */
+  /** Checks that reads are totally ordered. Concurrent reads may differ, but one must include the other. */
   #compareOrder(who: string, values: Values): void {
     for (const other of this.#reads) {
       if (contains(values, other.values) || contains(other.values, values)) continue;

@@ -6,16 +6,16 @@ interface Applied {
   readonly index: number;
 }
 
-/** Gossip on its way, with the time in which changes are collected. Milliseconds. */
+/** Gossip latency, including the time for which changes are batched, in milliseconds. */
 const GOSSIP_MS = 700;
-/** Clocks of members run up to 5 % fast or slow. */
+/** Tolerance for node clocks, which run up to 5 % fast or slow. */
 const DRIFT = 0.06;
-/** Longest age that is checked, and how long past states are kept. Milliseconds. */
+/** Maximum status age that is checked, in milliseconds. Also bounds the history that is kept. */
 const HORIZON_MS = 60_000;
 
 /**
- * S4, second half: a status may be old, but says how old. The index of an answer was the applied index of some member
- * at the moment that its age names, and is never one that nobody has reached yet.
+ * S4, second half: a status may be stale but must report its age correctly. Its index was the applied index of some
+ * node at the time that the age implies, and is never ahead of every node.
  */
 export class StatusLabelChecker {
   readonly #history = new Map<string, Applied[]>();
@@ -36,7 +36,7 @@ export class StatusLabelChecker {
     while (known.length > 2 && (known[1]?.atMs ?? nowMs) < limitMs) known.shift();
   }
 
-  /** @param heldMs how long the answering daemon may have been unable to run; it counts ages from when it goes on */
+  /** @param heldMs how long the daemon may have been paused; it measures ages from when it resumed */
   answered(host: string, status: StatusReport, nowMs: number, heldMs: number): void {
     this.answers++;
     const { appliedIndex, ageMs } = status;

@@ -2,8 +2,8 @@ import type { StoredEntry } from '@holdfast/ports';
 import type { Report } from './finding.ts';
 
 /**
- * S5: the same index holds the same committed entry on all members; applied index and term never go back on one disk;
- * equal applied index means equal state hash.
+ * S5: all nodes commit the same entry at each index, applied index and term never decrease on one disk, and equal
+ * applied indexes have equal state hashes.
  */
 export class LogChecker {
   readonly #hashes = new Map<number, { hash: string; by: string }>();
@@ -14,7 +14,7 @@ export class LogChecker {
   readonly #report: Report;
   readonly #onCommitted: (entry: StoredEntry) => void;
 
-  /** @param onCommitted told of each index once, when the first member counts it as committed */
+  /** @param onCommitted called once per index, when the first node commits it */
   constructor(report: Report, onCommitted: (entry: StoredEntry) => void) {
     this.#report = report;
     this.#onCommitted = onCommitted;
@@ -26,13 +26,13 @@ export class LogChecker {
     for (const entry of entries) log.set(entry.index, entry);
   }
 
-  /** The host's entries from `index` on are void; 0 when a snapshot of the leader replaces its log. */
+  /** Discards the host's entries from `index` on. The index is 0 when a snapshot replaces its log. */
   truncated(host: string, index: number): void {
     const log = this.#entries.get(host);
     for (const known of log?.keys() ?? []) if (known >= index) log?.delete(known);
   }
 
-  /** Called when the host's commit index moved: compares what it calls committed with what others did. */
+  /** Compares a host's newly committed entries with those that other nodes committed. */
   commit(host: string, commitIndex: number): void {
     const log = this.#entries.get(host);
     for (let index = (this.#checkedUpTo.get(host) ?? 0) + 1; index <= commitIndex; index++) {
@@ -61,14 +61,14 @@ export class LogChecker {
     }
   }
 
-  /** Term as it reached the host's disk. */
+  /** Checks that the term persisted on a host's disk never decreases. */
   term(host: string, term: number): void {
     const before = this.#terms.get(host) ?? 0;
     if (term < before) this.#report('S5-log', `term of ${host} went back from ${before} to ${term}`);
     this.#terms.set(host, Math.max(term, before));
   }
 
-  /** The host's disk was replaced: its past does not bind it any more. */
+  /** Forgets a host's history after its disk was replaced. */
   wiped(host: string): void {
     this.#terms.delete(host);
     this.#entries.delete(host);

@@ -4,7 +4,7 @@ import type { SimulatedHost } from '../world/host.ts';
 import { serviceOf } from '../world/service-name.ts';
 import type { Report } from './finding.ts';
 
-/** The transition an order belongs to. */
+/** The term and transition to which a command belongs. */
 export interface Mark {
   readonly term: number;
   readonly transition: number;
@@ -17,8 +17,8 @@ interface Obeyed {
 }
 
 /**
- * S6, second half: no start is executed by an order that is older than what the member has been told since. Judged
- * from the messages that reached it. A member that led in this life is left out: its orders to itself are no messages.
+ * S6, second half: a node never executes a start command older than the newest command or barrier it has received. A
+ * node that was leader in this incarnation is exempt, because its commands to itself are not visible as messages.
  */
 export class ObedienceChecker {
   readonly #hosts = new Map<string, Obeyed>();
@@ -33,7 +33,7 @@ export class ObedienceChecker {
     this.#led.add(`${host}#${life}`);
   }
 
-  /** A barrier or a command has reached a member. */
+  /** Records a barrier or command that has reached a node. */
   delivered({ name, life, node }: SimulatedHost, part: Barrier | Command): void {
     if (part.kind === 'barrier') {
       this.#obey(name, life, part);
@@ -46,7 +46,7 @@ export class ObedienceChecker {
       obeyed.commands.set(`${serviceOf(action.resource?.id ?? '')}_${action.operation}`, token);
   }
 
-  /** The newest order by which a host may execute something. */
+  /** Returns the term and transition of the latest command that authorizes an agent run on a host. */
   orderOf(host: string, life: number, run: AgentRun): Mark | undefined {
     const obeyed = this.#hosts.get(host);
     return obeyed?.life === life ? obeyed.commands.get(`${run.resource}_${run.operation}`) : undefined;

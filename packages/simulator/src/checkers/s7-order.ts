@@ -1,23 +1,23 @@
 import type { Report } from './finding.ts';
 
 /**
- * S7: no start of a dependent before its dependency is active, seen from the services' side. A start is judged by what
- * its leader could know when it ordered it first: a dependency that has ended since, or of whose end no answer had
- * reached that leader (see `Beliefs`), is no fault of the order. There is no time within which anything is forgiven.
+ * S7: a dependent resource does not start before its dependency is actually active. A start is judged by what the
+ * leader could know when it first sent the command (see `Beliefs`). A dependency that stopped later, or whose failure
+ * had not been reported yet, is no violation. There is no grace period.
  */
 export class OrderChecker {
   readonly #dependencies: ReadonlyMap<string, readonly string[]>;
   readonly #isActive: (resource: string) => boolean;
   readonly #mayBelieve: (leader: string, resource: string) => boolean;
   readonly #report: Report;
-  /** Starts that were ordered by messages, and what each then lacked. */
+  /** For each start command sent as a message, the dependencies that were missing at that time. */
   readonly #ordered = new Map<string, readonly string[]>();
 
   constructor(options: {
-    /** dependent -> resources that must be active before it starts */
+    /** The resources that must be active before each dependent starts. */
     dependencies: ReadonlyMap<string, readonly string[]>;
     isActive: (resource: string) => boolean;
-    /** True if a leader may take a resource for active. */
+    /** Returns true if a leader may consider a resource active. */
     mayBelieve: (leader: string, resource: string) => boolean;
     report: Report;
   }) {
@@ -27,13 +27,13 @@ export class OrderChecker {
     this.#report = options.report;
   }
 
-  /** A leader orders a start on another host. @param order names the order; it may be sent more than once */
+  /** Records a start command sent to another host. @param order identifies it across retransmissions */
   startOrdered(leader: string, resource: string, order: string): void {
     if (!this.#dependencies.has(resource) || this.#ordered.has(order)) return;
     this.#ordered.set(order, this.#lacking(leader, resource));
   }
 
-  /** @param order by which the start is executed; undefined: the host leads, and orders it itself now */
+  /** @param order id of the start command; undefined if the host is the leader and issues it itself */
   startCommanded(host: string, resource: string, order: string | undefined): void {
     const known = order === undefined ? undefined : this.#ordered.get(order);
     for (const dependency of known ?? this.#lacking(host, resource)) {

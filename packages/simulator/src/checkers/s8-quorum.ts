@@ -1,8 +1,8 @@
 import type { Report } from './finding.ts';
 
 /**
- * S8: without quorum no new starts and no fencing of others. A host has quorum while it and more than half of the
- * voters can talk both ways (directly or through one another); losing it is allowed to be noticed within the lease.
+ * S8: a node without quorum neither starts resources nor fences. A node has quorum while it is connected in both
+ * directions, directly or indirectly, to a majority of the voters. It has one lease period to notice a loss.
  */
 export class QuorumChecker {
   readonly #lastQuorateMs = new Map<string, number>();
@@ -14,7 +14,7 @@ export class QuorumChecker {
     this.#report = options.report;
   }
 
-  /** To be called whenever connectivity or the set of running daemons changes, before the change takes effect. */
+  /** Must be called just before every change of connectivity or of the set of running daemons. */
   observe(nowMs: number, quorate: readonly string[]): void {
     for (const host of quorate) this.#lastQuorateMs.set(host, nowMs);
   }

@@ -1,11 +1,11 @@
 import type { Report } from './finding.ts';
 
-/** Lease, delay, and the stops of all resources one after the other, with healthy agents. Generous. Milliseconds. */
+/** Generous bound in milliseconds for the lease, the no-quorum delay and stopping all resources in turn. */
 const STOP_BOUND_MS = 12_000;
 
 /**
- * S8, second half: a member without quorum stops what it started, after the policy's delay. Only what its daemon
- * started in its present life is looked at: of older copies it cannot know before a leader had them probed.
+ * S8, second half: a node without quorum stops its resources after the no-quorum delay. Only resources started by its
+ * current incarnation count, since it cannot know of older ones until a leader has probed them.
  */
 export class LosingSideChecker {
   readonly #startedIn = new Map<string, number>();
@@ -19,7 +19,7 @@ export class LosingSideChecker {
     this.#startedIn.set(`${host}/${resource}`, life);
   }
 
-  /** Called every second for each member whose daemon runs. `withoutQuorumMs`: for how long. */
+  /** Called every second for each running daemon, with the time for which it has had no quorum. */
   look(host: string, life: number, withoutQuorumMs: number, active: readonly string[]): void {
     if (withoutQuorumMs < STOP_BOUND_MS) return;
     for (const resource of active) {

@@ -1,6 +1,6 @@
 import type { Report } from './finding.ts';
 
-/** S9: a restarted member executes no start before the replicated state has admitted its present incarnation. */
+/** S9: a restarted node executes no start before the replicated state has admitted its new incarnation. */
 export class ZeroAuthorityChecker {
   readonly #admitted = new Map<string, number>();
   readonly #report: Report;
@@ -9,7 +9,7 @@ export class ZeroAuthorityChecker {
     this.#report = report;
   }
 
-  /** Some member's applied state counts this incarnation as admitted. */
+  /** Records that the admission of an incarnation has been committed. */
   admit(host: string, incarnation: number): void {
     if (incarnation > (this.#admitted.get(host) ?? 0)) this.#admitted.set(host, incarnation);
   }

@@ -3,7 +3,7 @@ import type { ApiRequest } from '@holdfast/protocol';
 import type { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 
-/** Operators who change things while there is trouble: maintenance, moves, parameters. Requests may get lost. */
+/** Simulates operators who change maintenance, moves and parameters during faults. Requests may be lost. */
 export class AdminChurn {
   readonly #world: World;
   readonly #random: SeededRandom;
@@ -22,7 +22,7 @@ export class AdminChurn {
     this.#maintain(node, on);
   }
 
-  /** `resource move`: a preference that stays until it is cleared. */
+  /** Simulates `resource move`, which adds a location constraint that stays until it is cleared. */
   move(node: string, which?: string): void {
     const resource = which ?? this.#random.pick(this.#world.design.exclusive);
     const id = `cli-prefer-${++this.#moves % 3}`;
@@ -30,12 +30,12 @@ export class AdminChurn {
     this.#change([{ kind: 'put', entity: { kind: 'constraint', value } }]);
   }
 
-  /** One parameter that the agent can reload, and now and then one that it cannot. */
+  /** Changes a reloadable parameter of a resource, and sometimes one that needs a restart. */
   reparameter(): void {
     this.#change([this.#newParameters(this.#single())]);
   }
 
-  /** Two operators do so with the same resource at the same time, and do not know of each other. */
+  /** Changes the parameters of one resource twice concurrently, as two independent operators would. */
   reparameterTwice(): void {
     const primitive = this.#single();
     for (let operator = 0; operator < 2; operator++) this.#change([this.#newParameters(primitive)]);
@@ -56,11 +56,11 @@ export class AdminChurn {
     return { kind: 'put', entity: { kind: 'resource', value } };
   }
 
-  /** Everything back; part of the quiet phase. */
+  /** Undoes maintenance and moves at the start of the quiet phase. */
   calm(): void {
     for (const name of this.#world.design.hostNames) this.#maintain(name, false);
     this.#maintained.clear();
-    // One by one: a move that was never made cannot be cleared.
+    // Delete the constraints separately, because deleting one that does not exist fails the whole change.
     for (const id of ['cli-prefer-0', 'cli-prefer-1', 'cli-prefer-2']) {
       this.#change([{ kind: 'delete', entityKind: 'constraint', id }]);
     }

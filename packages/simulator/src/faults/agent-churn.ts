@@ -5,13 +5,13 @@ import type { WorldFaultTarget } from './world-target.ts';
 
 /** Mean time between two changes. Milliseconds. */
 const MEAN_PAUSE_MS = 25_000;
-/** Time that an agent is gone, at least and on average beyond that. Milliseconds. */
+/** Minimum time for which an agent is uninstalled, and the mean extra time, in milliseconds. */
 const GONE_MS = 3000;
 const STREAM = 0x6167656e;
 
 /**
- * Changes that people make to hosts by hand: an agent is removed while its service runs, often with a restart of the
- * daemon, and comes back; what may be moved alive is changed.
+ * Simulates manual changes: uninstalls the agent of a running service for a while, often with a daemon restart, and
+ * toggles `allow-migrate`.
  */
 export class AgentChurn {
   readonly #world: World;
@@ -19,7 +19,7 @@ export class AgentChurn {
   readonly #random: SeededRandom;
   readonly #movable = new Set<string>();
 
-  /** @param seed of the run; draws come from a stream of their own */
+  /** @param seed seed of the run, from which a separate random stream is derived */
   constructor(world: World, target: WorldFaultTarget, seed: number) {
     this.#world = world;
     this.#target = target;

@@ -6,20 +6,20 @@ import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 import type { WorldFaultTarget } from './world-target.ts';
 
-/** Mean time between two troubles that wait for no moment. Milliseconds. */
+/** Mean time between two faults that are not triggered by an event, in milliseconds. */
 const MEAN_PAUSE_MS = 30_000;
-/** Time from one upgrade to the next, at least and on average beyond that. Milliseconds. */
+/** Minimum time between two node upgrades, and the mean extra time, in milliseconds. */
 const UPGRADE_MS = 10_000;
-/** Time from one restart of the switch to the next, at least and on average beyond that. Milliseconds. */
+/** Minimum time between two restarts of the network switch, and the mean extra time, in milliseconds. */
 const RESTART_MS = 120_000;
 const STREAM = 0x61696d65;
 const SWITCH_STREAM = 0x706f7274;
 
 /**
- * Trouble that chance alone hardly ever brings about: a leader or the member it has chosen ends, or is paused, between
- * the grant of a start and the order to start; two operators change one resource while a machine is being fenced; links
- * fail in turn; messages are lost in one direction; two members are replaced at once; a cluster is upgraded meanwhile;
- * the switch restarts that carries everything, and its ports come back one after the other.
+ * Injects faults that random timing rarely produces. The leader or the chosen node is killed or paused between the
+ * grant of a start and its command. Two operators change one resource during fencing. Links fail one after another, or
+ * lose messages in one direction. Two nodes are replaced at once. A rolling upgrade runs. The only network switch
+ * restarts, and its ports return one by one.
  */
 export class AimedTrouble implements Moments {
   readonly #world: World;
@@ -28,7 +28,7 @@ export class AimedTrouble implements Moments {
   readonly #switchRandom: SeededRandom;
   #untilMs = 0;
 
-  /** @param seed of the run; draws come from a stream of their own */
+  /** @param seed seed of the run, from which a separate random stream is derived */
   constructor(world: World, target: WorldFaultTarget, seed: number) {
     this.#world = world;
     this.#target = target;
@@ -36,7 +36,7 @@ export class AimedTrouble implements Moments {
     this.#switchRandom = new SeededRandom(seed ^ SWITCH_STREAM);
   }
 
-  /** Before the hosts are up: in each third cluster they begin with the version before. */
+  /** Makes a third of all clusters start at the previous feature level. Call before the hosts boot. */
   prepare(): void {
     if (!this.#random.chance(0.33)) return;
     for (const host of this.#world.hosts.values()) host.featureLevel = FEATURE_LEVEL - 1;
@@ -50,7 +50,7 @@ export class AimedTrouble implements Moments {
     this.#nextRestart();
   }
 
-  /** A leader has given a start to its disk, and is about to send it to the others. */
+  /** May inject a fault when a leader has appended a start grant to its log but not yet replicated it. */
   appended(name: string, entries: readonly StoredEntry[]): void {
     const { queue } = this.#world;
     const holder = entries.flatMap(grantedTo)[0];
@@ -65,7 +65,7 @@ export class AimedTrouble implements Moments {
     });
   }
 
-  /** A machine is being fenced. */
+  /** May inject concurrent configuration changes while a node is being fenced. */
   fences(name: string): void {
     const { queue } = this.#world;
     if (queue.nowMs >= this.#untilMs || !this.#random.chance(0.5)) return;
@@ -96,7 +96,7 @@ export class AimedTrouble implements Moments {
     });
   }
 
-  /** Nothing passes between any two hosts, and often nothing to the power switch, until both have their ports back. */
+  /** Cuts every pair of hosts, and often the fence device too, until both of their switch ports are back. */
   #restartSwitch(): void {
     const { hostNames } = this.#world.design;
     const random = this.#switchRandom;
@@ -112,7 +112,7 @@ export class AimedTrouble implements Moments {
     if (random.chance(0.5)) this.#target.disturbFencing({ outOfReach: new Set(hostNames) }, backMs());
   }
 
-  /** One link after the other is dark between all hosts, each as soon as the one before is back, or just before. */
+  /** Cuts each link between all hosts in turn, at about the time that the previous one recovers. */
   #failInTurn(): void {
     const { queue, design } = this.#world;
     const lastsMs = 500 + this.#random.exponential(5000);
@@ -128,7 +128,7 @@ export class AimedTrouble implements Moments {
     }
   }
 
-  /** Messages from one host are lost, to one other or to all, and those to it are not. */
+  /** Drops a share of one host's outgoing messages, to one peer or to all. */
   #loseOneWay(): void {
     const { design, network, queue } = this.#world;
     const [from = '', ...others] = this.#random.shuffled(design.hostNames);
@@ -146,7 +146,7 @@ export class AimedTrouble implements Moments {
       }
   }
 
-  /** One is removed and joins anew while another one is. */
+  /** Removes and rejoins two nodes at overlapping times. */
   #replaceTwo(): void {
     const names = this.#world.design.hostNames.filter((name) => !this.#world.design.roles.get(name)?.witness);
     const [one = '', other = ''] = this.#random.shuffled(names);

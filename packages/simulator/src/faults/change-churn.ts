@@ -15,24 +15,24 @@ const MOST = 5;
 interface Thing {
   readonly id: string;
   readonly type: string;
-  /** Undefined: forgotten, as people do. */
+  /** The required location parameter; undefined if the operator forgot to set it. */
   readonly at: string | undefined;
 }
 
 /**
- * Operators who create, change, re-type, rename and delete resources while these run, and now and then forget a
- * parameter. At the end hosts have to run exactly what the configuration names, and the status has to say so.
+ * Simulates operators who create, change, retype, rename and delete running resources, and sometimes omit a required
+ * parameter. At the end, the hosts must run exactly the configured resources, and the status must agree.
  */
 export class ChangeChurn {
   readonly #world: World;
   readonly #random: SeededRandom;
-  /** As far as the answers tell. What became of a change without one is not touched again. */
+  /** Resources whose last change was acknowledged. One with an unknown outcome is not changed again. */
   readonly #things = new Map<string, Thing>();
   #made = 0;
   #wanted: readonly Thing[] | undefined;
   #status: StatusReport | undefined;
 
-  /** @param seed of the run; draws come from a stream of their own */
+  /** @param seed seed of the run, from which a separate random stream is derived */
   constructor(world: World, seed: number) {
     this.#world = world;
     this.#random = new SeededRandom(seed ^ STREAM);
@@ -76,7 +76,7 @@ export class ChangeChurn {
     this.#world.request(this.#random.pick(this.#world.design.hostNames), request, onAnswer);
   }
 
-  /** Asks what is configured, and what the cluster says of it. */
+  /** Reads the configuration and the leader's status for the final check. */
   read(): void {
     for (const host of this.#world.design.hostNames) {
       this.#world.request(host, { kind: 'configuration' }, ({ ...response }) => {
@@ -88,7 +88,7 @@ export class ChangeChurn {
     this.#status = leader?.node?.status();
   }
 
-  /** Checks that hosts run what the configuration names, once each, and that the status tells it so. */
+  /** Checks that each configured resource runs exactly once, that no other runs, and that the status agrees. */
   check(): void {
     const { checkers, services } = this.#world;
     const report = (text: string) => checkers.report('S20-changes', `${text} after two quiet minutes`);

@@ -1,24 +1,24 @@
 import type { StoredState } from '@holdfast/ports';
 import type { World } from '../world/world.ts';
 
-/** From the end of the daemon to its start with the old disk: until then what it had promised is on the others' disks. */
+/** Downtime before the restart with the old disk, long enough for peers to persist the node's durable state. */
 const SPREAD_MS = 1500;
 const LOOK_MS = 1000;
 
-/** Surroundings of a restore. */
+/** Callbacks that coordinate a disk restore with other faults. */
 export interface RestoreHooks {
-  /** True if a store may be lost now, so that a majority is left that can let the member join anew. */
+  /** Returns true if a store may be lost now and still leave a majority that can readmit the node. */
   readonly mayStrike: () => boolean;
-  /** From the end of the daemon until the member is a member again no other store may be lost. */
+  /** Called with true when the daemon is killed and false once it has recovered. No other store may be lost between. */
   readonly struck: (since: boolean) => void;
-  /** The member has ended because its store is outdated: its operator gives it a new one. */
+  /** Called when the daemon has exited because its store is outdated, so that the operator replaces it. */
   readonly outdated: () => void;
 }
 
 /**
- * Rule 16: a member's disk goes back to a copy that was made some time before, in this life of the member or an earlier
- * one. Struck only where every other voter is up and has on disk what the member has promised: where nobody who is
- * present knows of a promise, no protocol can tell that it was forgotten, so nothing is claimed there.
+ * Tests rule 16 by rolling a node's disk back to a backup from this or an earlier incarnation. Only done if every other
+ * voter is up and has persisted the node's durable state (term and acknowledged index), since otherwise no protocol
+ * could detect the rollback.
  */
 export class DiskRestore {
   readonly #world: World;
@@ -34,13 +34,12 @@ export class DiskRestore {
     const name = this.#name;
     const host = world.host(name);
     const { peerId } = host;
-    // An empty disk is another matter (see `replaceDisk`), and so is one of a time when this member had all the votes: it
-    // needs nobody who could tell it better.
+    // Skip an empty disk (see `replaceDisk`) and a sole voter, which has no peer that could detect a rollback.
     if ((host.node?.inspect().voters.length ?? 0) < 2) return;
     const copy = host.disk.load();
     const { admitted } = host;
     world.queue.after(ageMs, () => {
-      // Promises are known to the disk only: while one is on its way there, it is another time.
+      // The durable state is known only once it is synced, so skip the fault while a write is in flight.
       const pledge = host.node?.inspect().pledge;
       if (!pledge || host.paused || host.peerId !== peerId || !hooks.mayStrike()) return;
       world.observeQuorum();
@@ -63,11 +62,11 @@ export class DiskRestore {
     world.note(`${name}: an old copy of the store is restored`);
     host.disk.restore(copy);
     world.services.get(name)?.things.storeLost();
-    // Its own past does not bind it any more; what the others know of it does.
+    // The node's own history no longer constrains it. Only its peers' records of it do.
     world.checkers.log.wiped(name);
   }
 
-  /** Every other voter is up, and has on disk the life that ended and all that it had promised. */
+  /** Returns true if every other voter is up and has persisted this incarnation and its durable state. */
   #isKnown(incarnation: number, pledge: { readonly term: number; readonly index: number }): boolean {
     const world = this.#world;
     const name = this.#name;
@@ -81,7 +80,7 @@ export class DiskRestore {
     return true;
   }
 
-  /** Another voter is a machine that the member knew then: with others it would not speak, nor they with it. */
+  /** Returns true if the backup knows a current voter's identity. Otherwise no peer would connect to it. */
   #knowsAnyone(admitted: ReadonlySet<string>): boolean {
     const world = this.#world;
     const name = this.#name;

@@ -8,8 +8,8 @@ import { nowAndThen } from './now-and-then.ts';
 const MEAN_PAUSE_MS = 15_000;
 
 /**
- * Operators of a wide world, in trouble: they change the time of the watchdogs, move what can be moved alive, and would
- * rather have the database promoted elsewhere.
+ * Simulates operators who, during faults, change the watchdog timeout, live-migrate resources and change which host is
+ * preferred for the promoted database.
  */
 export class ExtraChurn {
   readonly #world: World;

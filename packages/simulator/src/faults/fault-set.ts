@@ -1,6 +1,6 @@
 import type { SeededRandom } from '../world/random.ts';
 
-/** Kinds of trouble a seed may draw. */
+/** The fault kinds from which a seed's faults are drawn. */
 const FAULT_KINDS = [
   'killDaemon',
   'powerLoss',
@@ -45,17 +45,20 @@ const FAULT_KINDS = [
   'fenceOutage',
 ] as const;
 
-/** One kind of trouble. Those that are not in the list come by name only: in it they would change every seed. */
+/** A kind of fault. Kinds outside `FAULT_KINDS` are only used by name, as adding them would change every seed. */
 export type FaultKind = (typeof FAULT_KINDS)[number] | 'hungDisk';
 
-/** Faults of one seed. Drawn once, so that seeds differ in kind, not only in order (swarm testing). */
+/** The faults of one seed. Drawn once, so that seeds differ in their mix of faults (swarm testing). */
 export interface FaultSet {
   readonly kinds: ReadonlySet<FaultKind>;
-  /** Mean time between two disturbances, milliseconds. */
+  /** Mean time between two faults, in milliseconds. */
   readonly meanIntervalMs: number;
 }
 
-/** Draws the fault set of a seed: each kind with even chance, or every kind when `all` is set; never what the cluster is not meant to survive. */
+/**
+ * Draws a seed's fault set: each kind with probability 1/2, or every kind if `all` is set. Omits faults that the
+ * cluster is not designed to survive.
+ */
 export function drawFaultSet(
   random: SeededRandom,
   options: { all: boolean; only?: readonly FaultKind[]; survives: (kind: FaultKind) => boolean },

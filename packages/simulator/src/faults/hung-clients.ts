@@ -3,12 +3,12 @@ import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 import { nowAndThen } from './now-and-then.ts';
 
-/** Mean time between two clients that hang. Milliseconds. */
+/** Mean time between two bursts of hung clients, in milliseconds. */
 const MEAN_PAUSE_MS = 10_000;
-/** Longest that a member may owe an answer: that of a request to fence, and what a pause of the daemon adds. */
+/** Maximum response time: that of a fencing request plus a pause of the daemon. */
 const LONGEST_MS = 60_000;
 const STREAM = 0x68756e67;
-/** More than there are places for large changes. */
+/** Maximum clients per burst. Exceeds the number of slots for staged changes. */
 const MOST_AT_ONCE = 20;
 
 interface Asked {
@@ -19,9 +19,9 @@ interface Asked {
 }
 
 /**
- * Clients that begin a large change and never end it, many at a time, or ask and never look at the answer. They must
- * take places from nobody for good: each answer comes, so that its place is free again, and at the end a large change
- * goes through.
+ * Simulates bursts of clients that start a staged change and never finish it, or never read their response. They must
+ * not block others permanently: every request gets a response, which frees its slot, and a staged change succeeds at
+ * the end.
  */
 export class HungClients {
   readonly #world: World;
@@ -30,7 +30,7 @@ export class HungClients {
   #begun = 0;
   #outcome = 'no answer';
 
-  /** @param seed of the run; draws come from a stream of their own */
+  /** @param seed seed of the run, from which a separate random stream is derived */
   constructor(world: World, seed: number) {
     this.#world = world;
     this.#random = new SeededRandom(seed ^ STREAM);
@@ -41,7 +41,7 @@ export class HungClients {
     nowAndThen(this.#world, pauses, () => this.#hang());
   }
 
-  /** A client that does everything right begins a large change. */
+  /** Submits a staged change from a well-behaved client, for the final check. */
   finish(): void {
     const id = this.#newId();
     const [host] = this.#world.design.hostNames;

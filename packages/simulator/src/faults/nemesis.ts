@@ -3,13 +3,13 @@ import type { FaultKind, FaultSet } from './fault-set.ts';
 import { bridge, cutGroups, isolateOne, oneWayCut, ringOfNeighbours, singleLinkCut } from './partitions.ts';
 import type { FaultTarget } from './target.ts';
 
-/** Disturbs a world at random moments until told to stop; what it breaks it also mends after a while. */
+/** Injects faults at random times until it is stopped. Each fault heals after a while. */
 export class Nemesis {
   readonly #world: FaultTarget;
   readonly #random: SeededRandom;
   readonly #faults: FaultSet;
   #active = true;
-  /** Number of strikes of each kind, for the report of a run. */
+  /** Number of injected faults of each kind, for the run's report. */
   readonly strikes = new Map<FaultKind, number>();
 
   constructor(options: { world: FaultTarget; random: SeededRandom; faults: FaultSet }) {
@@ -22,7 +22,7 @@ export class Nemesis {
     if (this.#faults.kinds.size > 0) this.#scheduleNext();
   }
 
-  /** The quiet phase begins: nothing new happens. */
+  /** Stops injecting faults, at the start of the quiet phase. */
   stop(): void {
     this.#active = false;
   }
@@ -95,7 +95,7 @@ export class Nemesis {
     }
   }
 
-  /** Doings of operators. */
+  /** Performs an operator action. Returns false if the fault kind is not one. */
   #strikeByHand(kind: FaultKind, host: string): boolean {
     const world = this.#world;
     switch (kind) {
@@ -197,7 +197,7 @@ export class Nemesis {
         world.disturbFencing({ twice: probability }, lastsMs);
         return;
       case 'fenceReach':
-        // Members change; the device stays in reach of one at least.
+        // The fence device stays reachable from at least one host, which varies.
         world.disturbFencing(
           { outOfReach: new Set(random.shuffled(world.hostNames).slice(1)) },
           10 * lastsMs,

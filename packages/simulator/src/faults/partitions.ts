@@ -6,7 +6,7 @@ function cutBoth(world: FaultTarget, a: string, b: string, lastsMs: number): voi
   world.cut({ from: b, to: a, lastsMs });
 }
 
-/** Two sides of random size that cannot talk. */
+/** Partitions the hosts into two groups of random size. */
 export function cutGroups(world: FaultTarget, random: SeededRandom, lastsMs: number): void {
   const shuffled = random.shuffled(world.hostNames);
   const size = random.integer(1, shuffled.length - 1);
@@ -14,7 +14,7 @@ export function cutGroups(world: FaultTarget, random: SeededRandom, lastsMs: num
     for (const b of shuffled.slice(size)) cutBoth(world, a, b, lastsMs);
 }
 
-/** One host alone, in both directions or in one only. */
+/** Isolates one host, in both directions or only one. */
 export function isolateOne(world: FaultTarget, random: SeededRandom, lastsMs: number): void {
   const alone = random.pick(world.hostNames);
   const mode = random.pick(['both', 'inbound', 'outbound'] as const);
@@ -25,13 +25,13 @@ export function isolateOne(world: FaultTarget, random: SeededRandom, lastsMs: nu
   }
 }
 
-/** One direction between one pair. */
+/** Cuts one direction between one pair of hosts. */
 export function oneWayCut(world: FaultTarget, random: SeededRandom, lastsMs: number): void {
   const [from, to] = random.shuffled(world.hostNames);
   if (from && to) world.cut({ from, to, lastsMs });
 }
 
-/** Everybody reaches only the two neighbours: majorities overlap, nobody sees all. */
+/** Lets each host reach only its two neighbours in a ring, so majorities overlap and no host sees all. */
 export function ringOfNeighbours(world: FaultTarget, random: SeededRandom, lastsMs: number): void {
   const ring = random.shuffled(world.hostNames);
   ring.forEach((a, i) => {
@@ -42,14 +42,14 @@ export function ringOfNeighbours(world: FaultTarget, random: SeededRandom, lasts
   });
 }
 
-/** Two halves that only one host can reach both of. */
+/** Splits the hosts into two halves, with one bridge host that reaches both. */
 export function bridge(world: FaultTarget, random: SeededRandom, lastsMs: number): void {
   const [, ...rest] = random.shuffled(world.hostNames);
   const half = Math.ceil(rest.length / 2);
   for (const a of rest.slice(0, half)) for (const b of rest.slice(half)) cutBoth(world, a, b, lastsMs);
 }
 
-/** One link number between all hosts goes dark; the other links must carry on. */
+/** Cuts one link between all hosts, so that the other links must carry the traffic. */
 export function singleLinkCut(world: FaultTarget, random: SeededRandom, lastsMs: number): void {
   const link = random.integer(0, world.linkCount - 1);
   for (const from of world.hostNames) {

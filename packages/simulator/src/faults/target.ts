@@ -3,32 +3,32 @@ import type { LinkQuality } from '../world/network.ts';
 import type { AgentFaults } from '../world/services.ts';
 import type { AdminChurn } from './admin-churn.ts';
 
-/** World as a nemesis can harm it. Times in milliseconds; everything with a duration mends itself after it. */
+/** The faults that a nemesis can inject. Times are in milliseconds, and a fault with a duration heals after it. */
 export interface FaultTarget {
   readonly hostNames: readonly string[];
   readonly linkCount: number;
   after(delayMs: number, action: () => void): void;
   trace(line: string): void;
-  /** kill -9 of the daemon; a supervisor starts it again after `restartMs`. */
+  /** Kills the daemon with SIGKILL. A supervisor restarts it after `restartMs`. */
   killDaemon(host: string, restartMs: number): void;
   powerLoss(host: string, bootMs: number): void;
   /**
-   * The store is lost: with the power off, or (`powerOff` false) found damaged while the services go on. The host
-   * comes back with an empty disk and a new identity, once its operator has let it join again (rule 16).
+   * Destroys the host's store, either with a power loss or (`powerOff` false) while its services keep running. The host
+   * returns with an empty disk and a new identity once the operator rejoins it (rule 16).
    */
   replaceDisk(host: string, powerOff: boolean): void;
-  /** A copy is made of the host's disk, and after `ageMs` the daemon ends and the disk goes back to that copy. */
+  /** Backs up the host's disk, then after `ageMs` kills the daemon and restores that backup. */
   restoreDisk(host: string, ageMs: number): void;
-  /** Every write fails for a while, so the daemon ends and is started again and again. */
+  /** Makes every write fail for a while, so that the daemon keeps exiting and restarting. */
   fillDisk(host: string, lastsMs: number): void;
-  /** The daemon is killed again soon after each start, so many times. */
+  /** Kills the daemon shortly after each start, `times` times. */
   crashLoop(host: string, times: number): void;
   pause(host: string, lastsMs: number): void;
-  /** The host gets a fifth of a processor: its daemon runs 200 ms of each second. */
+  /** Starves the host of CPU time: its daemon runs for 200 ms of each second. */
   starve(host: string, lastsMs: number): void;
-  /** Four of five messages to the host are lost. */
+  /** Drops 80 % of the messages sent to the host. */
   deafen(host: string, lastsMs: number): void;
-  /** Doings of operators besides. */
+  /** Additional operator actions. */
   readonly admin: AdminChurn;
   cleanLeave(host: string, restartMs: number): void;
   toggleStandby(host: string): void;
@@ -36,7 +36,7 @@ export interface FaultTarget {
   crashService(): void;
   jumpWallClock(host: string, byMs: number): void;
   setClockRate(host: string, rate: number): void;
-  /** No write to the disk ends for a while, and none fails. */
+  /** Blocks all writes to the disk for a while, without failing them. */
   hangDisk(host: string, lastsMs: number): void;
   slowDisk(host: string, meanMs: number, lastsMs: number): void;
   /** Cuts one direction between two hosts, on one link or on all. */

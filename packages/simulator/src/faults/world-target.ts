@@ -10,7 +10,7 @@ import { AdminChurn } from './admin-churn.ts';
 import { DiskRestore } from './disk-restore.ts';
 import type { FaultTarget } from './target.ts';
 
-/** Carries out on a world what a nemesis asks for. */
+/** Applies the faults that a nemesis requests to a simulated world. */
 export class WorldFaultTarget implements FaultTarget {
   readonly hostNames: readonly string[];
   readonly linkCount: number;
@@ -67,7 +67,7 @@ export class WorldFaultTarget implements FaultTarget {
     });
   }
 
-  /** An empty disk and a new identity; its operator lets it join again. */
+  /** Gives a host an empty disk and a new identity, and has the operator rejoin it. */
   #joinAnew(name: string): void {
     const world = this.#world;
     world.host(name).replaceDisk();
@@ -77,13 +77,13 @@ export class WorldFaultTarget implements FaultTarget {
     const via = () => this.#random.pick(others);
     const join = new Joining({ world, name, via, onJoined: () => this.rejoining.delete(name) });
     this.after(5000 + this.#random.exponential(5000), () => {
-      // Nobody fences a member that left in maintenance, with services that went on: its operator vouches later.
+      // A node that left in maintenance with running services is not fenced, so the operator confirms it later.
       this.after(world.design.fencing ? 30_000 : 0, () => this.#confirmOff(name, via));
       join.start();
     });
   }
 
-  /** Two members leave for good and come back as new machines, the second before the first is done. */
+  /** Removes two nodes and rejoins them as new machines, the second before the first has finished. */
   replaceTwo(one: string, other: string, laterMs: number): void {
     const { roles, shape } = this.#world.design;
     const others = [...roles].filter(([name]) => name !== one && name !== other);
@@ -99,7 +99,7 @@ export class WorldFaultTarget implements FaultTarget {
     const host = this.#world.host(name);
     host.input((nowMs) => ({ kind: 'shutdown', nowMs, timeoutMs: 20_000 }));
     this.after(21_000, () => {
-      // One that could not say goodbye may still be needed for a majority: its operator leaves it as it is.
+      // A node that could not leave cleanly may still be needed for quorum, so the operator keeps it.
       if (this.calm || !this.#hasLeft(name)) {
         this.#leaving--;
         this.#world.startDaemon(name);
@@ -118,21 +118,21 @@ export class WorldFaultTarget implements FaultTarget {
         { kind: 'removeMember', node: name, origin: 'nemesis' },
         goOn,
       );
-      // A removal that is still on its way would hit the new machine of that name.
+      // Wait for the removal, because one still in flight would remove the new machine of the same name.
       this.after(40_000, goOn);
     });
   }
 
-  /** The quiet phase has begun: trouble that was still to come does not. */
+  /** Whether the quiet phase has started, which cancels faults that are still scheduled. */
   calm = false;
 
-  /** A store goes back to an old copy, and it has not turned out yet what that means. */
+  /** Whether a disk restore is in progress and its outcome is not known yet. */
   #restoring = false;
 
-  /** Members that leave, or have left and not come back. */
+  /** Number of nodes that are leaving, or have left and not returned. */
   #leaving = 0;
 
-  /** Hosts that wait to be let in again. */
+  /** Hosts that are waiting to rejoin. */
   readonly rejoining = new Set<string>();
 
   fillDisk(name: string, lastsMs: number): void {
@@ -149,7 +149,7 @@ export class WorldFaultTarget implements FaultTarget {
     this.after(150 + this.#random.exponential(500), () => this.crashLoop(name, times - 1));
   }
 
-  /** An operator goes there, turns it off for sure, and says so. */
+  /** Powers a host off by hand and confirms its fencing, repeating until it has rejoined. */
   #confirmOff(name: string, via: () => string): void {
     if (!this.rejoining.has(name)) return;
     this.#world.powerOff(name, 'turned off by hand');
@@ -163,7 +163,7 @@ export class WorldFaultTarget implements FaultTarget {
     this.after(5000, () => this.#confirmOff(name, via));
   }
 
-  /** Otherwise the loss of one more store may leave no majority that could let it join again. */
+  /** Returns true if losing another store would still leave a majority that can readmit the node. */
   #mayLoseStore(): boolean {
     if (this.rejoining.size > 0 || this.#restoring || this.#leaving > 0) return false;
     const wanted = [...this.#world.design.roles.values()].filter(({ voter }) => voter).length;
@@ -171,7 +171,7 @@ export class WorldFaultTarget implements FaultTarget {
     return leader?.voters.length === wanted && leader.votersCommitted;
   }
 
-  /** True if a member has ended, and no majority needs its vote. */
+  /** Returns true if a node's daemon has exited and its removal from the voters is committed. */
   #hasLeft(name: string): boolean {
     const leader = this.#leader();
     const isGone = this.#world.host(name).node === null;
@@ -221,7 +221,7 @@ export class WorldFaultTarget implements FaultTarget {
 
   cleanLeave(name: string, restartMs: number): void {
     const host = this.#world.host(name);
-    // One that leaves and one that has lost its store are two at once: of three voters that leaves no majority.
+    // With three voters, a node leaving while another has lost its store would leave no majority.
     if (!host.node || this.rejoining.size > 0 || this.#restoring) return;
     this.#leaving++;
     host.input((nowMs) => ({ kind: 'shutdown', nowMs, timeoutMs: 20_000 }));
@@ -238,9 +238,9 @@ export class WorldFaultTarget implements FaultTarget {
     this.#setStandby(name, on);
   }
 
-  /** Ends every standby; part of the quiet phase. */
+  /** Takes every node out of standby, as part of the quiet phase. */
   endStandby(): void {
-    // All of them: what became of a request that was not answered is not known.
+    // Reset all nodes, because the outcome of a request without a response is unknown.
     for (const name of this.hostNames) this.#setStandby(name, false);
     this.#standby.clear();
   }

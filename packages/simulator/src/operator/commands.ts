@@ -8,20 +8,20 @@ import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 import { TICKET, TICKET_SERVICE } from './site-design.ts';
 
-/** The operator waits a little longer than a daemon keeps a request. Milliseconds. */
+/** The operator's response timeout in milliseconds, slightly longer than a daemon's request timeout. */
 const ANSWER_MS = 21_000;
 /** The `stopTimeoutMs` of every daemon. */
 const STOP_TIMEOUT_MS = 20_000;
 export const ORIGIN = 'operator';
 
-/** Returns the node on which the operator types: one with authority if there is one. */
+/** Picks the node on which the operator runs a command, preferring one with authority. */
 export function terminal(site: Site): string | undefined {
   const preferred = site.hosts.filter((host) => site.hasAuthority(host));
   const hosts = preferred.length > 0 ? preferred : site.hosts.filter((host) => site.isResponsive(host));
   return hosts.length > 0 ? site.random.pick(hosts) : undefined;
 }
 
-/** Sends a request. Returns undefined if no answer arrives, in which case the outcome is unknown. */
+/** Sends a request. Returns undefined if no response arrives, in which case the outcome is unknown. */
 export function* ask(
   site: Site,
   request: ApiRequest,
@@ -62,17 +62,17 @@ export function* edit(
   return yield* ask(site, { kind: 'change', change: changeToJson(difference), origin: ORIGIN }, host);
 }
 
-/** Returns the edit that `configure load update` makes with a text. */
+/** Returns the edit that `configure load update` makes for the given statements. */
 export function load(text: string): (draft: ConfigurationDraft) => void {
   return (draft) => draft.update(parseStatements(text));
 }
 
-/** Returns the id that the primitive of a service has in a draft, or undefined if it has been deleted. */
+/** Returns the id of a service's primitive in a draft, or undefined if it has been deleted. */
 export function idOf(draft: ConfigurationDraft, service: string): string | undefined {
   return primitiveIds(draft.configuration()).find((id) => serviceOf(id) === service);
 }
 
-/** Records that a command entitles the cluster to stop the service of a primitive, and the group that it is in. */
+/** Records that a command justifies stopping a service and the rest of its group. */
 export function concerns(site: Site, service: string): void {
   const services = service === 'vip' || service === 'app' ? ['vip', 'app'] : servicesOfPrimitive(service);
   for (const each of services) site.causes.services.add(each);
@@ -105,7 +105,7 @@ export function* stopDaemon(site: Site, host: string): Script {
   yield* waitFor(() => !site.shutdowns.has(host), 180_000);
 }
 
-/** Switches a machine on if it is off, and starts its daemon. */
+/** Powers a machine on if it is off, and starts its daemon. */
 export function startNode(site: Site, host: string): void {
   const { world } = site;
   if (site.isUp(host)) return;
@@ -121,7 +121,7 @@ export function* startAndWait(site: Site, host: string): Script {
   yield* waitFor(() => site.hasAuthority(host), 10_000);
 }
 
-/** Switches a machine off until the operator starts it again. */
+/** Powers a machine off until the operator starts it again. */
 export function switchOff(site: Site, host: string, reason: string): void {
   site.noteFailure(host);
   site.world.broken.add(host);
@@ -152,14 +152,14 @@ export function* setTicket(
   concerns(site, TICKET_SERVICE);
   const change = { granted: String(granted) };
   const response = yield* ask(site, { kind: 'siteTicket', id: TICKET, change, origin: ORIGIN }, host);
-  // A start that was ordered before the revocation may still be on its way.
+  // A start that was ordered before the revocation may still be in flight.
   if (response?.ok && !granted) yield 1000;
   if (response?.ok && site.hosts.some((each) => site.hasAuthority(each)))
     site.ticket = granted ? 'granted' : 'revoked';
   return response;
 }
 
-/** Writes so much to the log that every node takes a snapshot. The configuration stays as it is. */
+/** Writes enough to the log to make every node take a snapshot, without changing the configuration. */
 export function* forceSnapshot(site: Site): Script {
   site.world.note('operator: a large change, after which the log is compacted');
   const pairs = [{ id: 'padding-text', name: 'description', value: 'x'.repeat(50_000) }];

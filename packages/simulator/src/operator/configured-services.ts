@@ -2,7 +2,7 @@ import { type AttributeBlock, type Configuration, isTrue, primitivesOf } from '@
 import { DATABASE, PROMOTED_DATABASE } from '../workload/extras.ts';
 import { serviceOf } from '../world/service-name.ts';
 
-// The checkers read the configuration themselves: they must not share a mistake with the code that they check.
+// Looks up an attribute independently, so that the checkers share no bugs with the code under test.
 
 function attributeOf(blocks: readonly AttributeBlock[], name: string): string | undefined {
   return blocks.flatMap(({ pairs }) => pairs).find((pair) => pair.name === name)?.value;
@@ -30,7 +30,7 @@ function isNodeInMaintenance({ nodes }: Configuration, host: string): boolean {
   return isTrue(attributeOf(nodes.find(({ name }) => name === host)?.attributes ?? [], 'maintenance'));
 }
 
-/** Returns true if the cluster has to leave a resource instance on a host alone. */
+/** Returns true if a resource instance on a host is unmanaged or in maintenance. */
 export function isUnmanaged(configuration: Configuration, instance: string, host: string): boolean {
   if (isClusterInMaintenance(configuration) || isNodeInMaintenance(configuration, host)) return true;
   const id = instance.replace(/:\d+$/, '');

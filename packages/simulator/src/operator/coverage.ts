@@ -9,7 +9,7 @@ function pair(condition: string, event: string): string {
   return `${condition} × ${event}`;
 }
 
-/** Records which events have happened with which features, and which faults have struck during which procedures. */
+/** Records which events occurred with which features, and which faults during which procedures. */
 export class Coverage {
   readonly pairs = new Set<string>();
   readonly #features: ReadonlySet<Feature>;
@@ -52,7 +52,7 @@ function matrix(
   ];
 }
 
-/** Returns the number of runs that exercised each pair as tables, and the possible pairs that no run exercised. */
+/** Returns tables of how many runs exercised each pair, and the possible pairs that no run exercised. */
 export function coverageReport(runs: readonly (readonly string[])[]): { lines: string[]; holes: string[] } {
   const counts = new Map<string, number>();
   for (const each of runs.flat()) counts.set(each, (counts.get(each) ?? 0) + 1);

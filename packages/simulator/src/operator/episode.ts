@@ -8,7 +8,7 @@ import { PROCEDURES, type ProcedureName } from './procedures.ts';
 import { type Script, spawn, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 
-/** No procedure and no fault takes this long. Milliseconds. */
+/** Upper bound on the duration of any procedure or fault, in milliseconds. */
 const LONGEST_MS = 900_000;
 
 function draw<Name extends string>(site: Site, odds: Readonly<Record<Name, EventOdds>>): Name {
@@ -21,15 +21,15 @@ function draw<Name extends string>(site: Site, odds: Readonly<Record<Name, Event
   return site.random.pick(lots);
 }
 
-/** One or two procedures of an operator on a settled cluster, and usually a fault that is aimed at them. */
+/** One or two operator procedures on a settled cluster, usually with a fault timed to disrupt them. */
 export class Episode {
-  /** The configurations with which this and the earlier episodes began. */
+  /** The configurations at the start of this and the earlier episodes. */
   readonly versions: readonly Configuration[];
   readonly #site: Site;
   /** The procedures in progress. */
   readonly #active: ProcedureName[] = [];
   #pendingFault: FaultName | undefined;
-  /** The fault was chosen for the first procedure, and strikes at its first opportunity. */
+  /** Whether the fault was chosen for the first procedure, and so is injected at the first opportunity. */
   #isAimed = false;
   #fault: { readonly isDone: () => boolean } | undefined;
 
@@ -42,7 +42,7 @@ export class Episode {
     return this.#pendingFault !== undefined || this.#fault !== undefined;
   }
 
-  /** @param pair the procedure and the fault, if they are not to be drawn */
+  /** @param pair the procedure and fault to use instead of random ones */
   *run(pair?: EventPair): Script {
     const site = this.#site;
     const first = pair?.procedure ?? draw(site, PROCEDURE_ODDS);
@@ -61,7 +61,7 @@ export class Episode {
     yield* this.awaitFault(site.random.pick(site.hosts));
   }
 
-  /** Runs a procedure, or a step of one that is a procedure of its own, and records it. */
+  /** Runs a procedure, possibly nested in another, and records it for coverage. */
   *perform(name: ProcedureName, steps: Script): Script {
     this.#site.coverage.record(name);
     this.#active.push(name);
@@ -69,25 +69,25 @@ export class Episode {
     this.#active.splice(this.#active.indexOf(name), 1);
   }
 
-  /** Marks a moment at which a fault of this node, or of the leader, would hurt. The fault usually strikes. */
+  /** Marks a point at which a fault on this node or the leader is most harmful, and usually injects it. */
   *exposes(host: string): Script {
     if (this.#isAimed || this.#site.random.chance(0.7)) yield* this.#strike(host);
   }
 
-  /** Lets the fault strike if it has not yet, and waits until it is over. */
+  /** Injects the fault if it is still pending, and waits until it is over. */
   *awaitFault(host: string): Script {
     yield* this.#strike(host);
     if (this.#fault) yield* waitFor(this.#fault.isDone, LONGEST_MS);
   }
 
-  /** Restores a configuration as `configure restore` does. The counters of the write workload stay. */
+  /** Restores a configuration as `configure restore` does, keeping the counters of the write workload. */
   *restore(version: Configuration): Script {
     const site = this.#site;
     yield* edit(site, 'restore an earlier configuration', (draft) => {
       const present = draft.configuration();
       const restored = primitiveIds(version);
       for (const id of primitiveIds(present)) if (!restored.includes(id)) concerns(site, serviceOf(id));
-      // A member that returns to a group may have to move the group.
+      // A member that is restored to a group may force the group to move.
       if (restored.length !== primitiveIds(present).length) concerns(site, 'vip');
       draft.become({ ...version, resourceDefaults: present.resourceDefaults });
     });

@@ -2,13 +2,13 @@ import type { FaultName } from './faults.ts';
 import type { ProcedureName } from './procedures.ts';
 import type { Feature } from './site-design.ts';
 
-/** How often an event is drawn in relation to the others, and the feature without which it cannot happen. */
+/** The relative probability of an event, and the cluster feature that it requires. */
 export interface EventOdds {
   readonly weight: number;
   readonly needs?: Feature;
   /** The feature with which the event is most dangerous. It triples the weight. */
   readonly worstFeature?: Feature;
-  /** The fault that hurts this procedure most. It is drawn more often than its weight says. */
+  /** The fault that is most harmful to this procedure. It is drawn more often than its weight implies. */
   readonly worstFault?: FaultName;
 }
 
@@ -47,7 +47,7 @@ export const FAULT_ODDS: Readonly<Record<FaultName, EventOdds>> = {
   'object deletion': { weight: 4, needs: 'witness object' },
 };
 
-/** A procedure and the fault that strikes during it. */
+/** A procedure and the fault that is injected during it. */
 export interface EventPair {
   readonly procedure: ProcedureName;
   readonly fault: FaultName;
@@ -55,7 +55,7 @@ export interface EventPair {
   readonly needs: readonly Feature[];
 }
 
-/** Returns the pair that the last episode of a seed exercises. Consecutive seeds go through all pairs, however rare. */
+/** Returns the pair for a seed's last episode. Consecutive seeds cycle through all pairs, however rare. */
 export function assignedPair(seed: number): EventPair {
   const procedures = Object.keys(PROCEDURE_ODDS) as ProcedureName[];
   const faults = Object.keys(FAULT_ODDS) as FaultName[];

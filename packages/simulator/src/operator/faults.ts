@@ -3,7 +3,7 @@ import { startNode, switchOff } from './commands.ts';
 import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 
-/** A fault strikes one node and ends by itself. Only a machine that has lost power may stay off. */
+/** A fault that affects one node and heals by itself, except that a powered-off machine may stay off. */
 type Fault = (site: Site, host: string) => Script;
 
 function setLinks(site: Site, side: readonly string[], cut: boolean): void {
@@ -27,7 +27,7 @@ function* cut(site: Site, host: string, lastsMs = site.random.pick([1500, 6000, 
   setLinks(site, side, false);
 }
 
-/** Every node loses contact with every other one for a few seconds. */
+/** Restarts the network switch, so that all nodes lose contact for a few seconds. */
 function* switchRestart(site: Site): Script {
   for (const host of site.hosts) setLinks(site, [host], true);
   yield site.random.pick([2200, 2500, 3000, 8000]);
@@ -78,7 +78,7 @@ function* serviceCrash(site: Site, host: string): Script {
   yield 1000;
 }
 
-/** The machine dies together with its power control, so only an operator can confirm that it is off. */
+/** Fails the fence device together with the node, so that only an operator can confirm that it is off. */
 function* fencingOutage(site: Site, host: string): Script {
   site.causes.arbiterFailed = true;
   site.world.fencing.faults = { ...HEALTHY_FENCING, failure: 1 };
@@ -87,7 +87,7 @@ function* fencingOutage(site: Site, host: string): Script {
   yield 2000;
 }
 
-/** The store stalls during a tie, and then handles the requests of both nodes at once. */
+/** Stalls the object store during a tie, so that it then handles both nodes' requests concurrently. */
 function* storeStall(site: Site, host: string): Script {
   site.causes.arbiterFailed = true;
   const store = site.world.objects;
@@ -97,7 +97,7 @@ function* storeStall(site: Site, host: string): Script {
   yield* cut(site, host, 20_000);
 }
 
-/** The witness object is deleted after a tie, and the loser boots while it cannot reach the winner. */
+/** Deletes the witness object after a tie, then boots the loser while it cannot reach the winner. */
 function* objectDeletion(site: Site, host: string): Script {
   switchOff(site, host, 'power loss');
   setLinks(site, [host], true);

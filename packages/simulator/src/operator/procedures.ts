@@ -33,7 +33,7 @@ import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 import { FOREIGN_MACHINE } from './site-design.ts';
 
-/** Something that an operator does. It calls `episode.exposes` at the moments at which a fault hurts most. */
+/** An operator task. It calls `exposes` on the episode wherever a fault would be most harmful. */
 type Procedure = (site: Site, episode: Episode) => Script;
 
 /** A service, and a node that runs it or its promoted instance. */
@@ -45,7 +45,7 @@ interface Placement {
 function drawPlacement(site: Site, except: readonly string[] = []): Placement {
   const configuration = site.configuration();
   const services = configuration ? primitiveIds(configuration).map(serviceOf) : [];
-  // The promoted role has the most ways to go wrong.
+  // Favour the database, because the promoted role has the most failure modes.
   const lots = services
     .filter((each) => !except.includes(each))
     .flatMap((each) => (each === DATABASE ? [each, each, each] : each));
@@ -108,7 +108,7 @@ function* shutdown(site: Site, episode: Episode): Script {
   if (site.random.chance(0.5)) yield* startAndWait(site, host);
 }
 
-/** Work on a node whose services keep running without their daemon. */
+/** Simulates work on a node whose daemon is stopped while its services keep running. */
 function* workWithoutDaemon(site: Site, episode: Episode, placement: Placement, end: () => Script): Script {
   const { random } = site;
   const { host } = placement;
@@ -127,7 +127,7 @@ function* workWithoutDaemon(site: Site, episode: Episode, placement: Placement, 
     yield* end();
     yield 2000;
   }
-  // Otherwise the node stays down, and the status has to say what to do about its services.
+  // Sometimes leave the node down, so that the status must suggest what to do about its services.
   if (random.chance(change === 'delete' ? 0.05 : 0.2)) return;
   yield* startAndWait(site, host);
   if (change !== 'delete') return;
@@ -145,7 +145,7 @@ function maintenance(set: (site: Site, placement: Placement, on: boolean) => Scr
     if (site.random.chance(episode.hasFault ? 0.4 : 1))
       yield* workWithoutDaemon(site, episode, placement, end);
     yield* episode.awaitFault(placement.host);
-    // Otherwise the operator ends the maintenance with the command that the status names.
+    // Sometimes leave maintenance on, so that the operator must use the command that the status suggests.
     if (site.random.chance(0.6)) yield* end();
   };
 }
@@ -246,7 +246,7 @@ function* fenceNode(site: Site, episode: Episode): Script {
   yield* ask(site, { kind: 'fence', node, action: 'reboot', origin: ORIGIN });
 }
 
-/** A release of the last member of the group cannot start anywhere, for longer than the first retry interval. */
+/** Deploys a release of the group's last member that cannot start anywhere, beyond the first retry. */
 function* badDeployment(site: Site, episode: Episode): Script {
   const [host] = site.hostsRunning('app');
   if (host === undefined) return;
@@ -260,7 +260,7 @@ function* badDeployment(site: Site, episode: Episode): Script {
   site.unstartable.delete('app');
 }
 
-/** The cluster may refuse the resource. If it accepts it, it must not fence the machine. */
+/** Configures a Pacemaker Remote node. The cluster may reject it, but must not fence that machine. */
 function* addRemoteNode(site: Site, episode: Episode): Script {
   const text = `primitive ${FOREIGN_MACHINE} ocf:pacemaker:remote params server=192.0.2.1`;
   yield* edit(site, 'configure a remote node', load(text));

@@ -9,14 +9,14 @@ import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 import { TICKET_SERVICE } from './site-design.ts';
 
-/** Time that the operator gives the cluster to recover by itself before reading its status. Milliseconds. */
+/** Milliseconds that the operator waits for automatic recovery before reading the status. */
 const PATIENCE_MS = 4000;
-/** Longest time in which a cluster recovers by itself: the grace for nodes that boot, then a watchdog. Milliseconds. */
+/** Upper bound in milliseconds for automatic recovery: the boot grace period, then a watchdog timeout. */
 const SELF_RECOVERY_MS = 40_000;
 /** Time within which a cluster with all of its nodes settles. Milliseconds. */
 const SETTLING_MS = 120_000;
 
-/** Commands that the status names while something that an episode has done is still in effect. */
+/** Commands that the status suggests while a change made by an episode is still in effect. */
 const PENDING_REMEDY = /cleanup|online|ready|off$|manage/;
 
 function missingServices(site: Site): string[] | undefined {
@@ -59,7 +59,7 @@ function unsettled(site: Site): string | undefined {
   return problem && `the status reports a problem: ${problem.subjects.join()} ${problem.text}`;
 }
 
-/** While machines are down, the status must name commands that restore the services, or a machine to start. */
+/** Checks that, with machines down, the status suggests commands that restore service or a machine to start. */
 function* recoverWithoutRepair(site: Site, advice: AdviceChecker): Script {
   const down = () => site.hosts.filter((host) => !site.isUp(host));
   const allRun = () => missingServices(site)?.length === 0;
@@ -78,7 +78,7 @@ function* recoverWithoutRepair(site: Site, advice: AdviceChecker): Script {
 function* startMissingNodes(site: Site): Script {
   const members = site.statusOf(site.leader())?.nodes.map(({ name }) => name);
   for (const host of site.hosts) {
-    // A removal whose answer was lost has taken effect.
+    // A removal took effect although its response was lost.
     if (members && !members.includes(host)) rejoin(site, host);
     startNode(site, host);
   }
@@ -86,8 +86,8 @@ function* startMissingNodes(site: Site): Script {
 }
 
 /**
- * Ends an episode. The operator first follows the status while machines are still down, then repairs them and follows
- * the status again. The cluster must settle without any other help (L1).
+ * Finishes an episode. The operator follows the status's advice while machines are still down, then repairs them and
+ * follows it again. The cluster must settle without any other help (L1).
  */
 export function* recover(site: Site, advice: AdviceChecker): Script {
   const { world } = site;
@@ -109,7 +109,7 @@ export function* recover(site: Site, advice: AdviceChecker): Script {
   }
 }
 
-/** Removes what an episode has left behind and the status does not name: constraints of moves, and a revoked ticket. */
+/** Undoes what an episode left and the status does not mention: move constraints and a revoked ticket. */
 export function* tidyUp(site: Site): Script {
   yield* edit(site, 'clear all moves', (draft) => {
     for (const id of primitiveIds(draft.configuration())) clearMoves(draft, commandTarget(draft, id));

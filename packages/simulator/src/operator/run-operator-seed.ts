@@ -26,14 +26,14 @@ export interface OperatorSeedOptions {
   readonly seed: number;
   readonly computePolicy: (input: ClusterInformation) => PolicyAnswer;
   readonly guardRecovery: RecoveryGuard;
-  /** Lines of the trace that are kept. Default 0. */
+  /** Number of trace lines to keep. Default 0. */
   readonly traceLines?: number;
 }
 
 const STREAM = 0x6f706572;
 const EPISODES = 4;
 const OBSERVATION_MS = 250;
-/** No run takes this long. Milliseconds. */
+/** Upper bound on the duration of a run, in milliseconds. */
 const LONGEST_RUN_MS = 3_600_000;
 
 function createSite({ seed, computePolicy, traceLines = 0 }: OperatorSeedOptions): Site {
@@ -51,13 +51,13 @@ function createSite({ seed, computePolicy, traceLines = 0 }: OperatorSeedOptions
   });
   world.objects = new ObjectStore(world.queue, random.fork());
   world.objects.isWell = true;
-  // Most such stores pass the trial, and show their race only when they stall.
+  // Most non-atomic object stores pass the health check, and show their race only when they stall.
   world.objects.isAtomic = !(features.has('non-atomic store') && random.chance(0.3));
   world.note(`features: ${[...features].join(', ')}`);
   return new Site(world, features, random.fork());
 }
 
-/** A grant ends with a power loss of the whole site. It has to last as long as one admitted daemon runs. */
+/** Tracks the ticket, which is lost with the whole site's power but must last while an admitted daemon runs. */
 function observeTicket(site: Site, resets: ResetCauseChecker): void {
   if (resets.hasAdmittedDaemon) return;
   if (!site.hosts.some((host) => site.world.isOn(host))) site.ticket = 'revoked';
@@ -132,7 +132,7 @@ function* operate(site: Site, { seed, guardRecovery }: OperatorSeedOptions): Scr
   reads.check();
 }
 
-/** Runs one seed in which an operator works on the cluster while faults are aimed at that work. */
+/** Runs one seed in which an operator works on the cluster while faults are timed to disrupt that work. */
 export function runOperatorSeed(options: OperatorSeedOptions): SeedResult {
   const site = createSite(options);
   const { world } = site;

@@ -6,7 +6,7 @@ import type { Site } from './site.ts';
 
 const MIGRATION_MS = 2000;
 
-/** Is notified of agent runs that the checkers judge. */
+/** Receives the agent runs that the checkers evaluate. */
 export interface AgentObserver {
   issued(host: string, run: AgentRun): void;
   startFailed(host: string, service: string): void;

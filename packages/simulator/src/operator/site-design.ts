@@ -27,12 +27,12 @@ export type Feature = (typeof FEATURES)[number];
 export const TICKET = 'main';
 /** The service that needs the ticket. */
 export const TICKET_SERVICE = 'billing';
-/** A machine that the fence devices can switch, and that is not a member. */
+/** A machine that the fence devices control but that is not a cluster node. */
 export const FOREIGN_MACHINE = 'far';
 export const WATCHDOG_MS = 3000;
 export const MONITOR_MS = 5000;
 
-/** The service that each service needs, by an order constraint or as a member of a group. */
+/** Each service's dependency, through an order constraint or a group. */
 export const DEPENDENCIES: ReadonlyMap<string, string> = new Map([
   ['web', 'store'],
   ['app', 'vip'],
@@ -110,7 +110,7 @@ function configurationOf(features: ReadonlySet<Feature>, hosts: readonly string[
     ...(policy === 'default' ? [] : [`property no-quorum-policy=${policy}`]),
     ...(features.has('watchdog') ? [`property fencing-watchdog-timeout=${WATCHDOG_MS}ms`] : []),
     ...(features.has('witness object') ? ['property witness-object=store'] : []),
-    // The stickiness rules out moves for balance, so that every stop of a healthy service needs another cause.
+    // Stickiness prevents rebalancing, so that every stop of a healthy service needs another cause.
     'rsc_defaults resource-stickiness=100 start-retry-interval=10s',
     primitive('store'),
     primitive('web'),
@@ -121,7 +121,7 @@ function configurationOf(features: ReadonlySet<Feature>, hosts: readonly string[
   return readConfiguration(statements.join('\n'));
 }
 
-/** Draws the size, the fencing, the options and the resources of a cluster that has at least the required features. */
+/** Draws a random cluster (size, fencing, options, resources) that has at least the required features. */
 export function drawSiteDesign(random: SeededRandom, required: readonly Feature[]): SiteDesign {
   let features = drawFeatures(random);
   while (!required.every((feature) => features.has(feature))) features = drawFeatures(random);

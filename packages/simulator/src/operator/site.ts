@@ -7,10 +7,10 @@ import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import { Coverage } from './coverage.ts';
 import { type Feature, TICKET_SERVICE } from './site-design.ts';
 
-/** State of the ticket as the operator knows it. It is `unknown` while the outcome of a change may be either. */
+/** The ticket's state as the operator knows it; `unknown` while the outcome of a change is uncertain. */
 export type TicketKnowledge = 'granted' | 'revoked' | 'unknown';
 
-/** The world of an operator run, with what the operator, the faults and the checkers know about it. */
+/** The world of an operator run, with the state shared by the operator, the faults and the checkers. */
 export class Site {
   readonly world: World;
   readonly random: SeededRandom;
@@ -21,13 +21,13 @@ export class Site {
   ticket: TicketKnowledge = 'revoked';
   /** Services whose start fails on every node. */
   readonly unstartable = new Set<string>();
-  /** The hypervisors refuse live migrations. */
+  /** Whether the hypervisors refuse live migrations. */
   refusesMigration = false;
-  /** Duration of the stop of a service on the nodes on which it takes longer than a few milliseconds. */
+  /** Duration of a service stop, for the nodes on which it takes more than a few milliseconds. */
   readonly stopMs = new Map<string, number>();
   /** Source and target of the live migration that is in progress. */
   migration: { readonly source: string; readonly target: string } | undefined;
-  /** Daemons that are shutting down, with the time at which they were asked to. */
+  /** Daemons that are shutting down, with the time of the request. */
   readonly shutdowns = new Map<string, number>();
   /** Machines that have been removed and wiped, and have not joined again yet. */
   readonly joining = new Set<string>();
@@ -86,7 +86,7 @@ export class Site {
     return this.world.services.get(host)?.activeResources() ?? [];
   }
 
-  /** Returns the services that a configuration asks for and that run nowhere. */
+  /** Returns the configured services that are not running anywhere. */
   missingServices(configuration: Configuration): string[] {
     return primitiveIds(configuration)
       .flatMap(servicesOfPrimitive)
@@ -94,7 +94,7 @@ export class Site {
       .filter((service) => this.hostsRunning(service).length === 0);
   }
 
-  /** Records that a node has failed, which entitles the cluster to reset it. */
+  /** Records that a node has failed, which justifies resetting it. */
   noteFailure(host: string): void {
     if (!this.causes.failed.has(host)) this.causes.failed.set(host, this.nowMs);
   }
@@ -109,7 +109,7 @@ export class Site {
       if (causes.isolated.has(host)) continue;
       const reaches = (other: string) =>
         other === host || (this.isResponsive(other) && world.network.isConnected(host, other, 0));
-      // Until a new list is committed, a node needs a majority of the previous one too.
+      // Until a new voter list is committed, a node also needs a majority of the previous one.
       const lists = [view.voters, this.#committedVoters.get(host) ?? view.voters];
       if (lists.some((voters) => voters.filter(reaches).length * 2 <= voters.length))
         causes.isolated.set(host, this.nowMs);

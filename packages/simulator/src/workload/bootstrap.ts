@@ -4,8 +4,8 @@ import { designChange } from './cluster-design.ts';
 import { Joining } from './joining.ts';
 
 /**
- * Brings a cluster up the way an operator does: one founder, every other host joins with a token, then the
- * configuration is written. Each step is repeated until it is answered.
+ * Sets up a cluster as an operator would: bootstraps one node, joins the others with tokens, then writes the
+ * configuration. Each step is retried until it succeeds.
  */
 export class Bootstrap {
   readonly #world: World;

@@ -10,7 +10,7 @@ import type {
 import type { SeededRandom } from '../world/random.ts';
 import { type ClusterShape, drawRoles, drawShape, type HostRole } from './cluster-shape.ts';
 
-/** The cluster one seed plays with. */
+/** The topology and configuration of one seed's cluster. */
 export interface ClusterDesign {
   readonly shape: ClusterShape;
   readonly roles: ReadonlyMap<string, HostRole>;
@@ -20,15 +20,15 @@ export interface ClusterDesign {
   readonly options: AttributeBlock;
   readonly resources: readonly Resource[];
   readonly constraints: readonly Constraint[];
-  /** Nodes that the configuration says something about. Default: none. */
+  /** Node entries of the configuration. Default: none. */
   readonly nodes?: readonly ConfiguredNode[];
   /** Default: none. */
   readonly resourceDefaults?: readonly AttributeBlock[];
   /** Default: none. */
   readonly fencingTopology?: readonly FencingLevel[];
-  /** Every primitive that may be active once only. */
+  /** The primitives that may be active on at most one node. */
   readonly exclusive: readonly string[];
-  /** dependent -> what must be active before it starts */
+  /** The resources that must be active before each dependent starts. */
   readonly dependencies: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -63,7 +63,7 @@ function service(id: string, monitorSeconds: number): Primitive {
   };
 }
 
-/** The same, moved alive where the engine sees fit. */
+/** Returns the primitive with `allow-migrate=true`, which enables live migration. */
 function migratable(primitive: Primitive): Primitive {
   return { ...primitive, meta: [block(`${primitive.id}-meta`, { 'allow-migrate': 'true' })] };
 }
@@ -81,14 +81,14 @@ function fenceDevice(hostNames: readonly string[]): Primitive {
   };
 }
 
-/** Parts of the cluster that are not drawn, for a scripted run. */
+/** Parts of the cluster that a scripted run fixes instead of drawing them at random. */
 export interface FixedDesign {
   readonly shape?: ClusterShape;
   readonly hosts?: number;
   readonly fencing?: boolean;
   readonly linkCount?: number;
   readonly noQuorumPolicy?: string;
-  /** True if the configuration names that policy at all. */
+  /** Whether the configuration sets `no-quorum-policy` explicitly. */
   readonly namesPolicy?: boolean;
 }
 
@@ -149,7 +149,7 @@ export function drawClusterDesign(random: SeededRandom, fixed: FixedDesign = {})
   ];
   const drawnPolicy = random.pick(['stop', 'stop', 'freeze'] as const);
   const noQuorumPolicy = fixed.noQuorumPolicy ?? drawnPolicy;
-  // The last draw: seeds from before it stay what they were, but for this.
+  // Keep this draw last, so that it does not change the other draws of existing seeds.
   const isDefault = random.chance(0.5) && noQuorumPolicy === 'stop' && fixed.noQuorumPolicy === undefined;
   const namesPolicy = fixed.namesPolicy ?? !isDefault;
   const policy = shape === 'unsafe' ? 'stop' : noQuorumPolicy;
@@ -174,7 +174,7 @@ export function drawClusterDesign(random: SeededRandom, fixed: FixedDesign = {})
   };
 }
 
-/** The transaction that sets a cluster up as designed. */
+/** Builds the configuration change that sets up a cluster as designed. */
 export function designChange(design: ClusterDesign): unknown {
   return {
     operations: [

@@ -1,17 +1,17 @@
 import type { FaultKind } from '../faults/fault-set.ts';
 import type { SeededRandom } from '../world/random.ts';
 
-/** The part a host plays. */
+/** A host's role in consensus. */
 export interface HostRole {
   readonly voter: boolean;
-  /** Votes, keeps the log, hosts nothing (rule 12). */
+  /** Whether the host is a witness, which votes and keeps the log but runs no resources (rule 12). */
   readonly witness: boolean;
 }
 
 /**
- * Kind of cluster: `plain` has data voters only, `pair` two of them (rule 9), `witness` two and a witness, `learners`
- * three and two members without a vote, `unsafe` three that recover without proof (rule 17's opt-out), `object` two
- * data voters with a witness object (rule 19), which is never drawn.
+ * Kind of cluster. `plain` has only data voters, `pair` has two (rule 9), `witness` has two and a witness, `learners`
+ * has three and two learners, `unsafe` has three that recover without fencing (rule 17's opt-out), and `object`, which
+ * is never drawn at random, has two and a witness object (rule 19).
  */
 export type ClusterShape = 'plain' | 'pair' | 'witness' | 'learners' | 'unsafe' | 'object';
 
@@ -19,7 +19,7 @@ const DATA: HostRole = { voter: true, witness: false };
 const WITNESS: HostRole = { voter: true, witness: true };
 const LEARNER: HostRole = { voter: false, witness: false };
 
-/** Written out: texts that are put together are slower to compare, and a world compares names with every message. */
+/** String literals compare faster than concatenated strings, and names are compared for every message. */
 const HOST_NAMES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8', 'n9'];
 
 /** Draws a shape; plain ones are the most frequent. */
@@ -37,7 +37,7 @@ export function drawShape(random: SeededRandom): ClusterShape {
   ] as const);
 }
 
-/** The hosts of a cluster of this shape, in the order in which they join. `size`: of a plain one, if it is not drawn. */
+/** Returns the hosts of a cluster shape in join order. `size` fixes the size of a `plain` cluster. */
 export function drawRoles(shape: ClusterShape, random: SeededRandom, size?: number): Map<string, HostRole> {
   const drawn = random.pick([3, 3, 3, 4, 5, 5, 7]);
   const roles: Record<ClusterShape, readonly HostRole[]> = {
@@ -52,9 +52,9 @@ export function drawRoles(shape: ClusterShape, random: SeededRandom, size?: numb
 }
 
 /**
- * Kinds of trouble that a shape is not meant to survive. Without proof of death nothing may keep a cut-off member from
- * stopping its services in time: neither the end nor a pause of its daemon, nor a slow or failing agent. Of two
- * voters, one with a new disk has no vote, and nobody else can let it join.
+ * Faults that each shape is not designed to survive. Without fencing, nothing may keep a partitioned node from stopping
+ * its services in time, such as a killed or paused daemon or a slow or failing agent. With two voters, one that has a
+ * new disk has no vote, so there is no majority to readmit it.
  */
 const EXCLUDED: Readonly<Record<ClusterShape, readonly FaultKind[]>> = {
   plain: [],
@@ -81,7 +81,7 @@ const EXCLUDED: Readonly<Record<ClusterShape, readonly FaultKind[]>> = {
   ],
 };
 
-/** True if a cluster of this shape is to survive such trouble. */
+/** Returns true if a cluster of this shape must survive this kind of fault. */
 export function survives(shape: ClusterShape, kind: FaultKind): boolean {
   return !EXCLUDED[shape].includes(kind);
 }

@@ -2,24 +2,24 @@ import type { AttributeBlock, Clone, Primitive } from '@holdfast/model';
 import { SeededRandom } from '../world/random.ts';
 import type { ClusterDesign } from './cluster-design.ts';
 
-/** Parts of a wide world beside the plain one. Drawn apart from all else, so that plain worlds stay as they were. */
+/** Optional simulation features. Drawn from a separate random stream, so that plain runs are unaffected. */
 export interface Extras {
-  /** Chance that an agent takes seconds; what it does takes effect at its end. */
+  /** Probability that an agent run takes seconds. Its effect occurs when it finishes. */
   readonly slow: number;
-  /** Agents end when they are told to, and services moved alive arrive with the first half, as virtual machines do. */
+  /** Whether agents can be cancelled, and `migrate_to` alone moves a service, as with virtual machines. */
   readonly lifelike: boolean;
-  /** Every host has a watchdog, armed for so long at first; 0: none has. Milliseconds. */
+  /** Initial watchdog timeout of every host, in milliseconds; 0 for no watchdogs. */
   readonly watchdogMs: number;
-  /** A database runs everywhere, promoted on one host. */
+  /** Whether a promotable database clone runs on every host. */
   readonly database: boolean;
 }
 
-/** The plain world. */
+/** No optional features. */
 export const NO_EXTRAS: Extras = { slow: 0, lifelike: false, watchdogMs: 0, database: false };
 
 const STREAM = 0x77696465;
 
-/** Draws the extras of a seed. Without proof of death (`unsafe`) nothing may keep a member from stopping in time. */
+/** Draws a seed's extras. With unsafe recovery, omits those that could keep a node from stopping in time. */
 export function drawExtras(seed: number, { shape }: ClusterDesign): { extras: Extras; random: SeededRandom } {
   const random = new SeededRandom(seed ^ STREAM);
   const slow = random.pick([0, 0.05, 0.2]);
@@ -30,12 +30,12 @@ export function drawExtras(seed: number, { shape }: ClusterDesign): { extras: Ex
   return { extras, random };
 }
 
-/** The primitive that is cloned. */
+/** Id of the primitive in the promotable clone. */
 export const DATABASE = 'db';
-/** Its promoted copy, of which there may be one. */
+/** Name of the database's promoted role, which may be active on at most one node. */
 export const PROMOTED_DATABASE = 'db#promoted';
 
-/** The design with what the extras add to it. */
+/** Returns the design with the options and resources that the extras need. */
 export function withExtras(design: ClusterDesign, extras: Extras): ClusterDesign {
   const { watchdogMs, database } = extras;
   const options = watchdogMs > 0 ? withWatchdog(design.options, watchdogMs) : design.options;
@@ -70,7 +70,7 @@ function databaseClone(): Clone {
   return { kind: 'clone', id: `${DATABASE}-clone`, meta, params: [], child };
 }
 
-/** The cluster's options with the watchdog asked for. */
+/** Returns the cluster options with `fencing-watchdog-timeout` set. */
 export function withWatchdog(options: AttributeBlock, timeoutMs: number): AttributeBlock {
   const name = 'fencing-watchdog-timeout';
   const others = options.pairs.filter((pair) => pair.name !== name);

@@ -2,8 +2,8 @@ import type { World } from '../world/world.ts';
 import { countersIn } from './operator.ts';
 
 /**
- * At the end of the quiet phase every member is asked for the configuration. Each must answer (L4), with every write
- * that was ever acknowledged (S3).
+ * Reads the configuration from every node at the end of the quiet phase. Each must respond (L4) with every acknowledged
+ * write (S3).
  */
 export class FinalReads {
   readonly #world: World;

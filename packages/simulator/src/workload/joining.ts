@@ -4,18 +4,18 @@ import { CLUSTER_UUID, type World } from '../world/world.ts';
 
 export interface JoiningOptions {
   readonly world: World;
-  /** Name of the machine that joins; its disk is empty. */
+  /** Name of the joining host, whose disk is empty. */
   readonly name: string;
-  /** The member that is asked, drawn anew for each attempt. */
+  /** Picks the node to join through, once per attempt. */
   readonly via: () => string;
-  /** Called once the host has its first record and its daemon was started. */
+  /** Called once the host has its first store record and its daemon has been started. */
   readonly onJoined: () => void;
 }
 
 const ATTEMPT_MS = 25_000;
 const PAUSE_MS = 500;
 
-/** Lets one host join the way an operator does: a token, the request, the first record; repeated until it works. */
+/** Joins a host as an operator would: gets a token, joins and writes the first record. Retries on failure. */
 export class Joining {
   readonly #options: JoiningOptions;
   #attempt = 0;

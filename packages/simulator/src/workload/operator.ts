@@ -4,19 +4,19 @@ import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { AcknowledgedWritesChecker } from '../checkers/s3-acknowledged-survives.ts';
 import type { SeededRandom } from '../world/random.ts';
 
-/** An operator's way to the cluster: one request to one host, answered or not. */
+/** A client's access to the simulated cluster and its clock. */
 export interface OperatorAccess {
   readonly hostNames: readonly string[];
   after(delayMs: number, action: () => void): void;
   nowMs(): number;
-  /** Returns false when the host has no daemon. The answer may never come. */
+  /** Sends a request. Returns false if the host's daemon is down. The response may never arrive. */
   request(host: string, request: ApiRequest, onAnswer: (response: ApiResponse) => void): boolean;
 }
 
 /**
- * Writes counters and reads them back all the time, through random members, and tells the checker of every
- * acknowledgement. One write at a time; when the outcome of one is not known it may still take effect later, so the
- * operator goes on with a new counter. Thus every counter only ever grows.
+ * A client that continuously writes and reads counters through random nodes, and reports each acknowledgement to the
+ * checker. It has one write in flight at a time. A write with an unknown outcome may still take effect, so it then
+ * switches to a new counter. Every counter therefore only increases.
  */
 export class Operator {
   readonly #name: string;
@@ -77,7 +77,7 @@ export class Operator {
       if (!response.ok) this.#generation++;
     });
     if (!accepted) this.#writing = false;
-    // The member may have died with the request.
+    // Time out, because the node may have died while handling the request.
     this.#access.after(60_000, () => {
       if (!this.#writing || generation !== this.#generation || value !== this.#value) return;
       this.#writing = false;
@@ -94,7 +94,7 @@ export class Operator {
   }
 }
 
-/** The counters a configuration answer holds. */
+/** Extracts the counters from a configuration response. */
 export function countersIn(value: unknown): Map<string, number> {
   const counters = new Map<string, number>();
   assert(value instanceof ConfigurationReading, 'a configuration is answered as a reading');

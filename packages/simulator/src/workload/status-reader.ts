@@ -2,7 +2,7 @@ import type { StatusReport } from '@holdfast/protocol';
 import type { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 
-/** Somebody who looks at the status of one member after the other. */
+/** A client that periodically reads the status of a random node and passes it to the checker. */
 export class StatusReader {
   readonly #world: World;
   readonly #random: SeededRandom;
@@ -19,7 +19,7 @@ export class StatusReader {
       const askedMs = queue.nowMs;
       this.#world.request(name, { kind: 'status' }, (response) => {
         if (!response.ok) return;
-        // A paused daemon answers when it goes on; what was true is judged for the whole time since the question.
+        // A paused daemon responds only when it resumes, so accept any state since the request was sent.
         const heldMs = queue.nowMs - askedMs + this.#world.host(name).heldMs();
         checkers.labels.answered(name, response.value as StatusReport, queue.nowMs, heldMs);
       });

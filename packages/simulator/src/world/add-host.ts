@@ -6,15 +6,15 @@ import { HEALTHY_AGENTS, HostServices, type ServiceObserver } from './services.t
 import { SimulatedWatchdog } from './simulated-watchdog.ts';
 import type { World } from './world.ts';
 
-/** Things that the hosts of a world have in common. */
+/** State and callbacks shared by all hosts of a world. */
 export interface SharedParts
   extends Pick<HostSurroundings, 'codec' | 'flushesOnCleanExit' | 'carryOut' | 'daemonEnded'> {
   readonly clusterUuid: string;
-  /** Services between the two halves of a live migration. */
+  /** Services that are between `migrate_to` and `migrate_from`. */
   readonly migrating: Set<string>;
 }
 
-/** Puts one machine into a world, with its services and watchdog, and lets the checkers see what happens there. */
+/** Adds a host to a world, with its services and watchdog, and connects it to the checkers. */
 export function addHost(world: World, name: string, shared: SharedParts): void {
   const services = new HostServices({
     host: name,
@@ -38,7 +38,7 @@ export function addHost(world: World, name: string, shared: SharedParts): void {
   world.hosts.set(name, new SimulatedHost(name, surroundings, makeOptions));
 }
 
-/** The first half of a live migration of a virtual machine: it goes on over there, if there is a way. */
+/** Simulates `migrate_to` of a virtual machine, which resumes on the target if that is reachable. */
 function arrive(world: World, from: string, resource: string, target: string): boolean {
   const services = world.services.get(target);
   if (!services || !world.isOn(target)) return false;

@@ -1,20 +1,20 @@
 import type { Envelope, PeerMessage } from '@holdfast/protocol';
 
-/** So many of each composition go through bytes before most of them are spared. */
+/** Number of messages of each shape that are serialized before sampling starts. */
 const FIRST = 100;
-/** Of what comes a thousand times each so many-th goes through bytes. */
+/** Sampling interval for frequent messages: one in this many is serialized. */
 const EACH = 10;
 
-/** A composition of parts: what may follow, and how often it was sent. */
+/** Trie node for a sequence of message kinds in an envelope, with how often it was sent. */
 interface Composition {
   readonly next: Map<string, Composition>;
   count: number;
 }
 
 /**
- * Chooses the messages that go through the peer protocol's bytes: all that are rare, and a sample of those that are
- * sent a thousand times (heartbeats, leases and their answers), told apart by what an envelope is composed of. A
- * heartbeat differs from the next one in three numbers; to write and read each of them would be most of a run's time.
+ * Selects the messages that go through the peer protocol's encoding: all rare ones and a sample of the frequent ones
+ * (heartbeats, leases and their responses), grouped by the kinds of parts in the envelope. Heartbeats differ only in
+ * three numbers, and encoding all of them would dominate the run time.
  */
 export class CodecSample {
   readonly #root: Composition = { next: new Map(), count: 0 };

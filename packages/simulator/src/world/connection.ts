@@ -2,7 +2,7 @@ import type { SimulatedHost } from './host.ts';
 
 const NOBODY: ReadonlySet<string> = new Set();
 
-/** The way from one host to another. */
+/** The connection from one host to another. */
 export class Connection {
   readonly sender: SimulatedHost;
   readonly receiver: SimulatedHost;
@@ -18,8 +18,8 @@ export class Connection {
   }
 
   /**
-   * Both let each other in: an identity that is not on a member's list has no connection to it. Asked with each message,
-   * so it is looked up again only after a list or an identity has changed.
+   * Whether each host has the other's identity on its peer list. This is checked for every message, so the result is
+   * cached until a list or an identity changes.
    */
   get open(): boolean {
     const { sender, receiver } = this;

@@ -2,11 +2,11 @@ import type { SimulatedHost } from './host.ts';
 import type { SimulatedNetwork } from './network.ts';
 
 /**
- * Hosts that can talk, directly or through one another, to more than half of the voters they go by, where two hosts are
- * joined if they can talk both ways on some link. A starved host can, although never at the instant at which another
- * starved one does.
+ * Returns the hosts that are connected, directly or indirectly, to a majority of their own voter list. Two hosts are
+ * connected if some link works in both directions. A CPU-starved host counts as up, even if it never runs at the same
+ * instant as another one.
  *
- * @param up hosts whose daemons run and are not paused for longer, each with the voter list it has
+ * @param up the hosts whose daemon is running and not paused, each with its voter list
  */
 function quorateHosts(
   up: ReadonlyMap<string, readonly string[]>,
@@ -35,7 +35,7 @@ function quorateHosts(
   return result;
 }
 
-/** Quorum in a world, computed again only when connectivity, a daemon or a voter list has changed. */
+/** Computes which hosts have quorum, caching the result until connectivity, a daemon or a voter list changes. */
 export class QuorumWatch {
   readonly #hostList: readonly SimulatedHost[];
   readonly #network: SimulatedNetwork;
@@ -74,12 +74,12 @@ export class QuorumWatch {
 }
 
 /**
- * Hardship that an election has to cope with: a quarter of the messages lost, and disks that take a while. A daemon
- * that is killed again and again is up most of the time, and yet no company.
+ * The worst conditions under which an election must still succeed, such as 25 % packet loss and slow disks. A
+ * crash-looping daemon is up most of the time but must not count, hence the minimum age.
  */
 const WORST = { loss: 0.25, reorder: 0.2, meanDelayMs: 40, diskDelayMs: 200, daemonAgeMs: 1000 };
 
-/** Hosts that talk well, each directly and both ways, to a majority of the voters that they go by. */
+/** Returns the hosts that have a good, direct, two-way connection to a majority of their voters. */
 export function hostsWithMajority(
   hosts: ReadonlyMap<string, SimulatedHost>,
   network: SimulatedNetwork,

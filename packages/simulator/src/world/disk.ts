@@ -1,24 +1,24 @@
 import type { StoredEntry, StoredState, StoreOperation } from '@holdfast/ports';
 
-/** Disk of a member. Batches are applied whole or not at all. */
+/** A node's simulated disk. Batches are applied atomically. */
 export class SimulatedDisk {
   #records = new Map<string, unknown>();
   #entries: StoredEntry[] = [];
   readonly #codec: boolean;
 
-  /** @param options.codec every batch goes through the JSON that a real store would write; else values are shared */
+  /** @param options.codec whether batches are round-tripped through JSON like in a real store, or shared */
   constructor(options: { codec: boolean }) {
     this.#codec = options.codec;
   }
 
-  /** @throws Error when the batch would leave a hole in the log; nothing of it is applied then */
+  /** Applies a batch. @throws Error, without applying anything, if it would leave a gap in the log */
   apply(batch: readonly StoreOperation[]): void {
     const operations = this.#codec ? (JSON.parse(JSON.stringify(batch)) as readonly StoreOperation[]) : batch;
     this.#refuseHole(operations);
     for (const operation of operations) this.#applyOne(operation);
   }
 
-  /** State that a member finds at boot. Values are never changed in place, so they need no copy. */
+  /** Returns the state that a node finds at startup. Values are immutable, so a shallow copy is enough. */
   load(): StoredState {
     return { records: new Map(this.#records), entries: [...this.#entries] };
   }
@@ -27,13 +27,13 @@ export class SimulatedDisk {
     return this.#records.has(key);
   }
 
-  /** Goes back to what `load` once gave: a restored backup. */
+  /** Restores a backup taken with `load`. */
   restore({ records, entries }: StoredState): void {
     this.#records = new Map(records);
     this.#entries = [...entries];
   }
 
-  /** Loses everything: a replaced disk. */
+  /** Erases everything, as when the disk is replaced. */
   wipe(): void {
     this.#records = new Map();
     this.#entries = [];

@@ -1,4 +1,4 @@
-/** More events at one instant than any world has use for: somebody waits for a time that has passed. */
+/** More events than this at one instant indicate a livelock, such as a timer that is always overdue. */
 const MAX_AT_ONCE = 100_000;
 
 interface QueuedEvent {
@@ -8,9 +8,9 @@ interface QueuedEvent {
   subject: unknown;
 }
 
-/** The virtual clock: events in order of time, then of insertion. A binary heap. */
+/** The virtual clock: a binary heap of events, ordered by time and then by insertion. */
 export class EventQueue {
-  /** Virtual milliseconds since the world began. */
+  /** Virtual milliseconds since the start of the simulation. */
   nowMs = 0;
   /** Events executed so far. */
   executed = 0;
@@ -19,14 +19,14 @@ export class EventQueue {
   #atOnce = 0;
   readonly #standsStill: () => void;
 
-  /** @param standsStill told when events follow each other without end while no time passes */
+  /** @param onLivelock called when events keep running without virtual time advancing */
   constructor(standsStill: () => void = () => undefined) {
     this.#standsStill = standsStill;
   }
 
   /**
-   * Runs `run` at the given virtual time, or now if that has passed. With a subject to call it with, what happens often
-   * needs no function of its own each time.
+   * Schedules `run` at a virtual time, or now if that has passed. Passing `subject` as its argument avoids allocating a
+   * closure for frequent events.
    */
   at(atMs: number, run: (subject: unknown) => void, subject?: unknown): void {
     const event = { atMs: Math.max(atMs, this.nowMs), sequence: this.#sequence++, run, subject };
@@ -54,8 +54,8 @@ export class EventQueue {
   }
 
   /**
-   * A method of its own, which also asks `halt`: a loop that is entered a few times for each world, each time with
-   * another `halt` to call, never stays compiled.
+   * Runs one event. It is a separate method that also calls `halt`, because V8 would keep deoptimizing a long loop that
+   * is entered with a different `halt` each time.
    */
   #runNext(untilMs: number, halt: () => boolean): boolean {
     if (halt()) return false;

@@ -3,18 +3,18 @@ import type { EventQueue } from './event-queue.ts';
 import { PowerSupplies } from './power-supplies.ts';
 import type { SeededRandom } from './random.ts';
 
-/** Faults of a fence device; probabilities per request. */
+/** Fault probabilities of a fence device, per request. */
 export interface FenceFaults {
-  /** The device answers "failed" and does nothing. */
+  /** The device reports failure and does nothing. */
   failure: number;
-  /** No answer until the timeout; nothing happens. */
+  /** The request times out and has no effect. */
   hang: number;
-  /** No answer until the timeout, but the target loses power some time after it. */
+  /** The request times out, but the target loses power some time later. */
   late: number;
   /** The target loses power a second time some seconds later. */
   twice: number;
   meanDelayMs: number;
-  /** Hosts that have no way to the device. */
+  /** Hosts that cannot reach the device. */
   outOfReach: ReadonlySet<string>;
 }
 
@@ -30,14 +30,14 @@ export const HEALTHY_FENCING: FenceFaults = {
 export interface PowerSwitch {
   isOn(host: string): boolean;
   powerOff(host: string, reason: string): void;
-  /** Power comes back after a while; `reboot` soon, `off` when somebody presses the button. */
+  /** Schedules power to return: soon after `reboot`, and later after `off`, as if switched on by hand. */
   scheduleBoot(host: string, action: string): void;
 }
 
-/** One power switch for all hosts, as seen through fence agents. */
+/** A simulated fence device that controls the power of all hosts. */
 export class FenceDevice {
   faults: FenceFaults;
-  /** Requests that really took a host's power, for the checkers. */
+  /** Number of requests that actually cut a host's power, for the checkers. */
   executed = 0;
   /** Devices with the parameter `supply` switch one of the two power supplies of a host. */
   readonly supplies = new PowerSupplies();
@@ -118,7 +118,7 @@ export class FenceDevice {
     return 0;
   }
 
-  /** Takes the target's power away, and lets it boot again as the action says. */
+  /** Cuts the target's power and schedules its boot according to the action. */
   cut(target: string, action: string): void {
     this.executed++;
     this.#power.powerOff(target, `fenced (${action})`);

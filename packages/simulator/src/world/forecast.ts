@@ -4,10 +4,10 @@ import type { LostService } from '@holdfast/protocol';
 import type { EventQueue } from './event-queue.ts';
 import type { SimulatedHost } from './host.ts';
 
-/** The policy thread's side of a forecast. */
+/** Computes the services that could not run if a node were lost, as the policy thread does. */
 export type Foresee = (input: ClusterInformation, lost: string | null) => readonly LostService[];
 
-/** Answers a question about a loss to the life of the daemon that asked it. */
+/** Computes a node-loss forecast and delivers it, unless the daemon has restarted in the meantime. */
 export function answerForecast(
   { queue, foresee }: { readonly queue: EventQueue; readonly foresee: Foresee | undefined },
   host: SimulatedHost,

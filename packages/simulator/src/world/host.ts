@@ -8,81 +8,81 @@ import type { SeededRandom } from './random.ts';
 import type { HostServices } from './services.ts';
 import { WriteQueue } from './write-queue.ts';
 
-/** Surroundings of a host. */
+/** The simulation services and callbacks that a host uses. */
 export interface HostSurroundings {
   readonly queue: EventQueue;
   readonly random: SeededRandom;
-  /** Disks hold what JSON can say, and nothing else. */
+  /** Whether disk writes are round-tripped through JSON. */
   readonly codec: boolean;
-  /** Pending writes reach the disk before a clean exit. */
+  /** Whether pending writes reach the disk before a clean exit. */
   readonly flushesOnCleanExit: boolean;
   readonly services: HostServices;
-  /** Carries out everything but timers, persistence and agents. */
+  /** Executes every node output except timers, persistence and agent runs. */
   carryOut(host: SimulatedHost, output: NodeOutput): void;
-  /** The daemon is about to end. */
+  /** Called just before the daemon exits. */
   daemonEnds(host: SimulatedHost): void;
-  /** The daemon ended: by itself, by a failed assertion, or killed. */
+  /** Called after the daemon has exited, failed an assertion or been killed. */
   daemonEnded(host: SimulatedHost, reason: string, clean: boolean): void;
-  /** The core threw; always a finding. */
+  /** Called when the node core throws, which is always a finding. */
   coreFailed(host: SimulatedHost, error: unknown): void;
-  /** Entries given to the disk, for the checkers. */
+  /** Called for each store operation when it is queued for the disk, for the checkers. */
   persisted(host: SimulatedHost, operation: StoreOperation): void;
-  /** A batch reached the disk. */
+  /** Called when a batch has been synced to the disk. */
   synced(host: SimulatedHost, batch: readonly StoreOperation[]): void;
-  /** Every input of every member but messages, for the digest of the run. */
+  /** Called for every node input except messages, for the digest of the run. */
   fed(kind: NodeInput['kind'], nowMs: number): void;
-  /** Every message that reaches a member, for the digest and the checkers. */
+  /** Called for every message that reaches a node, for the digest and the checkers. */
   heard(host: SimulatedHost, message: Extract<NodeInput, { kind: 'message' }>): void;
   /** Called after every step, for the checkers. */
   stepped(host: SimulatedHost): void;
 }
 
 /**
- * Errors that end a daemon by design: its store is older than what it has promised (rule 16), or its software is too
- * old for what the log says next (S14).
+ * Errors on which a daemon exits by design: its store was rolled back (rule 16), or its software is too old for the
+ * next log entry (S14).
  */
 const ENDING: ReadonlySet<string> = new Set(['STORE_OUTDATED', 'MEMBER_TOO_OLD']);
-/** The local monotonic clock at the start of a daemon. */
+/** Value of the local monotonic clock when a daemon starts. */
 const FIRST_MS = 1000;
 
-/** One machine: power, a disk, services, a clock of its own and, while it is up, a daemon. */
+/** A simulated machine with power, a disk, services, its own clock and, while it is up, a daemon. */
 export class SimulatedHost {
   readonly name: string;
   readonly disk: SimulatedDisk;
-  /** Changes with the identity file, when the disk is replaced. */
+  /** The host's identity, which changes when the disk is replaced. */
   peerId: string;
-  /** Identities that the daemon lets in, and connects to. */
+  /** Peer ids that the daemon accepts and connects to. */
   admitted: ReadonlySet<string> = new Set();
-  /** The ways from here to others, by their names. */
+  /** Connections to other hosts, by host name. */
   readonly connections = new Map<string, Connection>();
-  /** Newest feature level that its software speaks; undefined: that of this version. */
+  /** Highest feature level that the host's software supports; undefined for the current release. */
   featureLevel: number | undefined;
-  /** The disk takes no more: every write fails. */
+  /** Whether the disk is full, so that every write fails. */
   diskFull = false;
-  /** Until then nothing reaches the disk, and no write ends. */
+  /** Time until which all disk writes block. */
   diskHungUntilMs = 0;
   node: ClusterNode | null = null;
   powered = true;
-  /** Times the machine was switched on. */
+  /** Number of times the machine has been powered on. */
   boots = 1;
   paused = false;
-  /** It gets the processor again and again, for a moment each: pauses are short, and what waited is answered. */
+  /** Whether the host is CPU-starved: it is paused repeatedly but briefly, and still processes its inputs. */
   starved = false;
   /** Mean time of one synced write, milliseconds. */
   diskDelayMs = 1;
   wallOffsetMs = 0;
-  /** Raised at each daemon start and end; events of an older life are void. */
+  /** Incremented at each daemon start and exit, so that events for an earlier daemon can be discarded. */
   life = 0;
-  /** Raised whenever the daemon starts, ends, is paused or goes on. */
+  /** Incremented whenever the daemon starts, exits, is paused or resumes. */
   version = 0;
-  /** State that the checkers have looked at in this life: they look again only at what has changed. */
+  /** The state that the checkers last saw in this incarnation, so that they process only changes. */
   seen = nothingSeen();
-  /** Rate of the local monotonic clock against the world's; 1 is exact. */
+  /** Rate of the local monotonic clock relative to virtual time; 1 means no drift. */
   #clockRate = 1;
-  /** An instant on the world's clock, and what the local one showed then. */
+  /** Reference point of the local clock: a virtual time and the local time at that instant. */
   #clockSet = { atMs: 0, localMs: FIRST_MS };
   #pausedAtMs = 0;
-  /** End and length of the last pause. */
+  /** End time and duration of the last pause. */
   #lastPause = { endMs: Number.NEGATIVE_INFINITY, lengthMs: 0 };
   readonly #surroundings: HostSurroundings;
   readonly #makeOptions: (host: SimulatedHost) => NodeOptions;
@@ -104,18 +104,18 @@ export class SimulatedHost {
     this.#makeOptions = makeOptions;
   }
 
-  /** Local monotonic time; begins anew with each daemon. */
+  /** Returns the local monotonic time, which restarts with each daemon. */
   localNowMs(): number {
     const { atMs, localMs } = this.#clockSet;
     return localMs + (this.#surroundings.queue.nowMs - atMs) * this.#clockRate;
   }
 
-  /** Time that the daemon has been up, by the local clock. */
+  /** The daemon's uptime by the local clock. */
   get daemonAgeMs(): number {
     return this.localNowMs() - FIRST_MS;
   }
 
-  /** From now on the local clock runs at another rate. It never jumps. */
+  /** Changes the rate of the local clock without making it jump. */
   setClockRate(rate: number): void {
     this.#clockSet = { atMs: this.#surroundings.queue.nowMs, localMs: this.localNowMs() };
     this.#clockRate = rate;
@@ -143,7 +143,7 @@ export class SimulatedHost {
     this.input((nowMs) => ({ kind: 'start', nowMs, wallMs: this.wallMs(), stored }));
   }
 
-  /** kill -9 of the daemon, or the end it chose itself. Services go on. */
+  /** Terminates the daemon, whether it was killed or exits by itself. Services keep running. */
   endDaemon(reason: string, clean: boolean): void {
     if (!this.node) return;
     this.#surroundings.daemonEnds(this);
@@ -169,7 +169,7 @@ export class SimulatedHost {
     this.powered = false;
   }
 
-  /** An empty disk with a new identity file; the daemon is down. */
+  /** Kills the daemon and gives the host an empty disk and a new identity. */
   replaceDisk(): void {
     this.endDaemon('killed', false);
     this.disk.wipe();
@@ -177,7 +177,7 @@ export class SimulatedHost {
     this.peerId = `peer-${this.name}-${Number(this.peerId.split('-').at(-1)) + 1}`;
   }
 
-  /** Length of a pause so short ago that what waited meanwhile may pass for new. */
+  /** Returns the length of a recent pause, during which queued inputs aged without the daemon noticing. */
   heldMs(): number {
     const { endMs, lengthMs } = this.#lastPause;
     return this.#surroundings.queue.nowMs - endMs < 60_000 ? lengthMs : 0;
@@ -202,7 +202,7 @@ export class SimulatedHost {
     this.#armTimer();
   }
 
-  /** Gives the daemon an input; while it is paused, inputs wait as in a socket buffer. */
+  /** Delivers an input to the daemon. While it is paused, inputs are queued as in a socket buffer. */
   input(make: (nowMs: number) => NodeInput): void {
     if (!this.node) return;
     if (this.paused) {
@@ -212,7 +212,7 @@ export class SimulatedHost {
     this.#step(make(this.localNowMs()));
   }
 
-  /** A message from a peer. The same as `input`, for what comes a thousand times as often as anything else. */
+  /** Delivers a peer message. A fast path of `input`, since messages are by far the most frequent input. */
   message(from: string, link: number, message: unknown): void {
     if (this.paused) {
       this.input((nowMs) => ({ kind: 'message', nowMs, from, link, message }));
@@ -250,7 +250,7 @@ export class SimulatedHost {
     this.#armTimer();
   }
 
-  /** Any other error is a finding. */
+  /** Terminates the daemon after an exception, which is a finding unless it is in `ENDING`. */
   #failed(error: unknown): void {
     if (error instanceof HoldfastError && ENDING.has(error.code)) {
       this.endDaemon(error.message, false);
@@ -305,7 +305,7 @@ export class SimulatedHost {
         return;
       }
       if (this.diskFull) {
-        // Rule 3: the store reports the error, and the process ends.
+        // Rule 3: the store reports the error and the process exits.
         this.endDaemon('a write failed', false);
         return;
       }
@@ -333,7 +333,7 @@ export class SimulatedHost {
     if (!Number.isFinite(localMs)) return;
     const atMs = this.#clockSet.atMs + (localMs - this.#clockSet.localMs) / this.#clockRate + 0.01;
     const { queue } = this.#surroundings;
-    // One timer is enough when it fires no later than needed.
+    // Keep the existing timer if it fires early enough.
     if (this.#timerAtMs > queue.nowMs && this.#timerAtMs <= atMs) return;
     const life = this.life;
     this.#timerAtMs = Math.max(atMs, queue.nowMs);
@@ -343,7 +343,7 @@ export class SimulatedHost {
       this.#timerAtMs = Number.POSITIVE_INFINITY;
       if (this.paused) return;
       const nowMs = this.localNowMs();
-      // As in the daemon's driver: what was due may have moved meanwhile.
+      // As in the daemon's driver, the deadline may have moved in the meantime.
       if (nowMs < node.nextDeadlineMs()) {
         this.#armTimer();
         return;

@@ -5,7 +5,7 @@ import { Connection } from './connection.ts';
 import type { SimulatedHost } from './host.ts';
 import type { World } from './world.ts';
 
-/** A message on the wire, with the identity whose connection carries it. */
+/** A message in flight, with the peer id of the sender's connection. */
 interface Frame {
   readonly connection: Connection;
   readonly link: number;
@@ -13,11 +13,11 @@ interface Frame {
   readonly content: unknown;
 }
 
-/** Messages between members, as a transport would carry them: over open connections, and the first link that works. */
+/** Simulates the transport between nodes: delivers over open connections, on the first link that works. */
 export class Messenger {
   readonly #world: World;
   readonly #clusterUuid: string;
-  /** Present where messages go through bytes. */
+  /** Set only if messages are serialized. */
   readonly #sample: CodecSample | undefined;
 
   constructor(world: World, options: { readonly clusterUuid: string; readonly codec: boolean }) {
@@ -37,12 +37,12 @@ export class Messenger {
     this.#world.network.send(host.name, to, best, frame);
   }
 
-  /** Takes what the network delivers. */
+  /** Handles a frame that the network has delivered. */
   deliver(frame: unknown): void {
     const { connection, link, peerId, content } = frame as Frame;
     const { sender, receiver } = connection;
     if (!receiver.node) return;
-    // Frames from an identity that is on no list any more do not come through its connection, which was closed.
+    // Drop frames from an identity that is no longer admitted, because its connection was closed.
     if (sender.peerId !== peerId || !connection.open) return;
     let envelope: Envelope;
     try {
@@ -81,7 +81,7 @@ export class Messenger {
     return connection;
   }
 
-  /** The first link that works, as a transport would choose. */
+  /** Returns the first link that works, as the real transport would. */
   #bestLink(from: string, to: string): number {
     const { network } = this.#world;
     for (const link of this.#world.linkNumbers()) if (network.isConnected(from, to, link)) return link;

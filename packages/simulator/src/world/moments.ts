@@ -1,9 +1,9 @@
 import type { StoredEntry } from '@holdfast/ports';
 
-/** Moments at which trouble may strike. */
+/** Hooks at the points where a targeted fault can be injected. */
 export interface Moments {
-  /** A member has given entries of the log to its disk. */
+  /** Called when a node has queued log entries for its disk. */
   appended(host: string, entries: readonly StoredEntry[]): void;
-  /** The fencing of a machine begins. */
+  /** Called when the fencing of a node starts. */
   fences(target: string): void;
 }

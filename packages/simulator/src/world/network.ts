@@ -4,7 +4,7 @@ import type { SeededRandom } from './random.ts';
 /** Quality of one direction of one link. Times in milliseconds, probabilities 0..1. */
 export interface LinkQuality {
   cut: boolean;
-  /** Messages wait until the link is unclogged, then come in random order. */
+  /** Whether messages are held until the link is unclogged, and then delivered in random order. */
   clogged: boolean;
   loss: number;
   duplicate: number;
@@ -15,14 +15,14 @@ export interface LinkQuality {
 
 export type Deliver = (message: unknown) => void;
 
-/** Links between hosts: every ordered pair of hosts on every link number has its own quality. */
+/** The simulated network. Each direction of each link between two hosts has its own quality. */
 export class SimulatedNetwork {
   sent = 0;
   dropped = 0;
-  /** Raised whenever a link is cut or mended. */
+  /** Incremented whenever a link is cut or restored. */
   version = 0;
   readonly #qualities = new Map<string, Map<string, LinkQuality[]>>();
-  /** The row of `qualities` that was asked for last: what one member sends it sends to all others in a row. */
+  /** Caches the last row of `#qualities` that was used, because a node sends to all peers in succession. */
   #rowFrom = '';
   #row = new Map<string, LinkQuality[]>();
   readonly #held = new Map<LinkQuality, unknown[]>();
@@ -54,7 +54,7 @@ export class SimulatedNetwork {
     this.version++;
   }
 
-  /** True when neither direction is cut: what a transport would call connected. */
+  /** Returns true if neither direction is cut, so that a transport would be connected. */
   isConnected(a: string, b: string, link: number): boolean {
     return !this.quality(a, b, link).cut && !this.quality(b, a, link).cut;
   }
@@ -70,7 +70,7 @@ export class SimulatedNetwork {
     for (let copy = 0; copy < copies; copy++) this.#forward(quality, message);
   }
 
-  /** Every link back to normal; what was clogged is delivered. */
+  /** Restores all links to normal and delivers the messages held by clogs. */
   heal(): void {
     this.version++;
     for (const row of this.#qualities.values()) {
@@ -88,7 +88,7 @@ export class SimulatedNetwork {
     for (const quality of [...this.#held.keys()]) this.#release(quality);
   }
 
-  /** Ends a clog: the messages held come out in random order. */
+  /** Unclogs a link and delivers its held messages in random order. */
   unclog(from: string, to: string, link: number): void {
     const quality = this.quality(from, to, link);
     quality.clogged = false;

@@ -7,7 +7,7 @@ import type { Messenger } from './messenger.ts';
 import { ObjectStore } from './object-store.ts';
 import type { World } from './world.ts';
 
-/** Carries out what members want done, as a daemon would, and gives them what comes of it. */
+/** Executes the outputs of node cores as a daemon would, and feeds the results back as inputs. */
 export class NodeEffects {
   readonly #world: World;
   readonly #messenger: Messenger;
@@ -25,7 +25,7 @@ export class NodeEffects {
     this.#computePolicy = computePolicy;
   }
 
-  /** One API request to one member. Returns false when no daemon runs there. */
+  /** Sends an API request to a node. Returns false if its daemon is down. */
   request(host: SimulatedHost, request: ApiRequest, onAnswer: (response: ApiResponse) => void): boolean {
     if (!host.node) return false;
     const requestId = ++this.#requestId;
@@ -34,7 +34,7 @@ export class NodeEffects {
     return true;
   }
 
-  /** Carries out everything but timers, persistence and agents. */
+  /** Executes every node output except timers, persistence and agent runs. */
   carryOut(host: SimulatedHost, output: NodeOutput): void {
     switch (output.kind) {
       case 'send':
@@ -92,7 +92,7 @@ export class NodeEffects {
 
   #askStore(host: SimulatedHost, question: ObjectQuestion): void {
     const world = this.#world;
-    // Forked late: worlds without a store stay what they were.
+    // Fork the random stream lazily, so that seeds without an object store are unaffected.
     world.objects ??= new ObjectStore(world.queue, world.random.fork());
     const { action, object } = question;
     const { life } = host;
@@ -122,7 +122,7 @@ export class NodeEffects {
       this.#world.moments?.fences(run.target ?? '?');
       this.#world.resetObserver?.fencing(host.name, run.target ?? '?');
       this.#world.observeQuorum();
-      // Rule 9: of two voters each may fence the other.
+      // Rule 9: with two voters, each may fence the other.
       const voters = host.node?.inspect().voters ?? [];
       const tie = voters.length === 2 && voters.includes(host.name) && voters.includes(run.target ?? '');
       if (!tie)
@@ -150,7 +150,7 @@ export class NodeEffects {
     );
   }
 
-  /** Runs something whose answer belongs only to the daemon's present life. */
+  /** Runs an asynchronous effect, and drops its result if the daemon has exited in the meantime. */
   #feedBack(host: SimulatedHost, run: (deliver: (make: (nowMs: number) => NodeInput) => void) => void): void {
     const life = host.life;
     run((make) => {
@@ -162,7 +162,7 @@ export class NodeEffects {
     const key = `${host.name}/${host.life}/${requestId}`;
     const onAnswer = this.#answers.get(key);
     this.#answers.delete(key);
-    // Never inside the step that gave the answer: its other outputs come first.
+    // Defer the callback, so that the other outputs of this step are executed first.
     if (onAnswer) this.#world.queue.after(0.1, () => onAnswer(response));
   }
 }

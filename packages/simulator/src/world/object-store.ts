@@ -8,25 +8,25 @@ import {
 import type { EventQueue } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
 
-/** A store gives up after so long. Milliseconds. */
+/** Timeout of an exchange with the object store, in milliseconds. */
 const TIMEOUT_MS = 5000;
 
 /** Time between the check and the write of a conditional PUT that is not atomic. Milliseconds. */
 const WRITE_MS = 10;
 
-/** Chances per step of an exchange with a store behind the internet. */
+/** Fault probabilities per step of an exchange with a remote object store. */
 const FAULTS = { unreachable: 0.025, answerLost: 0.0125, late: 0.0125 };
 const NO_ANSWER: StoreReply = { status: 'failed', problem: 'no answer in 5 s' };
 
-/** The store of witness objects, outside of the cluster: it serves the requests of the nodes' own protocol. */
+/** A simulated object store (S3) for witness objects. It is driven by the nodes' real witness protocol. */
 export class ObjectStore {
   readonly #queue: EventQueue;
   readonly #random: SeededRandom;
   readonly #objects = new Map<string, string>();
   #questions = 0;
-  /** Every request is answered, and at once. */
+  /** Whether random faults are disabled, so that every request gets a prompt response. */
   isWell = false;
-  /** False: a conditional PUT checks first and writes afterwards, so concurrent creates all succeed. */
+  /** If false, a conditional PUT checks and writes in separate steps, so concurrent creates all succeed. */
   isAtomic = true;
   /** Until this time the store queues requests, and then handles them concurrently. */
   stalledUntilMs = 0;
@@ -41,7 +41,7 @@ export class ObjectStore {
     this.#objects.clear();
   }
 
-  /** @param isAlive false once the daemon that asks has exited: it sends no further request */
+  /** @param isAlive returns false once the requesting daemon has exited, which stops further requests */
   ask(
     from: string,
     question: ObjectQuestion,

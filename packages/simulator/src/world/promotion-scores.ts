@@ -1,11 +1,11 @@
 import type { ApiRequest } from '@holdfast/protocol';
 import { DATABASE } from '../workload/extras.ts';
 
-/** Promotion scores that the agent of the database sets with each of its answers. */
+/** The promotion scores that the simulated database agent sets after each run. */
 export class PromotionScores {
-  /** Score by which each host wants the database promoted. */
+  /** The promotion score of each host. */
   readonly #scores = new Map<string, number>();
-  /** Id under which each host last ran the agent of a database that was renamed. */
+  /** The resource id under which each host last ran the database agent, which changes on a rename. */
   readonly ids = new Map<string, string>();
   readonly #ask: (host: string, request: ApiRequest) => void;
 
@@ -13,7 +13,7 @@ export class PromotionScores {
     this.#ask = ask;
   }
 
-  /** From now on the database would rather, or rather not, be promoted there. */
+  /** Changes a host's promotion score, starting with the agent's next run. */
   prefer(host: string, score: number): void {
     this.#scores.set(host, score);
   }

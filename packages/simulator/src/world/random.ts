@@ -1,4 +1,4 @@
-/** Seeded random numbers (xoshiro128**), the only source of chance in a simulated world. */
+/** A seeded random number generator (xoshiro128**), the only source of randomness in a simulation. */
 export class SeededRandom {
   #a: number;
   #b: number;
@@ -61,7 +61,7 @@ export class SeededRandom {
     return item;
   }
 
-  /** A new array in random order. */
+  /** Returns a new array with the items in random order. */
   shuffled<T>(items: readonly T[]): T[] {
     const result = [...items];
     for (let i = result.length - 1; i > 0; i--) {
@@ -71,7 +71,7 @@ export class SeededRandom {
     return result;
   }
 
-  /** An independent stream, so that one part of the world drawing more does not change another part. */
+  /** Returns an independent stream, so that extra draws in one component do not affect the others. */
   fork(): SeededRandom {
     return new SeededRandom(this.uint32());
   }

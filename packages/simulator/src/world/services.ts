@@ -5,18 +5,18 @@ import type { SeededRandom } from './random.ts';
 import { serviceOf } from './service-name.ts';
 import { isThing, THING_METADATA, Things } from './things.ts';
 
-/** Faults of the agents of one world; probabilities per run. */
+/** Fault probabilities of the simulated agents, per run. */
 export interface AgentFaults {
   startFailure: number;
   stopFailure: number;
   monitorFailure: number;
-  /** The agent never returns; its result is the timeout. */
+  /** The agent never returns, so the run times out. */
   hang: number;
-  /** The agent does what it should, but ends with a code that means nothing. */
+  /** The agent performs the action but exits with a meaningless code. */
   garbage: number;
-  /** A stop says that it is done, and the service goes on. */
+  /** A stop reports success, but the service keeps running. */
   stopLie: number;
-  /** A monitor says that all is well, and nothing runs. */
+  /** A monitor reports success although the service is not running. */
   monitorLie: number;
   meanDelayMs: number;
 }
@@ -35,9 +35,9 @@ export const HEALTHY_AGENTS: AgentFaults = {
 const OCF_NOT_INSTALLED = 5;
 const OCF_NOT_RUNNING = 7;
 const OCF_PROMOTED = 8;
-/** No answer that tells whether the service runs. */
+/** Exit codes that do not show whether the service is running. */
 const GARBAGE = [2, 3, 4, 6, 10, 137, 189, 255];
-/** Metadata of every agent: it can take over a change of `level`, and of nothing else. */
+/** Metadata of every simulated agent. Only the parameter `level` is reloadable. */
 const METADATA =
   '<?xml version="1.0"?><resource-agent name="Dummy"><parameters><parameter name="state"/>' +
   '<parameter name="level" reloadable="1"/><parameter name="password" private="1"/></parameters>' +
@@ -48,7 +48,7 @@ function metadataOf(run: AgentRun): string {
   return isThing(run) ? THING_METADATA : METADATA;
 }
 
-/** Operations that the checkers are told of when they begin. */
+/** Operations that are reported to the checkers when they start. */
 const COMMANDED: ReadonlySet<string> = new Set([
   'start',
   'stop',
@@ -61,28 +61,28 @@ const STATUS_DONE = 0;
 const STATUS_CANCELLED = 1;
 const STATUS_TIMEOUT = 2;
 const STATUS_NOT_INSTALLED = 7;
-/** Mean time of a slow agent. */
+/** Mean duration of a slow agent run. */
 const SLOW_MS = 4000;
 
-/** Told of every copy that becomes active or inactive, from the services' own side. */
+/** Receives the actual state changes of services, regardless of what their agents report. */
 export interface ServiceObserver {
   started(host: string, resource: string): void;
   stopped(host: string, resource: string): void;
-  /** An agent said of a resource here what is not true; nobody can know better before another answer. */
+  /** Called when an agent reports a false state. The cluster cannot know better until another run. */
   lied(host: string, resource: string): void;
-  /** A start, a stop or half of a migration reached the host's executor. */
+  /** Called when an operation in `COMMANDED` reaches the host's executor. */
   commanded(host: string, run: AgentRun): void;
-  /** An honest answer found a copy that an agent had said was stopped. */
+  /** Called when a monitor finds an instance that an agent had falsely reported as stopped. */
   found(host: string, resource: string): void;
-  /** An agent was given other parameters than those of the copy it is about. */
+  /** Called when an agent gets other parameters than those that its instance was started with. */
   misled(host: string, problem: string): void;
-  /** An agent's answer reached the executor. */
+  /** Called when an agent's result reaches the executor. */
   answered(host: string, run: AgentRun, rcCode: number): void;
 }
 
 /** Behavior of particular agents on one host. Each method returns undefined to keep the common behavior. */
 export interface AgentBehavior {
-  /** Called with every run as the member issued it. Returns its duration in milliseconds. */
+  /** Called with every run as the node issued it. Returns its duration in milliseconds. */
   begin(run: AgentRun): number | undefined;
   /** Called when a run takes effect, with the name of the service as `resource`. Returns the exit code. */
   execute(run: AgentRun): number | undefined;
@@ -95,32 +95,32 @@ interface HostServicesOptions {
   random: SeededRandom;
   faults: AgentFaults;
   observer: ServiceObserver;
-  /** Services between two hosts, of the whole world. */
+  /** Services that are between `migrate_to` and `migrate_from`, shared by all hosts. */
   migrating: Set<string>;
   extras: Extras;
-  /** Has a service arrive on another host, alive. False when that cannot be reached. */
+  /** Live-migrates a service to another host. Returns false if that host is unreachable. */
   arrive: (resource: string, target: string) => boolean;
 }
 
-/** Services of one host. They outlive the daemon and die with the host's power. */
+/** The services of one host. They outlive the daemon and stop when the host loses power. */
 export class HostServices {
   faults: AgentFaults;
-  /** Resources whose agents are not there. */
+  /** Resources whose agent is not installed. */
   readonly uninstalled = new Set<string>();
   behavior: AgentBehavior | undefined;
   readonly #active = new Set<string>();
-  /** Copies that go on although a stop said they had ended, until an honest answer finds them. */
+  /** Instances still running after a falsely successful stop, until a monitor finds them. */
   readonly #hidden = new Set<string>();
-  /** Resource -> the last time at which the daemon that is up had a recurring monitor of it run. */
+  /** When the current daemon last ran a recurring monitor of each resource. */
   readonly watchedAtMs = new Map<string, number>();
-  /** Things that operators create and change while they run. */
+  /** Resources that operators create and change while they are running. */
   readonly things: Things;
   readonly #options: HostServicesOptions;
-  /** Chance that an agent takes seconds. */
+  /** Probability that an agent run takes seconds. */
   slow: number;
-  /** Ends a run early, by its id. */
+  /** Cancellation callbacks of the runs in flight, by run id. */
   readonly #running = new Map<number, () => void>();
-  /** Raised when the daemon dies: runs in flight then never report. */
+  /** Incremented when the daemon dies, so that its runs in flight never report. */
   #daemonLife = 0;
 
   constructor(options: HostServicesOptions) {
@@ -139,7 +139,7 @@ export class HostServices {
     return [...this.#active];
   }
 
-  /** Copies that nobody in the cluster can know of before an honest monitor looks. */
+  /** Returns the instances that the cluster cannot know about until a monitor finds them. */
   hiddenResources(): readonly string[] {
     return [...this.#hidden];
   }
@@ -163,7 +163,7 @@ export class HostServices {
       ended = true;
       this.#running.delete(run.runId);
       if (run.operation === 'monitor' && rcCode === 0) this.#find(run.resource);
-      // A monitor that was cut short has seen nothing, and its member takes it for no answer.
+      // A cancelled monitor has no result, and the node ignores it.
       if (run.operation !== 'monitor' || opStatus !== STATUS_CANCELLED) observer.answered(host, run, rcCode);
       onResult({
         runId: run.runId,
@@ -188,7 +188,7 @@ export class HostServices {
     }
     if (this.#options.extras.lifelike)
       this.#running.set(run.runId, () => {
-        // An action that was ended may have taken effect before, or not.
+        // A cancelled action may or may not have taken effect.
         if (random.chance(0.5)) this.#execute(run);
         finish(1, STATUS_CANCELLED);
       });
@@ -208,18 +208,18 @@ export class HostServices {
     });
   }
 
-  /** The executor is told to end a run. */
+  /** Cancels a run after a short delay. */
   cancel(runId: number): void {
     const end = this.#running.get(runId);
     if (end) this.#later(this.#daemonLife, 1 + this.#options.random.exponential(50), end);
   }
 
-  /** A service comes from another host, alive. */
+  /** Activates a service that was live-migrated from another host. */
   arrived(resource: string): void {
     this.#activate(resource);
   }
 
-  /** The daemon was killed: its runs in flight die with the helper, the services go on. */
+  /** Drops the runs in flight when the daemon dies. Services keep running. */
   daemonDied(): void {
     this.#daemonLife++;
     this.#running.clear();
@@ -227,7 +227,7 @@ export class HostServices {
     this.things.daemonDied();
   }
 
-  /** Power is gone: nothing runs any more. */
+  /** Stops all services when the host loses power. */
   powerLost(): void {
     this.daemonDied();
     this.things.powerLost();
@@ -235,7 +235,7 @@ export class HostServices {
     for (const resource of [...this.#active]) this.#deactivate(resource);
   }
 
-  /** A service dies by itself. Returns false when it was not active. */
+  /** Crashes a service. Returns false if it was not active. */
   crash(resource: string): boolean {
     if (!this.#active.has(resource)) return false;
     this.#deactivate(resource);
@@ -300,7 +300,7 @@ export class HostServices {
     return this.#options.random.chance(chances[run.operation] ?? 0) ? 1 : this.things.execute(run);
   }
 
-  /** First half of a live migration: the service leaves this host, and is nowhere until the other half. */
+  /** Simulates `migrate_to`. Unless `lifelike` is set, the service runs nowhere until `migrate_from`. */
   #sendAway({ resource, attributes }: AgentRun): number {
     const { random, migrating, extras } = this.#options;
     if (!this.#active.has(resource) || random.chance(this.faults.stopFailure)) return 1;
@@ -314,7 +314,7 @@ export class HostServices {
     return 0;
   }
 
-  /** Second half: only what was sent off can arrive. */
+  /** Simulates `migrate_from`, which succeeds only after a `migrate_to`. */
   #takeIn({ resource }: AgentRun): number {
     const { random, migrating, extras } = this.#options;
     if (extras.lifelike)
@@ -331,7 +331,7 @@ export class HostServices {
     this.#options.observer.stopped(this.#options.host, resource);
   }
 
-  /** Only of a copy that is there: a monitor that lies speaks of none. */
+  /** Reports a hidden instance as found. A falsely successful monitor has no instance to find. */
   #find(resource: string): void {
     if (this.#hidden.delete(resource)) this.#options.observer.found(this.#options.host, resource);
   }

@@ -1,9 +1,9 @@
 import type { EventQueue } from './event-queue.ts';
 
-/** Reset of a host that has not fed its watchdog in time. */
+/** Resets a host whose watchdog has expired. */
 export type Reset = () => void;
 
-/** A host's watchdog: once armed it resets the machine unless it is fed, whether the daemon lives or not. */
+/** A host's watchdog. Once armed, it resets the machine unless it is petted, even if the daemon is dead. */
 export class SimulatedWatchdog {
   #timeoutMs = 0;
   #round = 0;
@@ -28,7 +28,7 @@ export class SimulatedWatchdog {
     });
   }
 
-  /** Let go, or the machine is off. */
+  /** Stops the timer, when the watchdog is disarmed or the machine is powered off. */
   end(): void {
     this.#timeoutMs = 0;
     this.#round++;

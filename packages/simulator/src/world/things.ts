@@ -2,13 +2,13 @@ import type { AgentRun } from '@holdfast/ports';
 
 const NOT_CONFIGURED = 6;
 const NOT_RUNNING = 7;
-/** A member writes down what it has started within this time, on a slow disk. Milliseconds. */
+/** Milliseconds within which a node persists the parameters of a start, even on a slow disk. */
 const WRITTEN_MS = 10_000;
 
-/** Provider of what operators create, change, rename and delete while it runs: known by agent and place. */
+/** OCF provider of the resources that operators reconfigure at runtime, identified by type and location. */
 export const THING_PROVIDER = 'things';
 
-/** A thing is somewhere else once its place has changed: there is nothing to reload. */
+/** Metadata of the dynamic resources' agents. Changing `at` means a different instance, so nothing is reloadable. */
 export const THING_METADATA =
   '<?xml version="1.0"?><resource-agent name="Thing"><parameters><parameter name="at" required="1"/></parameters>' +
   '<actions/></resource-agent>';
@@ -17,7 +17,7 @@ export function isThing({ provider }: Pick<AgentRun, 'provider'>): boolean {
   return provider === THING_PROVIDER;
 }
 
-/** The name by which a thing is known on the hosts. */
+/** Returns the name that identifies a dynamic resource's instance on the hosts. */
 export function thingName(type: string, at: string): string {
   return `${type}@${at}`;
 }
@@ -25,7 +25,7 @@ export function thingName(type: string, at: string): string {
 export interface ThingObserver {
   started(thing: string): void;
   stopped(thing: string): void;
-  /** An agent was given other parameters than those of the copy that it is to stop, demote or watch. */
+  /** Called when a stop or monitor gets other parameters than those that the instance was started with. */
   misled(problem: string): void;
 }
 
@@ -36,12 +36,12 @@ interface Copy {
 }
 
 /**
- * The things on one host, and their agents, which refuse to work without `at` and do nothing about any copy but the one
- * that it names.
+ * The dynamically configured resources on one host. Their agents require the parameter `at`, and act only on the
+ * instance that it names.
  */
 export class Things {
   readonly #copies = new Map<string, Copy>();
-  /** Copies whose parameters nobody can know any more: the store is lost, or did not get to hold them. */
+  /** Instances whose parameters the cluster cannot know, because the store was lost or never persisted them. */
   readonly #forgotten = new Set<string>();
   readonly #now: () => number;
   readonly #observer: ThingObserver;
@@ -83,13 +83,13 @@ export class Things {
     return operation === 'monitor' && !this.#copies.has(name) ? NOT_RUNNING : 0;
   }
 
-  /** The daemon ended: what it had just started may not have been written down. */
+  /** Marks recently started instances as forgotten, since the dead daemon may not have persisted them. */
   daemonDied(): void {
     for (const [name, { beganMs }] of this.#copies)
       if (this.#now() - beganMs < WRITTEN_MS) this.#forgotten.add(name);
   }
 
-  /** The store is gone, or is an old one. */
+  /** Marks all instances as forgotten after the store was lost or rolled back. */
   storeLost(): void {
     for (const name of this.#copies.keys()) this.#forgotten.add(name);
   }

@@ -1,18 +1,18 @@
-/** The story of one run: a bounded list of lines with virtual times, printed when a checker fires. */
+/** The trace of one run: a bounded list of lines with virtual times, printed when a checker fails. */
 export class Trace {
   readonly #kept: string[] = [];
   readonly #most: number;
   readonly #marks = new Map<string, number>();
   #newestName = '';
   #newestMark = 0;
-  /** Mixed from every line; equal for two runs of one seed. */
+  /** Hash of the whole trace, which is equal for two runs of the same seed. */
   digest = 0;
 
   constructor(most: number) {
     this.#most = most;
   }
 
-  /** Mixes in something that is no line of the story: times and marks tell two runs apart just as well. */
+  /** Adds an event to the digest without a trace line. Its time and name hash suffice to tell runs apart. */
   mix(nowMs: number, mark: number): void {
     this.digest = (Math.imul(Math.imul(this.digest, 31) + Math.floor(nowMs * 1000), 31) + mark) >>> 0;
   }
@@ -30,7 +30,7 @@ export class Trace {
     return this.#kept.slice(-this.#most);
   }
 
-  /** A number for a name. Names are few and told with every event: each is read once, and most follow themselves. */
+  /** Returns the hash of a name. Cached, because there are few names and every event uses them. */
   markOf(name: string): number {
     if (name === this.#newestName) return this.#newestMark;
     let mark = this.#marks.get(name);

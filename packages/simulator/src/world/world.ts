@@ -28,25 +28,25 @@ export interface WorldOptions {
   readonly random: SeededRandom;
   readonly design: ClusterDesign;
   readonly computePolicy: (input: ClusterInformation) => PolicyAnswer;
-  /** Messages go through the peer protocol's encoding (`CodecSample`), and disks through JSON, as in a daemon. */
+  /** Whether messages use the peer protocol's encoding (`CodecSample`) and disks use JSON, as in a daemon. */
   readonly codec: boolean;
-  /** Lines of story to keep; 0 keeps none. */
+  /** Number of trace lines to keep; 0 keeps none. */
   readonly traceLines: number;
-  /** Parts beside a plain world. Default: none. */
+  /** Optional simulation features. Default: none. */
   readonly extras?: Extras;
-  /** A daemon that exits cleanly flushes its store and stays down, as under systemd. Default false. */
+  /** Whether a daemon that exits cleanly flushes its store and stays down, as under systemd. Default false. */
   readonly keepsCleanExits?: boolean;
 }
 
-/** Is notified of events that end a daemon or reset a machine. */
+/** Receives the events that stop a daemon or reset a machine. */
 export interface ResetObserver {
-  /** A fence agent on `from` is about to switch `target` off. */
+  /** Called when a fence agent on `from` is about to power `target` off. */
   fencing(from: string, target: string): void;
   watchdogExpired(host: string): void;
   daemonExited(host: string, reason: string, clean: boolean): void;
 }
 
-/** Hosts, links, disks, services and a power switch under one virtual clock. What happens is drawn from one seed. */
+/** A simulated cluster: hosts, links, disks, services and a fence device on one virtual clock and one seed. */
 export class World implements PowerSwitch {
   readonly queue = new EventQueue(() => this.checkers.report('assertion', 'time does not go on'));
   readonly hosts = new Map<string, SimulatedHost>();
@@ -63,13 +63,13 @@ export class World implements PowerSwitch {
     this.queue.after(1, () => this.request(host, request, () => undefined)),
   );
   readonly watchdogs = new Map<string, SimulatedWatchdog>();
-  /** Answers what would run nowhere without a member; undefined: no losses are forecast. */
+  /** Computes which services could not run if a node were lost; undefined disables forecasts. */
   foresee: Foresee | undefined;
-  /** Is told of moments at which trouble is worst; undefined: nobody waits for them. */
+  /** Hooks for injecting targeted faults; undefined if there are none. */
   moments: Moments | undefined;
-  /** Present once somebody has asked it. */
+  /** The object store, created on first use. */
   objects: ObjectStore | undefined;
-  /** Machines that do not come up, whoever switches them on. */
+  /** Machines that do not boot even when they are powered on. */
   readonly broken = new Set<string>();
   /** Hosts whose daemon an operator has stopped. It starts again with the next boot. */
   readonly stopped = new Set<string>();
@@ -123,7 +123,7 @@ export class World implements PowerSwitch {
     return host;
   }
 
-  /** Identity and addresses of a host as its operator knows them. */
+  /** Returns a host's identity and addresses, as its operator knows them. */
   contact(name: string): MemberContact {
     const addresses = this.#links.map((link) => `10.${link}.0.${name.slice(1)}:7000`);
     return { name, peerId: this.host(name).peerId, addresses };
@@ -133,12 +133,12 @@ export class World implements PowerSwitch {
     this.trace.add(this.queue.nowMs, text);
   }
 
-  /** Tells the checkers who has quorum now; called before and after every change of connectivity. */
+  /** Reports the quorate hosts to the checkers. Called before and after every change of connectivity. */
   observeQuorum(): void {
     this.checkers.quorum.observe(this.queue.nowMs, this.#quorum.hosts());
   }
 
-  /** Looks every virtual second whether those without quorum have stopped. A pause begins the wait anew. */
+  /** Checks every virtual second that hosts without quorum have stopped their resources. A pause resets the wait. */
   watchLosingSides(): void {
     const { nowMs } = this.queue;
     this.observeQuorum();
@@ -155,7 +155,7 @@ export class World implements PowerSwitch {
     this.queue.after(1000, () => this.watchLosingSides());
   }
 
-  /** Looks four times a virtual second who is in good contact with a majority. */
+  /** Records, four times per virtual second, which hosts are well connected to a majority. */
   watchMajorities(): void {
     this.#majoritiesWatched = true;
     this.#observeMajorities();
@@ -171,7 +171,7 @@ export class World implements PowerSwitch {
     return this.#links;
   }
 
-  /** One API request to one member. Returns false when no daemon runs there. */
+  /** Sends an API request to a node. Returns false if its daemon is down. */
   request(name: string, request: ApiRequest, onAnswer: (response: ApiResponse) => void): boolean {
     return this.#effects.request(this.host(name), request, onAnswer);
   }
@@ -207,14 +207,14 @@ export class World implements PowerSwitch {
   startDaemon(name: string): void {
     const host = this.host(name);
     if (this.stopped.has(name)) return;
-    // A daemon without a member's store waits for its operator to let it join.
+    // A daemon without a valid store waits for the operator to join it to the cluster.
     if (host.node || !host.powered || !host.disk.has(FIRST_RECORD_KEY) || this.isOutdated(name)) return;
     this.note(`${name} starts its daemon`);
     host.startDaemon();
     this.observeQuorum();
   }
 
-  /** The member has found that its store is older than what it has promised; it waits for its operator. */
+  /** Returns true if the node has detected that its store was rolled back and is waiting for the operator. */
   isOutdated(name: string): boolean {
     return this.host(name).disk.has(OUTDATED_KEY);
   }
@@ -223,9 +223,9 @@ export class World implements PowerSwitch {
     this.note(`${host.name}: daemon ended (${clean ? 'clean' : 'not clean'}): ${reason}`);
     this.resetObserver?.daemonExited(host.name, reason, clean);
     if (clean && this.#keepsCleanExits) this.stopped.add(host.name);
-    // A majority that is away between two looks is away all the same.
+    // Observe now, so that a loss of the majority between two periodic checks is not missed.
     if (this.#majoritiesWatched) this.#observeMajorities();
-    // A supervisor starts a daemon again that ended by itself.
+    // A supervisor restarts a daemon that exited by itself.
     if (host.powered && reason !== 'killed') {
       this.queue.after(1000 + this.random.exponential(4000), () => this.startDaemon(host.name));
     }

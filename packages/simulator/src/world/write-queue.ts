@@ -7,7 +7,7 @@ interface Write {
   readonly done: () => void;
 }
 
-/** Writes on their way to one disk: they reach it together with one sync; a crash keeps some first ones of them. */
+/** Unsynced writes to one disk. One sync persists them all, and a crash keeps only a prefix. */
 export class WriteQueue {
   readonly #disk: SimulatedDisk;
   readonly #random: SeededRandom;
@@ -26,7 +26,7 @@ export class WriteQueue {
     this.#writes.push({ batch, done });
   }
 
-  /** The sync: everything queued is on the disk. Returns what is to be told, in order. */
+  /** Persists all queued writes and returns their completion callbacks, in order. */
   sync(): (() => void)[] {
     const writes = this.#writes;
     this.#writes = [];
@@ -34,7 +34,7 @@ export class WriteQueue {
     return writes.map(({ done }) => done);
   }
 
-  /** The process died: of what was not synced a random prefix of whole batches is there. */
+  /** Simulates a crash, in which a random prefix of the unsynced batches reaches the disk. */
   crash(): void {
     const survivors = this.#random.integer(0, this.#writes.length);
     for (const { batch } of this.#writes.slice(0, survivors)) this.#disk.apply(batch);

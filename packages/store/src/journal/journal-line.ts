@@ -3,26 +3,26 @@ import { crc32 } from 'node:zlib';
 
 /** One line of a journal. */
 export interface JournalLine {
-  /** One word: what the text is. */
+  /** The record type; a single token. */
   readonly kind: string;
   /** Epoch milliseconds. */
   readonly atMs: number;
-  /** Without spaces. */
+  /** The record id; must not contain spaces. */
   readonly id: string;
-  /** JSON. */
+  /** The JSON payload. */
   readonly text: string;
 }
 
-/** `CHECKSUM KIND TIME ID TEXT`, so that lines are chosen and merged without reading their JSON. */
+/** Formats `CHECKSUM KIND TIME ID TEXT`, which can be filtered and merged without parsing the JSON. */
 export function formatLine({ kind, atMs, id, text }: JournalLine): string {
   const body = `${kind} ${Math.round(atMs)} ${id} ${text}`;
   return `${crc32(body).toString(16).padStart(8, '0')} ${body}\n`;
 }
 
-/** Characters of lines that are read in one go: some milliseconds of work. */
+/** Characters parsed before yielding to the event loop; a few milliseconds of work. */
 const AT_ONCE_CHARS = 128 * 1024;
 
-/** The same as `readLines` for a text of any length: in pieces, so that nothing else has to wait for all of it. */
+/** Parses journal lines like `readLines`, but in chunks so that a long input does not block the event loop. */
 export async function readLongText(text: string): Promise<JournalLine[]> {
   const lines: JournalLine[] = [];
   for (let from = 0; from < text.length; ) {
@@ -35,7 +35,7 @@ export async function readLongText(text: string): Promise<JournalLine[]> {
   return lines;
 }
 
-/** Whole lines of a text; what is damaged or cut off is left out. */
+/** Parses journal lines, skipping any that are corrupt or truncated. */
 export function readLines(text: string): JournalLine[] {
   const lines: JournalLine[] = [];
   for (const line of text.split('\n')) {

@@ -3,18 +3,18 @@ import { formatLine, type JournalLine, readLongText } from './journal-line.ts';
 import { Lane } from './lane.ts';
 import { SegmentFiles } from './segment-files.ts';
 
-/** Place and bounds of a journal. */
+/** The location and size limits of a journal. */
 export interface JournalOptions {
   readonly folder: string;
-  /** Beginning of the names of its files. */
+  /** The file name prefix. */
   readonly name: string;
-  /** Most that it takes on the disk, but for the newest file; the oldest lines go first. */
+  /** Maximum disk usage, not counting the current segment. The oldest segments are deleted first. */
   readonly totalBytes: number;
-  /** Size from which on a file is packed, and the next one begun. @default 1 MiB */
+  /** Size at which a segment is compressed and the next one is started. @default 1 MiB */
   readonly segmentBytes?: number;
-  /** Shared with other work on files that must not take more than one thread. @default a lane of its own */
+  /** A queue shared with other file I/O, so that together they use only one thread. @default not shared */
   readonly lane?: Lane;
-  /** Nothing could be written. Told once until it works again; lines are lost meanwhile. */
+  /** Called when writes start failing, and not again until one succeeds. Lines are lost in the meantime. */
   readonly onProblem: (problem: string) => void;
 }
 
@@ -23,20 +23,20 @@ interface Place {
   readonly bytes: number;
 }
 
-/** Lines that come together are written together. Milliseconds. */
+/** How long lines are buffered so that they can be written together. Milliseconds. */
 const GATHER_MS = 100;
-/** Of lines that wait for the disk; what comes beyond is lost. */
+/** Maximum characters buffered for writing; further lines are dropped. */
 const MAX_WAITING_CHARS = 16 * 1024 * 1024;
 const SEGMENT_BYTES = 1024 * 1024;
 /**
- * Lines may be newer than their file, whose time the kernel takes from its last tick, some milliseconds ago; lines of
- * other machines are by the clocks of these. Milliseconds.
+ * How much newer than its file's mtime a line may be. The kernel takes the mtime from its last tick, and lines from
+ * other nodes carry those nodes' timestamps. Milliseconds.
  */
 const CLOCKS_APART_MS = 60_000;
 
 /**
- * Lines for people to read later, in files of bounded size. Unlike the store it promises nothing: it never waits for
- * the disk, a failed write loses lines and ends nothing, and damage costs the lines that it hit.
+ * An append-only log for operators, kept in files of bounded size. Unlike the store it is best effort: appending never
+ * waits for the disk, a failed write only loses lines, and corruption affects only the damaged lines.
  */
 export class Journal {
   readonly #options: JournalOptions;
@@ -45,7 +45,7 @@ export class Journal {
   #waiting: string[] = [];
   #waitingChars = 0;
   #timer: NodeJS.Timeout | undefined;
-  /** The file that is written to; undefined: not known yet, or something went wrong. */
+  /** The segment being written; undefined before the first write and after an error. */
   #current: Place | undefined;
   #hasProblem = false;
 
@@ -63,14 +63,14 @@ export class Journal {
     this.#timer ??= setTimeout(() => void this.flush(), GATHER_MS);
   }
 
-  /** Resolves when all lines so far are written, or lost. */
+  /** Resolves when all lines appended so far have been written or dropped. */
   flush(): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     return this.#lane.run(() => this.#write());
   }
 
-  /** Lines of one file after the other, the newest file first, in each in the order in which they were written. */
+  /** Yields the lines of each segment, newest segment first. Lines within a segment are in write order. */
   async *read(sinceMs = 0): AsyncGenerator<readonly JournalLine[]> {
     await this.flush();
     const segments = await this.#lane.run(() => this.#files.list()).catch(() => []);
@@ -85,7 +85,7 @@ export class Journal {
     this.#waitingChars = 0;
     if (text === '') return;
     try {
-      // Somebody may have removed the folder: then it is made anew.
+      // Retry once, which recreates the directory if it was removed.
       await this.#writeTo(text).catch(() => this.#writeTo(text));
       this.#hasProblem = false;
     } catch (error) {
@@ -98,12 +98,12 @@ export class Journal {
     const known = this.#current;
     this.#current = undefined;
     const { number, bytes } = await this.#room(known);
-    // An earlier writer may have ended in the middle of a line.
+    // A previous writer may have crashed in the middle of a line.
     await appendFile(this.#files.pathOf(number), known ? text : `\n${text}`, { mode: 0o600 });
     this.#current = { number, bytes: bytes + Buffer.byteLength(text) };
   }
 
-  /** The file to write to: the next one when that of before is full. */
+  /** Returns the segment to write to, rotating to a new one if the current one is full. */
   async #room(known: Place | undefined): Promise<Place> {
     const { segmentBytes = SEGMENT_BYTES } = this.#options;
     const { number, bytes } = known ?? (await this.#open());

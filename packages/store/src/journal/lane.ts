@@ -1,6 +1,6 @@
 /**
- * Work that is done one after the other. The threads in which Node reads, writes and packs are few, and the store needs
- * one at once whenever it writes: all of the history together takes one of them.
+ * Runs asynchronous tasks one at a time. Node's thread pool for file I/O and compression is small, and the store needs
+ * a free thread for every write, so all history I/O is limited to one thread.
  */
 export class Lane {
   #last: Promise<unknown> = Promise.resolve();

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 
-/** A packed segment that is larger when unpacked is none of ours. */
+/** A segment that decompresses to more than this was not written by the journal. */
 const MAX_UNPACKED_BYTES = 128 * 1024 * 1024;
 
 /** One file of a journal. */
@@ -12,11 +12,11 @@ export interface Segment {
   readonly path: string;
   readonly isPacked: boolean;
   readonly bytes: number;
-  /** Epoch milliseconds of its last change. */
+  /** Modification time in epoch milliseconds. */
   readonly changedMs: number;
 }
 
-/** The files of a journal, `NAME-NUMBER.log`, and `.log.gz` once they are full. */
+/** The segment files of a journal: `NAME-NUMBER.log`, compressed to `.log.gz` when full. */
 export class SegmentFiles {
   readonly #folder: string;
   readonly #name: string;
@@ -30,14 +30,14 @@ export class SegmentFiles {
     return join(this.#folder, `${this.#name}-${String(number).padStart(8, '0')}.log`);
   }
 
-  /** Removes what a crash has left half packed. Not while anything is packed. */
+  /** Removes temporary files left by a crash during compression. Must not run concurrently with `pack`. */
   async clean(): Promise<void> {
     for (const file of await readdir(this.#folder))
       if (file.startsWith(`${this.#name}-`) && file.endsWith('.tmp'))
         await rm(join(this.#folder, file), { force: true });
   }
 
-  /** Oldest first. */
+  /** Returns the segments, oldest first. */
   async list(): Promise<Segment[]> {
     const segments = new Map<number, Segment>();
     for (const file of (await readdir(this.#folder)).sort()) {
@@ -47,7 +47,7 @@ export class SegmentFiles {
       const path = join(this.#folder, file);
       const number = Number(match[1]);
       const known = segments.get(number);
-      // The packed one is whole: it gets its name last.
+      // If both files exist, the compressed one is complete, because it is renamed into place only when finished.
       if (known) await rm(known.path, { force: true });
       const { size: bytes, mtimeMs: changedMs } = await stat(path);
       segments.set(number, { number, path, isPacked: match[2] !== undefined, bytes, changedMs });
@@ -55,12 +55,12 @@ export class SegmentFiles {
     return [...segments.values()];
   }
 
-  /** The text of a segment; empty for one that is gone or cannot be unpacked. */
+  /** Returns a segment's content, or an empty string if it is missing or cannot be decompressed. */
   async read({ number, path, isPacked }: Segment): Promise<string> {
     try {
       if (!isPacked) return await readFile(path, 'utf8');
     } catch {
-      // It was packed since it was listed.
+      // The segment was compressed after it was listed.
     }
     try {
       const packed = await readFile(`${this.pathOf(number)}.gz`);
@@ -70,7 +70,7 @@ export class SegmentFiles {
     }
   }
 
-  /** Packs a full one; a crash in between leaves it as it was. */
+  /** Compresses a full segment. A crash during compression leaves the original intact. */
   async pack(number: number): Promise<void> {
     const path = this.pathOf(number);
     const packed = await promisify(gzip)(await readFile(path));

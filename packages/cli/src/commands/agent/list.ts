@@ -4,7 +4,7 @@ import { EXIT } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** Members that have an agent, and what is known of the others. */
+/** The nodes that have an agent installed, and those that lack it. */
 interface Spread {
   readonly agent: string;
   readonly on: readonly string[];
@@ -39,14 +39,14 @@ export class AgentList extends HoldfastCommand {
       return wanted.every((each) => parts.includes(each));
     });
     if (flags.members) {
-      // One that only others have can be named in full.
+      // An agent that is installed only on other nodes can still be checked by its full name.
       return this.#members(agents.length === 0 && wanted.length > 1 ? [part] : agents, flags);
     }
     this.say(...agents);
     return agents;
   }
 
-  /** Answers in the words of crmsh. */
+  /** Lists agents in crmsh's output format. */
   async #inShort(question: AgentQuestion, flags: ConnectionFlags): Promise<readonly string[]> {
     const client = tellLocalAgents(this.client(flags), this.fileOf(flags));
     const lines = answerInShort(question, await installedAgents(client));
@@ -54,7 +54,7 @@ export class AgentList extends HoldfastCommand {
     return lines;
   }
 
-  /** Fails where a member lacks one, so that a script can wait for it. */
+  /** Lists the nodes that have each agent. Exits with an error if a node lacks one, so scripts can poll. */
   async #members(agents: readonly string[], flags: ConnectionFlags): Promise<readonly Spread[]> {
     const { machines, unheard } = await this.client(flags).machines(agents);
     const spread = agents.map((agent) => {

@@ -6,7 +6,7 @@ import { Args, Flags } from '@oclif/core';
 import { makeProject } from '../../agents/new-project.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** Letters of a name that every manager and file system takes. */
+/** Matches agent names that every resource manager and file system accepts. */
 const NAME = /^[a-z][\w-]*$/i;
 
 /** `holdfast agent new FOLDER`. */
@@ -45,7 +45,7 @@ export class AgentNew extends HoldfastCommand {
   }
 }
 
-/** The SDK's package lies in the same place in every installation, seen from this file upwards. */
+/** Finds the SDK package by searching upwards from this file, which works in every installation. */
 function sdkFolder(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (dirname(folder) !== folder && !existsSync(join(folder, 'packages/agent-sdk')))

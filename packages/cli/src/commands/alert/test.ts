@@ -3,7 +3,7 @@ import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast alert test`: do alerts reach people? */
+/** `holdfast alert test`: sends a test alert and reports the delivery to each recipient. */
 export class AlertTestCommand extends HoldfastCommand {
   static override summary = 'Tell the recipients of alerts that this is a test, and show whom it reached.';
   static override description =

@@ -41,7 +41,7 @@ export class ClusterCheck extends PlannedCommand {
       this.say(`fencing of ${node} works: it was back after ${Math.round(trial.backAfterMs / 1000)} s`, '');
     }
     const status = await client.status();
-    // What is missing matters most to a cluster without quorum, which has no leader to tell the configuration.
+    // Without quorum there is no leader to return the configuration, but the other checks must still run.
     const configuration = status.quorate ? (await fetchConfiguration(client)).configuration : undefined;
     const machines = await client.machines(configuration ? [...namedAgents(configuration).keys()] : []);
     const alerts = configuration && { alerts: configuration.alerts.length };

@@ -52,7 +52,7 @@ export class ClusterInit extends HoldfastCommand {
     });
     const report = await client.init({ clusterName: flags.name });
     const condition = readCondition(`${report.name}=online`);
-    // The command waits for the first member: anything done before would be on no record.
+    // Wait until the first node is online, because anything done earlier would not be recorded.
     await waitForStatus(client, condition.isMet, {
       timeoutMs: 20_000,
       operation: `the first member, ${report.name}`,
@@ -77,7 +77,7 @@ export class ClusterInit extends HoldfastCommand {
   }
 }
 
-/** @throws HoldfastError USAGE on a machine without a network */
+/** @throws HoldfastError USAGE if the host has no network address */
 function addressOfDefaultRoute(): string {
   const [first] = ownAddresses();
   if (first) return first.address;

@@ -22,7 +22,7 @@ export class ClusterJoin extends HoldfastCommand {
     token: Args.string({
       description: 'what "cluster token" printed',
       required: false,
-      // Else oclif takes all of standard input for the token, and not the token in it.
+      // Otherwise oclif would treat all of standard input as the token.
       ignoreStdin: true,
     }),
   };
@@ -58,11 +58,11 @@ export class ClusterJoin extends HoldfastCommand {
   }
 }
 
-/** One for each network that the members have. @throws HoldfastError JOIN_FAILED */
+/** Returns a local address for each of the cluster's networks. @throws HoldfastError JOIN_FAILED */
 async function addressesTowards(targets: readonly string[]): Promise<string[]> {
   const addresses = await Promise.all(targets.map(addressTowards));
   return addresses.map((address, link) => {
-    // Through a gateway it may be the address of another network again, where the daemon could not listen twice.
+    // A route through a gateway may yield another link's address, which the daemon cannot bind twice.
     if (address !== undefined && addresses.indexOf(address) === link) return address;
     const problem = `this machine is not in the network of ${targets[link]}: connect it, or use --address IP for each network`;
     throw new HoldfastError('JOIN_FAILED', { problem, addresses: targets.join(', ') });

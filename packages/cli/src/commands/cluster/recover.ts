@@ -5,7 +5,7 @@ import { Flags } from '@oclif/core';
 import { listensAt } from '../../cluster/listens-at.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast cluster recover`: rule 10, a person takes the place of a majority. */
+/** `holdfast cluster recover`: lets an operator override the loss of a majority (rule 10). */
 export class ClusterRecover extends HoldfastCommand {
   static override summary = 'Go on with one member alone when a majority is gone for good.';
   static override description =
@@ -48,8 +48,8 @@ confirmed with "node confirm".`;
 }
 
 /**
- * A member that was taken off the list hears nobody, and believes what its store says. Alone it would have the others
- * fenced, and run what they run.
+ * Refuses the recovery if other nodes accept connections. A removed node receives no messages and trusts its stale
+ * store. If recovered alone, it would fence the others and start their resources.
  * @throws HoldfastError RECOVERY_REFUSED
  */
 async function refuseIfOthersLive(client: ControlClient): Promise<void> {

@@ -17,7 +17,7 @@ export class ClusterRemove extends HoldfastCommand {
 
   override async run(): Promise<unknown> {
     const { args, flags } = await this.parse(ClusterRemove);
-    // In a file there is nobody to leave: a node is its entry.
+    // In a CIB file a node is only a configuration entry, so it is simply deleted.
     const file = this.fileOf(flags);
     if (file !== undefined) return this.config.runCommand('configure:delete', [args.node, '--file', file]);
     const client = this.client(flags);

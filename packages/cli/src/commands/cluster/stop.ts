@@ -3,7 +3,7 @@ import { Flags } from '@oclif/core';
 import { waitForEnd } from '../../cluster/wait-for-end.ts';
 import { PlannedCommand } from '../../command/planned-command.ts';
 
-/** Above any sum of stop timeouts that makes sense; the members end by themselves. Milliseconds. */
+/** Longer than any reasonable sum of stop timeouts. The daemons exit on their own. Milliseconds. */
 const LONGEST_MS = 3_600_000;
 
 /** `holdfast cluster stop`. */

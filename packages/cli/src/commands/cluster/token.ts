@@ -35,7 +35,7 @@ export class ClusterToken extends HoldfastCommand {
       machines: flags.machines,
       validMs: flags['valid-for'] * 60_000,
     });
-    // The line to paste stands alone, so that scripts can take it.
+    // Only the join command goes to standard output, so that scripts can capture it.
     const where = flags.machines === 1 ? 'the machine that is to join' : `up to ${flags.machines} machines`;
     this.logToStderr(`run this on ${where}, within ${flags['valid-for']} minutes:`);
     this.say(`holdfast cluster join ${answer.token}`);

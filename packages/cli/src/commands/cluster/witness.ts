@@ -7,13 +7,13 @@ import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 import { readKey } from '../../witness/read-key.ts';
 import { putStore, storeIn } from '../../witness/witness-options.ts';
 
-/** Until the leader has tried the store by itself and a majority has the list that names it. Milliseconds. */
+/** Time for the leader to check the object store and commit a voter list that names it. Milliseconds. */
 const COUNTS_WITHIN_MS = 20_000;
 
 interface WitnessAnswer extends Partial<StoreTrialsReport> {
-  /** Null: there is no witness object. */
+  /** URL of the object store; null if no witness object is configured. */
   readonly store: string | null;
-  /** It decides if the two voters lose each other now. */
+  /** Whether the witness object currently acts as the tiebreaker between the two voters. */
   readonly decides: boolean;
 }
 
@@ -105,7 +105,7 @@ export class ClusterWitness extends EditCommand {
   }
 }
 
-/** The newest status if it does not count in time: that says why. */
+/** Waits until the witness object is in effect. On timeout, returns the latest status, which has the reason. */
 async function untilItCounts(client: ControlClient, store: string): Promise<StatusReport> {
   const isOver = ({ votes, nodes }: StatusReport) =>
     votes.object === store || votersOf({ nodes }).length !== 2;
@@ -122,7 +122,7 @@ function votersOf({ nodes }: Pick<StatusReport, 'nodes'>): string[] {
   return nodes.filter(({ voter }) => voter).map(({ name }) => name);
 }
 
-/** The use of a store now, in a sentence. */
+/** Describes in one sentence whether the object store currently acts as a tiebreaker. */
 function standing(status: StatusReport, store: string, { trials }: StoreTrialsReport): string {
   const voters = votersOf(status);
   const able = trials.filter(({ problem }) => problem === null).map(({ node }) => node);

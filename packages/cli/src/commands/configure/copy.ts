@@ -9,7 +9,7 @@ import { ConfigureLoad } from './load.ts';
 
 const ACTIONS = ['list', 'new', 'reset', 'diff', 'delete', 'commit'];
 
-/** `holdfast configure copy list|new|reset|diff|commit|delete [NAME]`: what crmsh calls shadow CIBs. */
+/** `holdfast configure copy list|new|reset|diff|commit|delete [NAME]`: manages shadow CIBs. */
 export class ConfigureCopy extends HoldfastCommand {
   static override summary = 'Work on a copy of the configuration, which no cluster follows.';
   static override description =
@@ -34,7 +34,7 @@ export class ConfigureCopy extends HoldfastCommand {
       return shadowNames();
     }
     if (name === undefined) throw new HoldfastError('USAGE', { problem: 'the name of the copy is missing' });
-    // It is a copy of the cluster, and given to that, whichever copy commands are to work on.
+    // Shadow CIBs are created from and committed to the live cluster, whichever shadow is selected.
     delete process.env.CIB_shadow;
     const client = this.client(flags);
     switch (action) {
@@ -59,7 +59,7 @@ export class ConfigureCopy extends HoldfastCommand {
         return ConfigureLoad.run(['replace', shadowFile(name), ...to], this.config);
       }
       default: {
-        // Statements, since comments would not outlive a CIB.
+        // The shadow is stored as crmsh statements, because CIB XML would lose the comments.
         const text = printConfiguration((await fetchConfiguration(client)).configuration);
         this.say(`${name} is a copy: ${writeShadow(name, text, { isNew: action === 'new' })}`);
         return undefined;

@@ -2,7 +2,7 @@ import type { EditResult } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure delete ID...`: objects with what names them. */
+/** `holdfast configure delete ID...`: deletes objects and the references to them. */
 export class ConfigureDelete extends EditCommand {
   static override summary = 'Delete objects, and constraints and tags that would name nothing afterwards.';
   static override aliases = ['configure:remove', 'configure:rm'];

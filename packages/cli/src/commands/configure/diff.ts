@@ -2,7 +2,7 @@ import { configurationDifference, fetchVersion, secretParameters } from '@holdfa
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast configure diff N`: what was changed since a version. */
+/** `holdfast configure diff N`: shows the changes since a configuration version. */
 export class ConfigureDiff extends HoldfastCommand {
   static override summary = 'Show what differs between two versions of the configuration.';
   static override description =

@@ -8,7 +8,7 @@ import {
 import { readStatements } from '@holdfast/formats';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure edit`: the statements in an editor. */
+/** `holdfast configure edit`: opens the configuration in an editor. */
 export class ConfigureEdit extends EditCommand {
   static override summary =
     'Edit the configuration, or the objects named, in $EDITOR; committed when it is saved.';

@@ -5,7 +5,7 @@ import { readStatements } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure STATEMENT`: one statement, committed at once. */
+/** `holdfast configure STATEMENT`: commits one statement immediately. */
 export class Configure extends EditCommand {
   static override summary = 'Add one object to the configuration, or set options; committed at once.';
   static override description =
@@ -21,7 +21,7 @@ export class Configure extends EditCommand {
   static override usage = 'configure STATEMENT...';
 
   override async run(): Promise<EditResult> {
-    // Words such as `-inf:` belong to the statement, so flags are taken out by name and nothing else is looked at.
+    // Tokens such as `-inf:` belong to the statement, so only known flags are extracted.
     const { flags: own, words } = takeFlags(this.argv);
     const { flags } = await this.parse(Configure, own);
     const fromInput = words.length === 0 && process.stdin.isTTY !== true;
@@ -34,7 +34,7 @@ export class Configure extends EditCommand {
   }
 }
 
-/** Words of crmsh that stand where a statement does. @throws HoldfastError USAGE with what does the same */
+/** Rejects crmsh commands that act on a draft. @throws HoldfastError USAGE naming the equivalent command */
 function refuseDraftWord(word: string): void {
   if (!OF_THE_DRAFT.has(word)) return;
   const instead = word === 'save' ? 'holdfast configure show > FILE' : `holdfast crm configure ${word}`;

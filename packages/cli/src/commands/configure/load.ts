@@ -5,12 +5,12 @@ import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../../command/consent.ts';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 
-/** `push` is the `replace` of crmsh that keeps options which the file does not name. */
+/** The load methods. As in crmsh, `push` is like `replace` but keeps options that the file does not set. */
 const METHODS = ['update', 'replace', 'push'];
-/** The file that somebody loads who wants everything gone. */
+/** The file that a user loads to erase the configuration deliberately. */
 const NOTHING = '/dev/null';
 
-/** `holdfast configure load FILE`: statements or a CIB from a file, in one transaction. */
+/** `holdfast configure load FILE`: loads statements or a CIB from a file in one transaction. */
 export class ConfigureLoad extends EditCommand {
   static override summary = 'Load statements or a CIB from a file, as one transaction.';
   static override description =
@@ -54,9 +54,7 @@ export class ConfigureLoad extends EditCommand {
     );
   }
 
-  /**
-   * A text without statements comes from a command that failed more often than from somebody who wants no resources.
-   */
+  /** Requires confirmation for empty input, which usually comes from a failed command and is not intended. */
   async #confirmEmpty(flags: ChangeFlags, file: string): Promise<void> {
     const { configuration } = await fetchConfiguration(this.client(flags));
     const count = configuration.resources.length;

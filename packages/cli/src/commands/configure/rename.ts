@@ -3,7 +3,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure rename ID NEW`: another id, everywhere. */
+/** `holdfast configure rename ID NEW`: renames an object and all references to it. */
 export class ConfigureRename extends EditCommand {
   static override summary =
     'Give an object another id, everywhere it is named. A resource must not run, or restarts with --force.';
@@ -18,7 +18,7 @@ export class ConfigureRename extends EditCommand {
     return this.change(flags, (draft) => draft.rename(args.id, args.to), `${args.id} is now ${args.to}`);
   }
 
-  /** Groups and clones may be renamed while they run: their copies go by the names of the members. */
+  /** Refuses to rename a running primitive. Groups and clones are safe, as instances use the primitives' ids. */
   async #refuseRunning(flags: ChangeFlags, { id, to }: { id: string; to: string }): Promise<void> {
     const { resources } = await this.client(flags).status();
     const nodes = resources.find((each) => each.id === id)?.nodes ?? [];

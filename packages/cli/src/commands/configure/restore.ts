@@ -11,7 +11,7 @@ import { type Configuration, changeToJson, diffConfigurations, withRecordsOf } f
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure restore N`: the configuration as it was, in one transaction. */
+/** `holdfast configure restore N`: restores a configuration version in one transaction. */
 export class ConfigureRestore extends EditCommand {
   static override summary = 'Make the configuration what it was in a version, as one transaction.';
   static override description =
@@ -44,8 +44,8 @@ export class ConfigureRestore extends EditCommand {
 }
 
 /**
- * Attributes of nodes are configured; which nodes there are is not. A member appears in the configuration only with its
- * first attribute, so one that the version does not name had none.
+ * Restores node attributes but keeps the current set of nodes. A node appears in the configuration only once it has an
+ * attribute, so a member that the old version omits had none.
  */
 function withNodesOf(
   now: Configuration,

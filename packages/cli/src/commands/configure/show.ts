@@ -3,7 +3,7 @@ import { configurationToJson, withoutSecrets } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast configure show`: the configuration as statements, XML or JSON. */
+/** `holdfast configure show`: prints the configuration as statements, XML or JSON. */
 export class ConfigureShow extends HoldfastCommand {
   static override summary = 'Show the configuration, or the objects named.';
   static override description =

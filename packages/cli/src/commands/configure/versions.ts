@@ -2,7 +2,7 @@ import { fetchVersions, readTime, timeText, type Version } from '@holdfast/admin
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast configure versions`: each committed configuration with its number. */
+/** `holdfast configure versions`: lists the committed configuration versions. */
 export class ConfigureVersions extends HoldfastCommand {
   static override summary = 'List the versions of the configuration: each change made one.';
   static override examples = [

@@ -4,7 +4,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast dashboard`: the page, for this user on this machine. */
+/** `holdfast dashboard`: serves the dashboard on loopback with this user's permissions. */
 export class Dashboard extends HoldfastCommand {
   static override summary = 'Show the cluster in a browser: one page, with what each action would lead to.';
   static override description =

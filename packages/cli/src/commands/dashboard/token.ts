@@ -69,7 +69,7 @@ export class DashboardToken extends HoldfastCommand {
   }
 }
 
-/** Addresses at which somebody with a token finds the page. */
+/** Returns a message that lists the URLs at which a token holder can reach the dashboard. */
 async function placesOf(client: ControlClient): Promise<string> {
   const { machines } = await client.machines([]);
   const pages = machines.flatMap(({ dashboard }) =>

@@ -6,7 +6,7 @@ import { PlannedCommand } from '../../command/planned-command.ts';
 import { clockText, reportLines } from '../../drill/drill-reports.ts';
 import { followDrill } from '../../drill/follow-drill.ts';
 
-/** `holdfast drill RESOURCE`: is the forecast true? */
+/** `holdfast drill RESOURCE`: runs a failover test and compares the result with the forecast. */
 export class Drill extends PlannedCommand {
   static override summary =
     'Disturb a service on purpose, measure how long it does not answer, put everything back.';

@@ -3,7 +3,7 @@ import { withoutSecrets } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast history diff A B`: what was different between two transitions. */
+/** `holdfast history diff A B`: shows the differences between the inputs of two transitions. */
 export class HistoryDiff extends HoldfastCommand {
   static override summary =
     'Show what differed between two moments: configuration, nodes, and where resources were.';
@@ -24,7 +24,7 @@ export class HistoryDiff extends HoldfastCommand {
     const client = this.client(flags);
     const [before, after] = [await fetchMoment(client, args.from), await fetchMoment(client, args.to)];
     const isSecret = await secretParameters(client, before.configuration, after.configuration);
-    // Kept inputs have no secrets, so that the others must not have any either.
+    // Recorded transition inputs have their secrets masked, so both sides must be masked to be comparable.
     const shown = ({ configuration }: typeof after) => withoutSecrets(configuration, isSecret);
     const lines = [
       ...(before.information && after.information

@@ -2,7 +2,7 @@ import { type FetchedHistory, fetchHistory, historyLines } from '@holdfast/admin
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast history`: what happened, on one screen. */
+/** `holdfast history`: summarizes recent incidents on one screen. */
 export class History extends HoldfastCommand {
   static override summary = 'Show what happened: causes, and what the cluster did about them.';
   static override description =

@@ -3,7 +3,7 @@ import type { ControlClient, Story } from '@holdfast/client';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast history show ID`: everything about one story. */
+/** `holdfast history show ID`: shows one incident in full. */
 export class HistoryShow extends HoldfastCommand {
   static override summary = 'Show all of one story: plan, operations with their times, what agents said.';
   static override description =

@@ -39,7 +39,7 @@ export class ImportKeepalived extends ImportCommand {
   }
 }
 
-/** Files that an `include` means, relative to the file that it is in. */
+/** Returns the files that an `include` pattern matches, relative to the including file. */
 function included(pattern: string, from: string): ForeignFile[] {
   const paths = globSync(resolve(dirname(from), pattern)).filter((path) => statSync(path).isFile());
   return paths.sort().map((path) => ({ name: path, text: readTextFile(path) }));

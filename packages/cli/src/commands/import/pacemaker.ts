@@ -31,7 +31,7 @@ export class ImportPacemaker extends ImportCommand {
   override async run(): Promise<ImportResult> {
     const { args, flags } = await this.parse(ImportPacemaker);
     const path = args.cib ?? this.fileOf(flags);
-    // Files of this machine belong to its own CIB only.
+    // This host's Corosync, sbd and booth files apply only when its own CIB is imported.
     const own = path === undefined ? ownFiles() : { booth: [] };
     const { corosync = own.corosync, sbd = own.sbd, booth = own.booth } = flags;
     const cib = path === undefined ? this.#ownCib(flags.timeout) : await this.read(path);
@@ -41,7 +41,7 @@ export class ImportPacemaker extends ImportCommand {
       ...(sbd === undefined ? {} : { sbd: await this.read(sbd) }),
       booth: await Promise.all(booth.map((each) => this.read(each))),
     };
-    // A first look finds the host names that stand for addresses.
+    // A first pass collects the host names that have to be resolved.
     const names = new Set<string>();
     importPacemaker({ ...files, resolve: (name) => void names.add(name) });
     const addresses = await addressesOf(names);

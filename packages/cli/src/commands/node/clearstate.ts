@@ -2,7 +2,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast node clearstate NODE`: in a file; in a cluster that takes a person's word with a reason. */
+/** `holdfast node clearstate NODE`: works only on a CIB file. A live cluster requires `node confirm`. */
 export class NodeClearstate extends HoldfastCommand {
   static override summary = 'In a file, forget the state of a node, as if it were cleanly off.';
   static override args = { node: Args.string({ description: 'the node', required: true }) };

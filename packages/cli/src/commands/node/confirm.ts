@@ -4,7 +4,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { PlannedCommand } from '../../command/planned-command.ts';
 
-/** `holdfast node confirm NODE`: a person takes the place of a fence device. */
+/** `holdfast node confirm NODE`: manually confirms that a node is fenced. */
 export class NodeConfirm extends PlannedCommand {
   static override summary =
     'State that you have seen a node powered off, so that its resources are recovered.';
@@ -23,7 +23,7 @@ export class NodeConfirm extends PlannedCommand {
         problem: 'give --powered-off when you have seen that the machine is off',
       });
     const { leader } = await this.client(flags).status();
-    // Of two machines the one that is left has no leader that could plan before it has this very word.
+    // The survivor of a two-node cluster has no leader to compute a preview until it gets this confirmation.
     const isPlanned = leader !== null || flags['dry-run'];
     if (isPlanned && !(await this.mayGoOn(flags, (now) => withoutNode(now, args.node)))) return undefined;
     const operator = userInfo().username;

@@ -25,7 +25,7 @@ export class NodeFence extends PlannedCommand {
       this.client(flags),
       { node, action },
       {
-        // Whoever reads it later wants the end alone, as the page does.
+        // Progress goes only to a terminal. Other readers, such as the dashboard, need only the result.
         say: (line) => process.stderr.isTTY && this.logToStderr(line),
         ...(isLimited ? { timeoutMs: flags.timeout * 1000 } : {}),
       },

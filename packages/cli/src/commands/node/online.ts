@@ -24,7 +24,7 @@ export class NodeOnline extends NodeEditCommand {
     return this.change(flags, edit, `${nodes.join(' ')}: online`);
   }
 
-  /** A standby until the next start of the node is no part of the configuration. */
+  /** Clears a standby with lifetime `reboot`, which is a transient attribute. Returns true if one was set. */
   async #endUntilReboot(flags: ChangeFlags, node: string): Promise<boolean> {
     if (flags['dry-run']) return false;
     const client = this.client(flags);

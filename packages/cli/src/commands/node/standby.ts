@@ -32,7 +32,7 @@ export class NodeStandby extends NodeEditCommand {
         ({ name, attributes }) => nodes.includes(name) && isTrue(findInBlocks(attributes, 'standby')),
       );
       if (lasting.length === 0) return undefined;
-      // It would stay beyond that start.
+      // Remove any permanent standby, which would otherwise persist after the node restarts.
       const edit = (draft: ConfigurationDraft): void => {
         for (const { name } of lasting) setNodeAttribute(draft, name, 'standby', null);
       };
@@ -42,7 +42,7 @@ export class NodeStandby extends NodeEditCommand {
         `${lasting.map(({ name }) => name).join(' ')}: its standby for good has ended`,
       );
     }
-    // At once, so that nothing moves to a node that is the next to be emptied.
+    // Change all nodes in one transaction, so that no resource moves to a node that is about to be drained.
     const edit = (draft: ConfigurationDraft): void => {
       for (const node of nodes) setNodeSwitch(draft, node, 'standby', true);
     };

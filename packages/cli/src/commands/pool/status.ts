@@ -13,7 +13,7 @@ export class PoolStatus extends HoldfastCommand {
     const { args, flags } = await this.parse(PoolStatus);
     const preview = await previewChange(this.client(flags));
     const all = preview ? readPools(preview.now) : [];
-    // People also name the clone that the pool is in.
+    // The id may also name the clone that contains the pool.
     const meant = preview?.now.configuration.resources.find(({ id }) => id === args.id);
     const ids = new Set([args.id, ...(meant ? primitivesOf(meant).map(({ id }) => id) : [])]);
     const pools = all.filter(({ id }) => args.id === undefined || ids.has(id));

@@ -10,13 +10,13 @@ export class ResourceCleanup extends PlannedCommand {
     node: Args.string({ description: 'the node; without it, all' }),
   };
 
-  /** Also looks where nothing is known to run. */
+  /** Whether to also probe on nodes where the resource is not known to run. */
   protected readonly refresh: boolean = false;
 
   override async run(): Promise<unknown> {
     const { args, flags } = await this.parse(ResourceCleanup);
     const { node } = args;
-    // An empty one stands for all, so that a node can be named without a resource.
+    // An empty id means all resources, so that a node can be named without a resource.
     const id = args.id || undefined;
     if (!(await this.mayGoOn(flags, (now) => withoutFailures(now, id, node)))) return undefined;
     const answer = await this.client(flags).cleanup({

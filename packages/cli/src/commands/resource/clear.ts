@@ -18,7 +18,7 @@ export class ResourceClear extends EditCommand {
     const { node } = args;
     const status = node === undefined ? undefined : await this.client(flags).status();
     const edit = (draft: ConfigurationDraft): void => {
-      // What was said about a node that has left can still be cleared.
+      // Constraints on a node that has left the cluster can still be cleared, so the node is validated last.
       const cleared = clearMoves(draft, args.id, node);
       if (cleared.length === 0 && status && node !== undefined) refuseStranger(status, node);
     };

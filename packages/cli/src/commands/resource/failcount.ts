@@ -34,7 +34,7 @@ export class ResourceFailcount extends HoldfastCommand {
     if (action !== 'show') {
       for (const { name = '' } of counts)
         await client.attribute({ node, name, value: null, lifetime: 'reboot' });
-      // The failure itself would stay on record, and in the status.
+      // Without a cleanup, the failed operation would remain in the history and in the status.
       if (!this.fileOf(flags)) await client.cleanup({ resource: id, node });
       this.say(`failures of ${id} on ${node} are forgotten`);
       return { failcount: '0' };
@@ -51,14 +51,14 @@ export class ResourceFailcount extends HoldfastCommand {
   }
 }
 
-/** The count that is to be set. @throws HoldfastError USAGE */
+/** Parses a fail count. @throws HoldfastError USAGE */
 function countIn(text = ''): string {
   const count = parseScore(text);
   if (count !== undefined && count >= 0) return formatScore(count);
   throw new HoldfastError('USAGE', { problem: `"${text}" is no count: a whole number, or INFINITY` });
 }
 
-/** Each operation that has failed gets the number, as by the command of crmsh. @throws HoldfastError USAGE for none */
+/** Sets the fail count of every failed operation, as crmsh does. @throws HoldfastError USAGE if none failed */
 async function setCounts(
   client: ControlClient,
   { id, node, counts, wanted }: { id: string; node: string; counts: readonly NameValue[]; wanted: string },
@@ -72,7 +72,7 @@ async function setCounts(
   return counts.map((each) => ({ ...each, value: wanted }));
 }
 
-/** A resource has a count for each of its operations. */
+/** Returns a resource's fail count attributes on a node. Each operation has its own. */
 function countsOf(state: NodeState | undefined, id: string): NameValue[] {
   const pairs = (state?.transientAttributes ?? []).flatMap((block) => block.pairs);
   return pairs.filter(({ name = '' }) => name.startsWith(`fail-count-${id}#`));

@@ -88,10 +88,7 @@ export class ResourceMove extends ResourceCommand {
     return { moved: id, nodes, constraintKept: false };
   }
 
-  /**
-   * Waits until it has moved. What does not come about takes its constraint back, so that it moves nothing weeks
-   * later.
-   */
+  /** Waits for the move. On failure, rolls back the constraint so that it cannot cause a move weeks later. */
   async #arrival(
     flags: ChangeFlags & { readonly wait: number },
     { id, node, source }: Destination,
@@ -102,13 +99,13 @@ export class ResourceMove extends ResourceCommand {
       node === undefined
         ? nodes.some((each) => each !== source) && !nodes.includes(source ?? '')
         : nodes.includes(node);
-    // After a failed migration the wait is for the recovery, wherever it takes place.
+    // After a failed live migration, wait for the resource to recover on any node.
     const isOver = (status: StatusReport): boolean => {
       migration.observe(status);
       return isRunning(status, id) && (migration.problem !== undefined || isThere(nodesOf(status, id)));
     };
     try {
-      // A member takes its whole group along, and returns with it if another member cannot start there.
+      // Wait for the whole group: it moves together, and moves back if one member fails to start.
       const [whole = id] = reportsOf(await client.status(), id)[0]?.parents ?? [];
       const status = await this.waitFor(client, flags.wait, whole, `moving ${id}`, isOver);
       if (migration.problem === undefined) return nodesOf(status, id);
@@ -130,7 +127,7 @@ export class ResourceMove extends ResourceCommand {
   ): Promise<void> {
     const stays = `the constraint stays; remove it with: holdfast resource clear ${id}`;
     try {
-      // On its way it would only be sent back.
+      // If the resource has reached the target node, removing the constraint would only move it back.
       const status = await client.status();
       if (isThere(nodesOf(status, id))) {
         this.logToStderr(isRunning(status, id) ? stays : `${id} is still on its way; ${stays}`);
@@ -147,7 +144,7 @@ export class ResourceMove extends ResourceCommand {
   }
 }
 
-/** Why the constraint of a finished move is still needed; undefined if the resource would stay without it. */
+/** Returns why the constraint of a finished move is still needed, or undefined if it can be removed. */
 async function whyConstraintStays(client: ControlClient, id: string): Promise<string | undefined> {
   const { configuration } = await fetchConfiguration(client);
   const draft = new ConfigurationDraft(configuration);

@@ -14,7 +14,7 @@ import type { ChangeFlags } from '../../command/edit-command.ts';
 import { exitFor, orInterrupted } from '../../command/interruption.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
 
-/** A stop ends by itself so long after the longest wait for it. Milliseconds. */
+/** How long after the wait timeout the temporary stop expires. Milliseconds. */
 const MARGIN_MS = 30_000;
 
 /** `holdfast resource restart ID`. */
@@ -67,8 +67,8 @@ export class ResourceRestart extends ResourceCommand {
   }
 
   /**
-   * Tells what a restart would do. Resources that depend on the target stop and start with it: only those that would
-   * not start again are told as stopped.
+   * Prints a preview of the restart. Dependent resources stop and start with the target, so their stops are shown as
+   * restarts.
    */
   async #tell(flags: ChangeFlags, target: string): Promise<void> {
     const { plan } = await editConfiguration(

@@ -7,7 +7,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 interface Explained {
   readonly transition: string;
-  /** Of all resources or of the one asked for, as the version of the leader gives it. */
+  /** The explanation of all resources or of the requested one. Its shape depends on the leader's version. */
   readonly explanation:
     | readonly ResourceExplanation[]
     | { readonly resources?: readonly ResourceExplanation[] }

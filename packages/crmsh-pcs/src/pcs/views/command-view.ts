@@ -2,7 +2,7 @@ import type { XmlElement } from '@holdfast/formats';
 import { operationPairs, RUNTIMES, selectedResources } from './resource-view.ts';
 import { childrenOf, pairsIn } from './view-parts.ts';
 
-/** Options of containers and of what they reach, in their order. */
+/** The container options of a bundle, in the order in which pcs prints them. */
 const OF_CONTAINER = [
   'image',
   'replicas',
@@ -23,7 +23,7 @@ const OF_MAPPING = [
   'range',
 ];
 
-/** `config --output-format=cmd`: commands of pcs that make the same again. @throws HoldfastError USAGE */
+/** Formats `config --output-format=cmd`: pcs commands that recreate resources. @throws HoldfastError USAGE */
 export function commandsView(
   configuration: XmlElement,
   ids: readonly string[],
@@ -56,7 +56,7 @@ function withParts(element: XmlElement): XmlElement[] {
   return [...parts, element];
 }
 
-/** A command, a line for each part of it. */
+/** The lines of one shell command. */
 type Command = readonly string[];
 
 function primitiveCommands(primitive: XmlElement, bundle?: string): Command[] {
@@ -78,7 +78,7 @@ function primitiveCommands(primitive: XmlElement, bundle?: string): Command[] {
   return needs.length === 0 ? [create] : [create, [`pcs resource utilization ${id}`, ...line('', needs)]];
 }
 
-/** With the id behind the interval. */
+/** Returns an operation's options, with the interval first and the id second. */
 function operationWords(operation: XmlElement): Pair[] {
   const [interval = ['interval', '0s'], ...others] = operationPairs(operation);
   return [interval, ['id', operation.attributes.id ?? ''], ...others];
@@ -132,7 +132,7 @@ function line(word: string, pairs: readonly Pair[]): string[] {
   return pairs.length === 0 ? [] : [`  ${word}${texts(pairs)}`];
 }
 
-/** Words as a shell reads them. */
+/** Formats pairs as shell-quoted `NAME=VALUE` arguments. */
 function texts(pairs: readonly Pair[]): string {
   const quoted = (word: string): string =>
     /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`;

@@ -10,7 +10,7 @@ import {
   type ViewOptions,
 } from './view-parts.ts';
 
-/** Kinds of constraints by their words in commands, in the order in which all are shown. */
+/** The kinds of constraints as pcs names them, in display order. */
 export const CONSTRAINT_KINDS = ['location', 'order', 'colocation', 'ticket'] as const;
 type Kind = (typeof CONSTRAINT_KINDS)[number];
 
@@ -21,7 +21,7 @@ const TITLES: Readonly<Record<Kind, string>> = {
   ticket: 'Ticket',
 };
 
-/** Constraints of some kinds; locations of all resources, or of those that are named. */
+/** Formats the constraints of the given kinds. `resources` filters the location constraints. */
 export function constraintsView(
   configuration: XmlElement,
   kinds: readonly Kind[],
@@ -63,7 +63,7 @@ function locationLines(
     });
 }
 
-/** A constraint without a rule, behind the node or the resource that it names. */
+/** Formats a location constraint without rules, after the node or resource label `about`. */
 export function locationText(about: string, constraint: XmlElement, options: ViewOptions): string {
   const { score = '0', role, 'resource-discovery': discovery } = constraint.attributes;
   const more = [
@@ -74,7 +74,7 @@ export function locationText(about: string, constraint: XmlElement, options: Vie
   return `${about} ${more.join(' ')}${idText(constraint, options)}`;
 }
 
-/** A constraint with rules; nothing where it has none, or where they do not hold any more. */
+/** Formats a location constraint with rules. Empty if it has none, or has expired and `all` is not set. */
 export function ruledLines(constraint: XmlElement, options: ViewOptions): string[] {
   const rules = childrenOf(constraint, 'rule');
   const isOver = rules.length > 0 && rules.every((each) => isExpired(each, options));
@@ -85,7 +85,7 @@ export function ruledLines(constraint: XmlElement, options: ViewOptions): string
   return [`Constraint${isOver ? ' (expired)' : ''}: ${id}${more}`, ...indented(lines)];
 }
 
-/** Constraints that say something of two resources, then those of sets. */
+/** Formats order, colocation or ticket constraints: the plain ones first, then those with sets. */
 function plainLines(
   kind: Exclude<Kind, 'location'>,
   constraints: readonly XmlElement[],
@@ -135,7 +135,7 @@ function ticketText({ rsc, 'rsc-role': role }: Attributes, constraint: XmlElemen
   return [...(role ? [role] : []), rsc, ...others].join(' ');
 }
 
-/** `constraint ref RESOURCE...`: ids of the constraints that name a resource. */
+/** Formats `constraint ref RESOURCE...`: the ids of the constraints that refer to each resource. */
 export function referencesView(configuration: XmlElement, resources: readonly string[]): string[] {
   const all = sectionOf(configuration, 'constraints').toSorted((a, b) => (a.name < b.name ? -1 : 1));
   return resources.flatMap((resource) => {

@@ -2,7 +2,7 @@ import type { XmlElement } from '@holdfast/formats';
 import { locationText, ruledLines } from './constraint-view.ts';
 import { indented, sectionOf, titled, type ViewOptions } from './view-parts.ts';
 
-/** `constraint location config nodes [NODE...]`: what each node may run, then the constraints with rules. */
+/** Formats `constraint location config nodes [NODE...]`: constraints by node, then those with rules. */
 export function locationsByNode(
   configuration: XmlElement,
   wanted: readonly string[],

@@ -12,7 +12,7 @@ import {
   type ViewOptions,
 } from './view-parts.ts';
 
-/** `resource defaults` and `resource op defaults`. */
+/** Formats `resource defaults` and `resource op defaults`. */
 export function defaultsView(
   configuration: XmlElement,
   section: 'rsc_defaults' | 'op_defaults',
@@ -30,7 +30,7 @@ export function defaultsView(
   return lines.length > 0 ? lines : ['No defaults set'];
 }
 
-/** `stonith level`: devices by target, with the number of their level. */
+/** Formats `stonith level`: the fencing levels and their devices, grouped by target. */
 export function levelLines(configuration: XmlElement): string[] {
   const targets = new Map<string, string[]>();
   for (const { attributes } of sectionOf(configuration, 'fencing-topology')) {
@@ -42,13 +42,13 @@ export function levelLines(configuration: XmlElement): string[] {
   return [...targets].flatMap(([title, levels]) => titled(title, levels));
 }
 
-/** The levels below the list of devices; nothing where there are none. */
+/** Formats the "Fencing Levels" section that follows the device list. Empty if there are no levels. */
 export function levelsBelow(configuration: XmlElement): string[] {
   const lines = levelLines(configuration);
   return lines.length === 0 ? [] : ['', 'Fencing Levels:', ...indented(lines, 1)];
 }
 
-/** `stonith level verify`: silent where everything exists. @throws HoldfastError USAGE */
+/** Runs `stonith level verify`. @throws HoldfastError USAGE if a device or node does not exist */
 export function strangersInLevels(configuration: XmlElement): string[] {
   const levels = sectionOf(configuration, 'fencing-topology').map(({ attributes }) => attributes);
   const devices = sectionOf(configuration, 'resources').map(({ attributes }) => attributes.id);
@@ -63,7 +63,7 @@ export function strangersInLevels(configuration: XmlElement): string[] {
   return [];
 }
 
-/** `tag config [ID]...`. @throws HoldfastError USAGE for one that is not there */
+/** Formats `tag config [ID]...`. @throws HoldfastError USAGE for an unknown tag */
 export function tagsView(configuration: XmlElement, ids: readonly string[]): string[] {
   const tags = sectionOf(configuration, 'tags');
   const stranger = ids.find((id) => !tags.some(({ attributes }) => attributes.id === id));
@@ -76,7 +76,7 @@ export function tagsView(configuration: XmlElement, ids: readonly string[]): str
   ]);
 }
 
-/** `alert config`. */
+/** Formats `alert config`. */
 export function alertsView(configuration: XmlElement): string[] {
   const alerts = sectionOf(configuration, 'alerts');
   if (alerts.length === 0) return ['Alerts:', ' No alerts defined'];
@@ -101,7 +101,7 @@ function alertLines(alert: XmlElement): string[] {
   return [head, ...indented(inner, 1)];
 }
 
-/** `acl config`: who has which roles, and what these allow. */
+/** Formats `acl config`: users and groups with their roles, and roles with their permissions. */
 export function accessView(configuration: XmlElement): string[] {
   const [options] = sectionOf(configuration, 'crm_config');
   const enabled = options && pairsIn(options).find(([name]) => name === 'enable-acl')?.[1];
@@ -127,10 +127,7 @@ export function accessView(configuration: XmlElement): string[] {
   return [head, '', ...holders('acl_target', 'User'), ...holders('acl_group', 'Group'), ...roles];
 }
 
-/**
- * `node attribute [NODE] [--name NAME]`, and the same of what nodes have room for. @throws HoldfastError USAGE for one
- * that is not there
- */
+/** Formats `node attribute|utilization [NODE] [--name NAME]`. @throws HoldfastError USAGE for an unknown node */
 export function nodesView(
   configuration: XmlElement,
   what: 'attribute' | 'utilization',
@@ -150,7 +147,7 @@ export function nodesView(
   return [`Node ${what === 'attribute' ? 'Attributes' : 'Utilization'}:`, ...lines];
 }
 
-/** `resource utilization [ID]`. @throws HoldfastError USAGE for one that is not there */
+/** Formats `resource utilization [ID]`. @throws HoldfastError USAGE for an unknown resource */
 export function needsView(configuration: XmlElement, id: string | undefined): string[] {
   const inside = (element: XmlElement): XmlElement[] => [element, ...element.children.flatMap(inside)];
   const primitives = sectionOf(configuration, 'resources')
@@ -171,7 +168,7 @@ function joined(pairs: readonly (readonly [string, string])[]): string {
   return pairs.map(([name, value]) => `${name}=${value}`).join(' ');
 }
 
-/** `resource group list`. */
+/** Formats `resource group list`. */
 export function groupsView(configuration: XmlElement): string[] {
   const inside = (element: XmlElement): XmlElement[] => [element, ...element.children.flatMap(inside)];
   return sectionOf(configuration, 'resources')

@@ -4,7 +4,7 @@ import { OPTION_DEFAULTS } from '@holdfast/model';
 import { misused } from '../pcs-words.ts';
 import { pairsIn, sectionOf } from './view-parts.ts';
 
-/** Names under which pcs lists options that have another one here. */
+/** The names that pcs shows for cluster options whose canonical Holdfast name differs. */
 const NAMES_OF_PCS: Readonly<Record<string, string>> = {
   'fencing-enabled': 'stonith-enabled',
   'fencing-action': 'stonith-action',
@@ -15,10 +15,10 @@ const NAMES_OF_PCS: Readonly<Record<string, string>> = {
   'cancel-removed-actions': 'stop-orphan-actions',
 };
 
-/** Defaults that are shown: `all` with what is set in their place. */
+/** How default values are shown: `all` merges them with configured values, `defaults` shows only them. */
 export type ShownDefaults = 'all' | 'defaults' | undefined;
 
-/** `property config [NAME...] [--all | --defaults]`. @throws HoldfastError USAGE */
+/** Formats `property config [NAME...] [--all | --defaults]`. @throws HoldfastError USAGE */
 export function propertiesView(
   configuration: XmlElement,
   names: readonly string[],

@@ -15,7 +15,7 @@ import {
 
 const KINDS = ['primitive', 'group', 'clone', 'master', 'bundle'];
 export const RUNTIMES = ['docker', 'podman', 'rkt'];
-/** Attributes of an operation, in their order; others follow. */
+/** Operation attributes in the order in which pcs prints them. Any others follow. */
 const OF_OPERATION = [
   'interval',
   'interval-origin',
@@ -29,7 +29,7 @@ const OF_OPERATION = [
 const BOOLEAN = ['enabled', 'record-pending'];
 const EVERYTHING: ViewOptions = { full: false, all: true, ageless: true };
 
-/** Elements of `resource config [ID]...` and of `stonith`. @throws HoldfastError USAGE for what is not there */
+/** Selects the elements for `resource|stonith config [ID]...`. @throws HoldfastError USAGE for an unknown id */
 export function selectedResources(
   configuration: XmlElement,
   ids: readonly string[],
@@ -49,7 +49,7 @@ export function selectedResources(
     .toSorted((a, b) => ((a.attributes.id ?? '') < (b.attributes.id ?? '') ? -1 : 1));
 }
 
-/** `resource config [ID]...` and the same of `stonith`. @throws HoldfastError USAGE for what is not there */
+/** Formats `resource|stonith config [ID]...`. @throws HoldfastError USAGE for an unknown id */
 export function resourcesView(
   configuration: XmlElement,
   ids: readonly string[],
@@ -95,7 +95,7 @@ function agentText({ class: standard, provider, type, template }: XmlElement['at
   return [`class=${standard}`, ...(provider ? [`provider=${provider}`] : []), `type=${type}`].join(' ');
 }
 
-/** Names with values below the id of their set, and the rule by which they hold. */
+/** Formats an attribute set: its id, its nvpairs and its rule. */
 function setLines(title: string, set: XmlElement): string[] {
   const pairs = pairsIn(set).map(([name, value]) => pairText(name, value));
   const rules = childrenOf(set, 'rule').flatMap((each) => ruleLines(each, EVERYTHING));
@@ -110,7 +110,7 @@ function operationLines(operation: XmlElement): string[] {
   ];
 }
 
-/** Attributes of an operation beside its name, in the order of pcs. */
+/** Returns an operation's attributes other than id and name, in the order of pcs. */
 export function operationPairs(operation: XmlElement): (readonly [name: string, value: string])[] {
   const { id: _, name: __, ...others } = operation.attributes;
   const order = [...OF_OPERATION, ...Object.keys(others).filter((each) => !OF_OPERATION.includes(each))];

@@ -3,7 +3,7 @@ import type { DateExpression } from '@holdfast/model';
 import { datePosition } from '@holdfast/policy-engine';
 import { attributesText, childrenOf, idText, indented, type ViewOptions } from './view-parts.ts';
 
-/** A rule with its conditions, in the lines of pcs. */
+/** Formats a rule and its expressions as pcs does. */
 export function ruleLines(rule: XmlElement, options: ViewOptions): string[] {
   const words = attributesText(rule).join(' ');
   const end = isExpired(rule, options) ? ' (expired)' : '';
@@ -44,7 +44,7 @@ function conditionText({ name, attributes, children }: XmlElement): string {
   }
 }
 
-/** True where a rule cannot hold any more: all its conditions together, or each of them, are over. */
+/** Whether a rule can never match again: any expression of an `and`, or all of an `or`, has expired. */
 export function isExpired(rule: XmlElement, options: ViewOptions): boolean {
   if (options.ageless) return false;
   const isOver = (each: XmlElement): boolean =>

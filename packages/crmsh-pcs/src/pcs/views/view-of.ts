@@ -19,7 +19,7 @@ import { nodeStatesView, wholeView } from './whole-view.ts';
 
 const SHOWS_RESOURCES = ['config', 'show'];
 
-/** The text with which pcs answers a question about what is configured. Undefined: it is another command. */
+/** Returns the formatter for a pcs command that shows configuration, or undefined for other commands. */
 export function viewOf({ words, options }: PcsWords): PcsView | undefined {
   const [level = '', command = '', ...args] = words;
   const ageless = options.has('no-expire-check');
@@ -72,7 +72,7 @@ function defaultsIn(options: PcsWords['options']): ShownDefaults {
   return options.has('all') ? 'all' : options.has('defaults') ? 'defaults' : undefined;
 }
 
-/** @throws HoldfastError USAGE for words behind a question about everything */
+/** Rejects surplus arguments. @throws HoldfastError USAGE */
 function refuseMore([surplus]: readonly string[]): void {
   if (surplus !== undefined) throw misused(`"${surplus}" was not expected`);
 }

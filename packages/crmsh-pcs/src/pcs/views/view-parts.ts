@@ -1,48 +1,48 @@
 import type { XmlElement } from '@holdfast/formats';
 
-/** Choices that `--full`, `--all` and `--no-expire-check` make. */
+/** The display options `--full`, `--all` and `--no-expire-check`. */
 export interface ViewOptions {
-  /** With the ids of everything. */
+  /** Whether element ids are shown. */
   readonly full: boolean;
-  /** Also what does not hold any more, by its date. */
+  /** Whether expired constraints and sets are shown. */
   readonly all: boolean;
-  /** Nothing counts as expired. */
+  /** Whether the expiry check is skipped, so that no rule counts as expired. */
   readonly ageless: boolean;
 }
 
-/** Elements of that name right inside another one. */
+/** Returns the direct children that have one of the given names. */
 export function childrenOf({ children }: XmlElement, ...names: readonly string[]): XmlElement[] {
   return children.filter(({ name }) => names.includes(name));
 }
 
-/** Elements of a section of the configuration. */
+/** Returns the elements in a section of the configuration. */
 export function sectionOf(configuration: XmlElement, name: string): readonly XmlElement[] {
   return childrenOf(configuration, name).flatMap(({ children }) => children);
 }
 
-/** Lines further to the right. */
+/** Indents lines by `width` spaces. */
 export function indented(lines: readonly string[], width = 2): string[] {
   return lines.map((line) => ' '.repeat(width) + line);
 }
 
-/** A title with lines below it; nothing where there are none. */
+/** Returns a title followed by the indented lines, or nothing if there are no lines. */
 export function titled(title: string, lines: readonly string[], width = 2): string[] {
   return lines.length === 0 ? [] : [title, ...indented(lines, width)];
 }
 
-/** `NAME=VALUE`, in quotes where it has blanks. */
+/** Formats `NAME=VALUE`, quoting a value that contains whitespace. */
 export function pairText(name: string, value: string): string {
   return `${name}=${/\s/.test(value) ? `"${value}"` : value}`;
 }
 
-/** Names and values of a set, in the order of the names. */
+/** Returns the nvpairs of a set, sorted by name. */
 export function pairsIn(set: XmlElement): (readonly [name: string, value: string])[] {
   return childrenOf(set, 'nvpair')
     .map(({ attributes: { name = '', value = '' } }) => [name, value] as const)
     .toSorted(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** Attributes as text, in the order of their names but for some. */
+/** Formats an element's attributes as sorted `NAME=VALUE` strings, without `id` and those in `except`. */
 export function attributesText(
   { attributes }: XmlElement,
   { except = [] }: { readonly except?: readonly string[] } = {},
@@ -53,7 +53,7 @@ export function attributesText(
     .map((name) => `${name}=${attributes[name]}`);
 }
 
-/** The id behind a line, where ids are asked for. */
+/** Returns the ` (id:ID)` suffix of a line if `--full` is given. */
 export function idText({ attributes: { id } }: XmlElement, { full }: ViewOptions): string {
   return full && id !== undefined ? ` (id:${id})` : '';
 }

@@ -8,7 +8,7 @@ import { indented, type ViewOptions } from './view-parts.ts';
 
 const FULL: ViewOptions = { full: true, all: false, ageless: false };
 
-/** `config`: everything that is configured. */
+/** Formats `pcs config`, which shows the entire configuration. */
 export function wholeView(configuration: XmlElement, { cluster, nodes }: StatusReport): string[] {
   const blocks = [
     [`Cluster Name: ${cluster.name}`, 'Pacemaker Nodes:', ` ${nodes.map(({ name }) => name).join(' ')}`],
@@ -33,7 +33,7 @@ export function wholeView(configuration: XmlElement, { cluster, nodes }: StatusR
   return blocks.flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]));
 }
 
-/** `status nodes`: names of the nodes by what they may do. */
+/** Formats `status nodes`: the node names, grouped by state. */
 export function nodeStatesView({ nodes, resources }: StatusReport): string[] {
   const runs = (node: string): boolean => resources.some((each) => each.nodes.includes(node));
   const kindOf = ({ name, state, standby, maintenance }: StatusReport['nodes'][number]): string => {

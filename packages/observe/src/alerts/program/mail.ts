@@ -2,14 +2,14 @@ import { createTransport } from 'nodemailer';
 import { type AlertMessage, isBad, linesOf } from './message.ts';
 
 /**
- * Sends the events as one mail: through the SMTP server that the attribute `server` names (`HOST` or `HOST:PORT`), with
- * `user` and `password` where it wants them, else through this machine's own `sendmail`.
- * @throws Error when nobody took it
+ * Sends the events as one mail. Uses the SMTP server in the `server` attribute (`HOST` or `HOST:PORT`), with `user` and
+ * `password` if set, and otherwise the host's `sendmail`.
+ * @throws Error if the mail is not accepted
  */
 export async function sendMail(message: AlertMessage): Promise<void> {
   const { recipient, attributes, cluster, member, events } = message;
   const { server, user, password, from = `holdfast@${member}` } = attributes;
-  // A password goes over no open line, even where the server would take it.
+  // TLS is required so that the password is never sent in clear text.
   const auth = user === undefined ? {} : { auth: { user, pass: password ?? '' }, requireTLS: true };
   const transport =
     server === undefined
@@ -32,8 +32,8 @@ export async function sendMail(message: AlertMessage): Promise<void> {
 }
 
 /**
- * Port 465 is the one on which encryption comes first; elsewhere it is asked for, if the server can. A relay that
- * takes the mail in clear text, too, mostly has a certificate that nobody signed, and encrypted is better all the same.
+ * Returns the SMTP connection options: implicit TLS on port 465, otherwise STARTTLS if offered. An open relay's
+ * certificate is not verified, because it is usually self-signed and the alternative is clear text.
  */
 function addressOf(server: string, isOpen: boolean) {
   const { hostname, port } = new URL(`smtp://${server}`);

@@ -1,10 +1,10 @@
-// Tells people what happened, by webhook or mail. A process of its own: whatever a receiver does, the daemon goes on.
+// Sends alerts by webhook or mail. Runs as a separate process so that no receiver can harm the daemon.
 import { text } from 'node:stream/consumers';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import type { AlertMessage } from './message.ts';
 
 const message = JSON.parse(await text(process.stdin)) as AlertMessage;
-// A company's own authorities are those of the machine, which Node does not trust by itself.
+// Private CAs are installed in the system trust store, which Node.js does not use by default.
 setDefaultCACertificates([...getCACertificates('default'), ...getCACertificates('system')]);
 try {
   if (message.by === 'mail') await (await import('./mail.ts')).sendMail(message);

@@ -4,7 +4,7 @@ export interface AlertMessage {
   readonly recipient: string;
   readonly attributes: Readonly<Record<string, string>>;
   readonly cluster: string;
-  /** The member that tells it. */
+  /** Name of the sending node. */
   readonly member: string;
   readonly events: readonly {
     readonly id: string;
@@ -16,12 +16,12 @@ export interface AlertMessage {
   }[];
 }
 
-/** One line for each event, with its time. */
+/** Formats each event as one line with a timestamp. */
 export function linesOf({ events }: AlertMessage): string[] {
   return events.map(({ atMs, text }) => `${new Date(atMs).toISOString()} ${text}`);
 }
 
-/** True of what somebody should get up for: a loss, fencing, an operation that failed. Pacemaker's words tell. */
+/** Whether the event needs an operator's attention: a lost node, fencing or a failed operation. */
 export function isBad({ kind, fields }: AlertMessage['events'][number]): boolean {
   if (kind === 'node') return fields.desc === 'lost';
   return kind === 'fencing' || (kind === 'resource' && fields.rc !== fields.target_rc);

@@ -1,12 +1,12 @@
 import type { AlertMessage } from './message.ts';
 
-/** Of an answer, for people. */
+/** Maximum length of the response body quoted in an error message. */
 const MAX_ANSWER_CHARS = 200;
 
 /**
- * Posts the events as JSON. `text` is what Slack, Mattermost and their like show. The attribute `token` goes along as
- * bearer.
- * @throws Error when the answer is no success
+ * Posts the events as JSON. Slack, Mattermost and similar services display the `text` field. The `token` attribute is
+ * sent as a bearer token.
+ * @throws Error if the response status is not 2xx
  */
 export async function postWebhook({
   recipient,
