@@ -1,10 +1,11 @@
-// Bundles each agent to one file, so that it starts fast, and writes a launcher beside the others that any OCF manager
+// Bundles each agent into one file, so that it starts fast, and writes a launcher script that any OCF cluster manager
 // can run. Layout of dist/:
-//   ocf/holdfast/NAME   launchers of resource agents, for a folder list of the executor or OCF_ROOT/resource.d
-//   fence/NAME          launchers of fence agents
-//   lib/NAME.mjs        the code      lib/NAME.xml   its meta-data, printed without starting Node
-// A folder's quick.sh is in its launcher: lines of shell that end what needs no Node, or set `behind` to 1 for what the
-// cluster need not wait for.
+//   ocf/holdfast/NAME   resource agent launchers, for the executor's search path or OCF_ROOT/resource.d
+//   fence/NAME          fence agent launchers
+//   lib/NAME.mjs        the code
+//   lib/NAME.xml        its meta-data, printed without starting Node
+// An agent's quick.sh is inlined into its launcher. It completes actions that do not need Node, or sets `behind` to 1
+// to run an action in the background.
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -15,13 +16,13 @@ const HERE = dirname(fileURLToPath(import.meta.url));
 const ROOT = dirname(HERE);
 const NODE_FLAGS = '--max-semi-space-size=1 --no-warnings';
 
-/** Builds all agents. `dist` is replaced. */
+/** Builds all agents, replacing the contents of `dist`. */
 export async function buildAgents(dist = join(HERE, 'dist')) {
   for (const folder of ['ocf', 'fence', 'lib']) rmSync(join(dist, folder), { recursive: true, force: true });
   const agents = [
     ...namesIn(HERE, 'main.ts').map((name) => ({ name, folder: join(HERE, name), kind: 'ocf' })),
     ...namesIn(join(HERE, 'fencing'), 'main.ts').map((name) => ({
-      // Fence agents are called fence_SOMETHING everywhere.
+      // By convention, fence agents are named fence_NAME.
       name: name.replace('-', '_'),
       folder: join(HERE, 'fencing', name),
       kind: 'fence',

@@ -1,17 +1,17 @@
-// The bill of materials of the archive, in CycloneDX 1.6: what scanners compare with lists of known holes.
+// Generates the release archive's bill of materials in CycloneDX 1.6, for vulnerability scanners.
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PINNED_NODE, ROOT } from './setup.mjs';
 
-/** Entries of Node's list of versions that are no libraries. */
+/** Entries of `process.versions` that are not libraries. */
 const NO_LIBRARIES = new Set(['node', 'modules', 'napi', 'unicode', 'tz', 'cldr']);
 const LIBRARY_NAMES = { ares: 'c-ares', uv: 'libuv' };
 
 /**
- * Returns it as JSON. Two builds of the same sources give the same text, so there is no time in it.
- * @param version of Holdfast
- * @param packages as `withDependencies` gives them
+ * Returns the bill of materials as JSON. It has no timestamp, so that builds are reproducible.
+ * @param version the Holdfast version
+ * @param packages the result of `withDependencies`
  */
 export function billOfMaterials(version, packages) {
   const { packages: locked } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8'));
@@ -47,7 +47,7 @@ function packageComponent(entry, locked) {
   };
 }
 
-/** Node, with the libraries that are compiled into it. */
+/** Returns the component for Node.js, with the libraries that are compiled into it. */
 function nodeComponent() {
   const versions = JSON.parse(
     execFileSync(PINNED_NODE, ['-p', 'JSON.stringify(process.versions)'], { encoding: 'utf8' }),
@@ -74,7 +74,7 @@ function nodeComponent() {
   };
 }
 
-/** Packages that no other package needs, and so Holdfast itself. */
+/** Returns the packages that no other package needs, which are Holdfast's direct dependencies. */
 function directOf(packages) {
   const needed = new Set(packages.flatMap(({ needs }) => needs));
   return packages.filter(({ place }) => !needed.has(place));

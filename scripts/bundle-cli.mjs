@@ -1,5 +1,5 @@
-// Bundles the command line: one small file per command with shared parts, so that a command loads what it needs and no
-// more, and a manifest that lets oclif find a command without loading any.
+// Bundles the CLI as one small file per command plus shared chunks, so that a command loads only the code it needs.
+// Also writes the manifest with which oclif finds a command without loading any.
 import { chmodSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -10,10 +10,10 @@ import { ROOT } from './setup.mjs';
 const PACKAGE = join(ROOT, 'packages/cli');
 const SOURCES = join(PACKAGE, 'src');
 const BUNDLE = join(PACKAGE, 'dist/bundle');
-/** Programs that are the command line under another name: the word put before their arguments. */
+/** The CLI's launcher scripts, each with the command that is prepended to its arguments. */
 const LAUNCHERS = { holdfast: '', crm: 'crm', pcs: 'pcs', crm_simulate: 'crm-simulate' };
 
-/** Programs that must start at once are files of their own: shared parts bring along what other commands need. */
+/** Fast-path entry points are bundled separately, because shared chunks pull in other commands' code. */
 const QUICK = ['simulate/quick-crm-simulate.ts', 'tool/quick-tool.ts', 'complete/quick-complete.ts'];
 /**
  * The fast path of `status` executes no `import()`. esbuild would still follow those in unused modules, and it cannot
@@ -29,7 +29,7 @@ const quickApart = {
   name: 'quick-apart',
   setup({ onResolve }) {
     onResolve({ filter: /\/quick-[a-z-]+\.ts$/ }, ({ path, importer }) => {
-      // Commands are in folders of their own; every other file that asks for one ends beside them.
+      // Command bundles keep their subdirectories. All other importers end up next to the fast-path bundles.
       const from = importer.startsWith(join(SOURCES, 'commands')) ? dirname(importer) : SOURCES;
       const up = relative(from, SOURCES) || '.';
       return { path: `${up}/${basename(path, '.ts')}.mjs`, external: true };
@@ -80,7 +80,7 @@ export async function bundleCli() {
     ],
     chunkNames: 'chunks/[hash]',
     splitting: true,
-    // Dependencies written as CommonJS call require() of Node's own modules and look at __dirname.
+    // CommonJS dependencies call `require()` for built-in modules and read `__dirname`.
     banner: {
       js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url); const __dirname = import.meta.dirname; const __filename = import.meta.filename;",
     },
@@ -91,10 +91,10 @@ export async function bundleCli() {
   await writeManifest(commands.length);
 }
 
-/** A command without extension, for people and scripts: runs the bundle. */
+/** Writes a shell script without a file extension that runs the bundle. */
 function writeLauncher(name, word) {
   const called = word === '' ? '' : `export HOLDFAST_CALLED_AS=${word}\n`;
-  // Each process that a shell starts costs milliseconds: links are followed only where there is one.
+  // Each subprocess costs milliseconds, so `readlink` runs only if the script is called through a symlink.
   const here =
     'self=$0\n[ -L "$self" ] && self=$(readlink -f "$self")\n' +
     'case $self in */*) ;; *) self=./$self ;; esac\nhere=${self%/*}\n';
@@ -104,8 +104,8 @@ function writeLauncher(name, word) {
 }
 
 /**
- * Stands behind links with the names of Pacemaker's programs: the daemon answers most of them, through the scripts that
- * agents call, and the command line the rest.
+ * Writes the script behind the symlinks named after Pacemaker's tools. It passes most calls to the daemon, through the
+ * same scripts that agents use, and the rest to the CLI.
  */
 function writeToolLauncher() {
   const text = `#!/bin/sh
@@ -119,7 +119,7 @@ exec "\${self%/*}/holdfast" tool "$name" "$@"
   chmodSync(join(BUNDLE, 'cluster-tool'), 0o755);
 }
 
-/** @param expected number of commands: one that cannot be loaded would only be missing */
+/** Writes the oclif manifest. Checks the command count, since oclif omits commands that fail to load. */
 async function writeManifest(expected) {
   const { Config, settings } = await import('@oclif/core');
   settings.enableAutoTranspile = false;

@@ -1,4 +1,4 @@
-// Bundles the page that a cluster shows in a browser, and the program that serves it from memory.
+// Bundles the dashboard's browser code and the server that serves it from memory.
 import { copyFileSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';

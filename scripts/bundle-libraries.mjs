@@ -1,4 +1,4 @@
-// Content of the libraries' archives for `npm pack`: one file of code, and types that need no other package of ours.
+// Builds the libraries for `npm pack`: one code file each, with self-contained type declarations.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -19,7 +19,7 @@ for (const name of LIBRARIES) {
     target: 'node20',
     format: 'esm',
     conditions: ['source'],
-    // Errors are told apart by their names.
+    // Errors are distinguished by their class names.
     keepNames: true,
     legalComments: 'none',
     logLevel: 'warning',
@@ -27,7 +27,7 @@ for (const name of LIBRARIES) {
   copyTypes(name, join(folder, 'types'));
 }
 
-/** Copies the declarations that those of a package lead to, one folder for each package, with plain relative imports. */
+/** Copies a package's declarations and all that they import, rewriting the imports as relative paths. */
 function copyTypes(name, folder) {
   const waiting = [`${name}/index.d.ts`];
   const seen = new Set(waiting);
@@ -47,7 +47,7 @@ function copyTypes(name, folder) {
   }
 }
 
-/** Place of an imported module's declaration, as PACKAGE/FILE; undefined for modules of others. */
+/** Returns the declaration file of an import as PACKAGE/FILE, or undefined for a third-party module. */
 function declarationOf(path, target) {
   if (target.startsWith('@holdfast/')) return `${target.slice('@holdfast/'.length)}/index.d.ts`;
   return target.startsWith('.') ? join(dirname(path), target).replace(/\.[jt]s$/, '.d.ts') : undefined;

@@ -1,4 +1,4 @@
-// Bundles the programs: one file each, so that they start fast and need few open files. Runs on the pinned Node.
+// Bundles each program into one file, for fast startup and few open files. Runs on the pinned Node.js.
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
@@ -9,7 +9,7 @@ import { lazyBuiltins } from './lazy-builtins.mjs';
 import { FIND_NODE } from './node-launcher.mjs';
 import { ROOT } from './setup.mjs';
 
-/** Bundle -> its entry. */
+/** The bundles to build, each with its entry point. */
 const PROGRAMS = [
   { file: 'packages/daemon/dist/bundle/holdfastd.mjs', entry: 'packages/daemon/src/main.ts', command: true },
   {
@@ -25,13 +25,12 @@ const PROGRAMS = [
 ];
 
 /**
- * Options of V8 for the daemon. A young generation of 2 MiB saves a fifth of its memory (with two malloc arenas) and
- * costs no processor time that can be measured: what a member allocates lives either for one step or for very long.
- * Compiling each function at its first call saves a fifth of the processor time of the first thousand changes.
- * Compiling it well after 100 calls, not 400, saves a quarter of an idle member's in its first minutes and an eighth of
- * the first changes': all of it runs again and again, and what it is called with hardly changes. Compiling it once more
- * for the last few per cent after 30,000 calls, not 3,000, saves another tenth of the first thousands; planning, which
- * is loops, takes as long.
+ * V8 flags for the daemon. A 2 MiB young generation saves a fifth of its memory (with two malloc arenas) at no
+ * measurable CPU cost, because allocations live either for one step or for very long. Baseline compilation at the first
+ * call saves a fifth of the CPU time of the first thousand changes. Maglev after 100 calls instead of 400 saves a
+ * quarter of an idle node's CPU time in its first minutes and an eighth for the first changes, because the same code
+ * runs repeatedly with stable argument types. TurboFan after 30,000 calls instead of 3,000 saves another tenth for the
+ * first few thousand changes, and does not slow the loop-heavy policy engine.
  */
 const NODE_FLAGS = [
   '--max-semi-space-size=2',
@@ -61,9 +60,9 @@ await Promise.all(
       sourcesContent: false,
       minifySyntax: true,
       legalComments: 'none',
-      // Parts that are native or load their own files by path.
+      // These packages are native or load their own files by path, so they cannot be bundled.
       external: ['level', 'classic-level', 'pino', 'koffi', 'xpath'],
-      // Dependencies written as CommonJS call require() of Node's own modules.
+      // CommonJS dependencies call `require()` for built-in modules.
       banner: {
         js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",
       },
@@ -81,10 +80,9 @@ for (const { file, command } of built) {
 await buildAgents();
 
 /**
- * A command without extension beside the bundle, for people, scripts and the systemd unit: runs it,
- * with two malloc arenas for the sake of memory, and with threads for files that are left when a disk hangs: store,
- * history, log and measurements each hold one then. Object stores of one's own have certificates that the machine trusts,
- * and not the world; older versions of Node do not know that variable.
+ * Writes the shell script that starts the daemon. It limits malloc to two arenas to save memory. It enlarges the libuv
+ * thread pool, because a hung disk blocks one thread each for the store, history, log and measurements. It trusts the
+ * system CAs for self-hosted object stores; older Node.js versions ignore that variable.
  */
 function writeLauncher(bundle) {
   const launcher = bundle.replace(/\.mjs$/, '');

@@ -1,9 +1,9 @@
-// Completion for bash, zsh and fish: commands and their flags, from the same manifest as the help.
+// Generates bash, zsh and fish completion for commands and flags from the oclif manifest.
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readCommands } from './manual.mjs';
 
-/** Writes the three files where the shells of a machine look for them. */
+/** Writes the three completion files to their standard locations in the package tree. */
 export function writeCompletion(tree) {
   const words = wordsByPlace(readCommands());
   const files = {
@@ -15,14 +15,14 @@ export function writeCompletion(tree) {
     mkdirSync(dirname(join(tree, path)), { recursive: true });
     writeFileSync(join(tree, path), text);
   }
-  // Under these names they are read only where crmsh and pcs have brought none of their own.
+  // With the `.bash` suffix these are loaded only if crmsh and pcs have not installed their own completion.
   for (const name of ['crm', 'pcs'])
     symlinkSync('holdfast', join(tree, `usr/share/bash-completion/completions/${name}.bash`));
 }
 
 /**
- * Names that the cluster knows now. The line goes to the command as it is; of a word with colons bash wants only what
- * follows the last one.
+ * Completes names from the live cluster. The command line is passed on unchanged. For a word that contains colons, bash
+ * expects only the part after the last one.
  */
 const LIVE_BASH = `_holdfast_names() {
   local line=\${COMP_LINE:0:COMP_POINT}
@@ -33,7 +33,7 @@ const LIVE_BASH = `_holdfast_names() {
 }
 `;
 
-/** Possible next words: the words typed so far, joined by spaces -> next words and flags, each with its meaning. */
+/** Maps each command path, joined by spaces, to its subcommands and flags with their descriptions. */
 function wordsByPlace(commands) {
   const places = new Map([['', new Map()]]);
   const at = (place) => places.get(place) ?? places.set(place, new Map()).get(place);
@@ -50,7 +50,7 @@ function wordsByPlace(commands) {
   return places;
 }
 
-/** The longest known beginning of what was typed decides; what comes behind it are ids, names and statements. */
+/** Shell code that finds the longest known command path typed so far. The rest are its arguments. */
 const FIND_PLACE = `  local place= reached= word= behind=
   for word in $typed; do
     case $word in -*) continue ;; esac

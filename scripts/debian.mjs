@@ -1,4 +1,4 @@
-// The Debian package, made by dpkg-deb from the tree that the archive is made of.
+// Builds the Debian package with dpkg-deb from the same tree as the release archive.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ const FILES = join(ROOT, 'scripts/packaging');
 const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
 const CONFIGURATION = 'etc/logrotate.d/holdfast';
 
-/** One line, and a text of short lines, for every kind of package. */
+/** The summary line shared by the Debian and RPM packages, as is the description below. */
 export const SUMMARY = 'cluster resource manager';
 export const DESCRIPTION = `Keeps services running across a group of machines: a daemon on every member
 exchanges heartbeats, agrees by votes who may act, runs OCF resource agents and
@@ -19,8 +19,8 @@ fences machines that it can no longer trust. It reads the configuration of
 Pacemaker and knows the commands of crmsh.`;
 
 /**
- * Programs of Pacemaker and Corosync that people type. Their own are in /usr/sbin, so that both can be installed; other
- * distributions have one folder for both, where the packages would be in each other's way.
+ * The Pacemaker and Corosync tools to link into /usr/bin. Debian installs the originals in /usr/sbin, so both can
+ * coexist. Other distributions merge the two directories, where the packages would conflict.
  */
 const TOOLS = [
   'attrd_updater',
@@ -45,16 +45,16 @@ const TOOLS = [
   'stonith_admin',
 ];
 
-/** True if this machine has the tool. */
+/** Whether dpkg-deb is installed. */
 export function hasDebianTools() {
   return spawnSync('dpkg-deb', ['--version'], { stdio: 'ignore' }).status === 0;
 }
 
 /**
  * Writes dist/holdfast_VERSION_ARCHITECTURE.deb.
- * @param tree of all files; what only Debian wants is added for the time of the build
- * @param arch processor as Node names it
- * @returns its path
+ * @param tree the package tree, to which Debian-only files are added temporarily
+ * @param arch CPU architecture, as in `process.arch`
+ * @returns the path of the package
  */
 export function packDebian(tree, version, arch) {
   const architecture = ARCHITECTURES[arch] ?? arch;
@@ -79,7 +79,7 @@ export function packDebian(tree, version, arch) {
   const kibibytes = Math.ceil(files.reduce((total, { size }) => total + size, 0) / 1024);
   writeFileSync(join(control, 'control'), controlText({ version, architecture, kibibytes }));
   spawnSync('chmod', ['-R', 'u=rwX,go=rX', tree]);
-  // Node is most of it; the better ways of packing it take a minute for a quarter less.
+  // Most of the size is Node.js. Stronger compression takes a minute to save a quarter.
   runOrExit('dpkg-deb', ['--root-owner-group', '-Zgzip', '-z4', '--build', tree, target], {
     stdio: 'ignore',
   });

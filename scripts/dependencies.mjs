@@ -1,18 +1,19 @@
-// Packages of other people as they lie in node_modules, for what is told and passed on about them.
+// Lists the third-party packages in node_modules, for packaging, licences and the bill of materials.
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { ROOT } from './setup.mjs';
 
 /**
- * Packages and all that they depend on, in order of their places.
- * @param names of packages in node_modules
- * @returns for each: `place` in the repository (also its key), `name`, `version`, `license`, and the places it `needs`
+ * Returns the given packages and their transitive dependencies, sorted by path.
+ * @param names names of packages in node_modules
+ * @returns for each: `place` (its path in the repository, also its key), `name`, `version`, `license`, and the paths it
+ * `needs`
  */
 export function withDependencies(names) {
   const found = new Map();
   const visit = (name, from) => {
     const folder = installedFrom(name, from);
-    // Of what is built for several systems only that for this one is installed.
+    // Optional dependencies for other platforms are not installed.
     if (folder === undefined) return [];
     const place = relative(ROOT, folder);
     if (found.has(place)) return [place];
@@ -30,7 +31,7 @@ export function withDependencies(names) {
   return [...found.values()].sort((a, b) => (a.place < b.place ? -1 : 1));
 }
 
-/** Path of a package that is asked for in a folder: there or further up, as Node does it. */
+/** Resolves a package from a directory upwards, as Node.js does. Undefined if it is not installed. */
 function installedFrom(name, folder) {
   const candidate = join(folder, 'node_modules', name);
   if (existsSync(join(candidate, 'package.json'))) return candidate;

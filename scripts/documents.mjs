@@ -1,11 +1,11 @@
-// Documents as an installed machine has them: docs/ is the top there, and what its pages lead to lies beside it.
+// Lays out the installed documentation: docs/ is the root, and the files it links to are added.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { ROOT } from './setup.mjs';
 
 const LINK = /\[([^\]]*)\]\((?!\w+:|#)([^)\s#]+)(#[^)\s]*)?\)/g;
 
-/** Writes the pages of docs/, and those that they lead to, into a folder. Links to anything else become plain text. */
+/** Copies docs/ and the Markdown files it links to into a directory. Other links become plain text. */
 export function writeDocuments(folder) {
   const own = readdirSync(join(ROOT, 'docs')).map((name) => `docs/${name}`);
   const texts = new Map([...own, 'SECURITY.md'].map((page) => [page, read(page)]));

@@ -1,18 +1,18 @@
-// Programs for another processor than that of this machine: the packages that npm would install there.
+// Fetches the platform-specific npm packages needed to package for another CPU architecture.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, runOrExit, say } from './setup.mjs';
 
-/** Packages whose content depends on the machine: the name here -> where its version is told. */
+/** Maps each installed package, which fixes the version, to the name of its platform-specific package. */
 const PARTS = {
   node: (platform) => `node-${platform}`,
   koffi: (platform) => `@koromix/koffi-${platform}`,
 };
 
 /**
- * Fetches them once into dist/parts-PLATFORM.
- * @param platform `linux-arm64`
- * @returns the folder of each part, by its name here
+ * Downloads the packages into dist/parts-PLATFORM, unless they are already there.
+ * @param platform for example `linux-arm64`
+ * @returns the directory of each package, keyed as in `PARTS`
  */
 export function foreignParts(platform) {
   const folders = {};
@@ -21,7 +21,7 @@ export function foreignParts(platform) {
     const folder = join(ROOT, `dist/parts-${platform}`, `${name}-${version}`);
     folders[name] = folder;
     const archive = join(folder, 'part.tgz');
-    // The archive goes last: one that is there was not unpacked to its end.
+    // The archive is deleted last, so its presence means that extraction was interrupted.
     if (existsSync(join(folder, 'package.json')) && !existsSync(archive)) continue;
     say(`fetching ${foreignName(platform)} ${version}`);
     rmSync(folder, { recursive: true, force: true });

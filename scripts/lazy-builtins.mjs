@@ -1,7 +1,7 @@
 /**
- * An esbuild plugin: modules of Node that are large behind their first use are taken as they are, not imported. An ES
- * module import reads every export, and reading `WebSocket` of `node:http` loads the whole of undici (40 ms and some MiB
- * in each process, for nothing), reading `promises` of `node:fs` all kinds of streams.
+ * An esbuild plugin that loads `node:http` and `node:fs` with `process.getBuiltinModule`. An ES import would evaluate
+ * their lazy exports: `WebSocket` loads all of undici (40 ms and several MiB per process), and `promises` loads the
+ * stream modules.
  */
 export const lazyBuiltins = {
   name: 'lazy-builtins',

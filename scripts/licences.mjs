@@ -1,15 +1,15 @@
-// Licence texts of what the archive holds of other people's work, as their licences ask for.
+// Collects the licence texts of the third-party code in the release archive, as the licences require.
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from './setup.mjs';
 
 const LICENCE = /^(un)?licen[cs]e|^copying|^notice|^copyright/i;
-/** Folder that npm puts the pinned Node into. */
+/** Directory in which npm installs the pinned Node.js. */
 const NODE = join(ROOT, `node_modules/node/node_modules/node-${process.platform}-${process.arch}`);
 
 /**
- * Writes one folder for Node and for each package, with all texts found in it, and `packages.txt` as their list.
- * @throws Error when there is no text for a package: then it must not be passed on
+ * Writes a directory of licence texts for Node.js and for each package, and the index `packages.txt`.
+ * @throws Error if a package has no licence text and therefore must not be redistributed
  */
 export function writeLicences(folder, packages) {
   const lines = [];
@@ -27,13 +27,13 @@ export function writeLicences(folder, packages) {
   writeFileSync(join(folder, 'packages.txt'), lines.sort().join(''));
 }
 
-/** One folder for each package; a second version of one has its own. */
+/** Returns the directory name for a package. A nested second version gets a version suffix. */
 function folderNameOf({ place, name, version }) {
   const plain = name.replace('/', '__');
   return place === `node_modules/${name}` ? plain : `${plain}@${version}`;
 }
 
-/** Its own texts, else those of another package out of the same repository. */
+/** Finds a package's licence texts, falling back to another package from the same repository. */
 function textsOf(entry, packages) {
   const repository = repositoryOf(entry);
   const related = packages.filter((each) => repository !== undefined && repositoryOf(each) === repository);
@@ -49,7 +49,7 @@ function repositoryOf({ place }) {
   return typeof repository === 'object' ? repository.url : repository;
 }
 
-/** Also of code of others that a package has taken in and compiled. */
+/** Finds licence files recursively, which includes those of vendored code. */
 function textsIn(folder, below = '') {
   return readdirSync(join(folder, below), { withFileTypes: true }).flatMap((each) => {
     const path = join(below, each.name);

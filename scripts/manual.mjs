@@ -1,11 +1,11 @@
-// Pages for man, made from the commands' own help: one for each command, and one that lists them.
+// Generates man pages from the commands' help: one per command, and an overview.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { ROOT } from './setup.mjs';
 
-/** Commands by their ids, as oclif's manifest has them. */
+/** Returns the visible commands from the oclif manifest, sorted by id. */
 export function readCommands() {
   const { commands } = JSON.parse(readFileSync(join(ROOT, 'packages/cli/oclif.manifest.json'), 'utf8'));
   return Object.values(commands)
@@ -13,13 +13,13 @@ export function readCommands() {
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** Writes usr/share/man of a tree. */
+/** Writes the man pages to usr/share/man in the package tree. */
 export function writeManual(tree, version) {
   const commands = readCommands();
   const write = (page, text) => {
     const path = join(tree, `usr/share/man/man${page.at(-1)}/${page}.gz`);
     mkdirSync(dirname(path), { recursive: true });
-    // Without a time in it: the same sources give the same package.
+    // `gzipSync` writes no timestamp, which keeps the package reproducible.
     writeFileSync(path, gzipSync(text, { level: 9 }));
   };
   write('holdfast.1', overview(commands, version));
@@ -131,7 +131,7 @@ function exampleText(example) {
   return text.replaceAll('<%= config.bin %>', 'holdfast');
 }
 
-/** Text that means nothing to troff. */
+/** Escapes text for troff. */
 function roff(text) {
   return text
     .replaceAll('\\', '\\e')

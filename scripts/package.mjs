@@ -1,6 +1,6 @@
-// `npm run package`: one archive with everything a machine needs, the pinned Node included. Unpacked at / it is installed.
-// Where the tools for them are there are packages for Debian and for systems with RPM as well.
-// Inside /usr/lib/holdfast files lie as in this repository, so that programs find each other the same way.
+// Implements `npm run package`. Builds a self-contained archive, including the pinned Node.js, that is installed by
+// unpacking it at /. Also builds Debian and RPM packages if their tools are available. /usr/lib/holdfast mirrors the
+// repository layout, so that programs find each other by the same relative paths.
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
@@ -29,7 +29,7 @@ import { PINNED_NODE, ROOT, runOrExit, say } from './setup.mjs';
 import { treeEntries } from './tree-entries.mjs';
 
 const HOME = 'usr/lib/holdfast';
-/** Parts of the repository that run on a machine. */
+/** The parts of the repository that are installed on a node. */
 const PARTS = [
   'packages/daemon/dist/bundle',
   'packages/cli/dist/bundle',
@@ -39,40 +39,41 @@ const PARTS = [
   'resource-agents/dist/ocf',
   'resource-agents/dist/fence',
   'resource-agents/dist/lib',
-  // For `holdfast agent new`.
+  // `holdfast agent new` needs the SDK.
   'packages/agent-sdk/package.json',
   'packages/agent-sdk/dist/npm',
-  // For `holdfast example`.
+  // `holdfast example` needs the examples.
   'examples',
   'LICENSE',
 ];
-/** Dependencies that are not part of the bundles; what these need comes along. */
+/** Dependencies that are not bundled. They are installed with their own dependencies. */
 const DEPENDENCIES = ['level', 'pino', 'koffi', 'xpath'];
 const HERE = `${process.platform}-${process.arch}`;
-/** Link -> where it leads, from the folder of the link. */
+/** Symlinks, each with its target relative to the link's directory. */
 const LINKS = {
   [`${HOME}/bin/holdfastd`]: '../packages/daemon/dist/bundle/holdfastd',
   [`${HOME}/agents`]: 'resource-agents/dist/ocf',
   [`${HOME}/fence`]: 'resource-agents/dist/fence',
-  // Not in /usr/sbin: on some distributions that is a link, and a folder of that name in an archive would replace it.
+  // /usr/sbin is avoided because on some distributions it is a symlink, which unpacking would replace.
   'usr/bin/holdfastd': '../lib/holdfast/packages/daemon/dist/bundle/holdfastd',
   'usr/bin/holdfast': '../lib/holdfast/packages/cli/dist/bundle/holdfast',
   'usr/bin/crm': '../lib/holdfast/packages/cli/dist/bundle/crm',
   'usr/bin/pcs': '../lib/holdfast/packages/cli/dist/bundle/pcs',
 };
-/** Files of scripts/packaging -> where they go. */
+/** Files in scripts/packaging, each with its installed path. */
 const SYSTEM_FILES = {
   'tmpfiles.conf': 'usr/lib/tmpfiles.d/holdfast.conf',
   'firewalld.xml': 'usr/lib/firewalld/services/holdfast.xml',
 };
-/** Folders that are ours alone. Others are there already, or made as they are needed: the archive says nothing of them. */
+/** Directories that Holdfast owns. Only these get an entry in the archive; tar creates others as needed. */
 const OWN_FOLDERS = [HOME, 'usr/share/doc/holdfast'];
-/** Group that may use the control socket; made by systemd-sysusers. */
+/** The systemd-sysusers entry for the group that may use the control socket. */
 const GROUP = 'g haclient -\n';
 
 /**
- * Writes dist/holdfast-VERSION-PLATFORM.tar.gz, its bill of materials and packages beside it, and says what to do.
- * @param arch processor of the machines, as Node names it
+ * Writes dist/holdfast-VERSION-PLATFORM.tar.gz, its bill of materials and the distribution packages, and prints how to
+ * install them.
+ * @param arch target CPU architecture, as in `process.arch`
  */
 export function packageAll(arch = process.arch) {
   const platform = `linux-${arch}`;
@@ -92,7 +93,7 @@ export function packageAll(arch = process.arch) {
       input: entriesOf(tree).join('\0'),
       stdio: ['pipe', 'inherit', 'inherit'],
     });
-    // An archive would overwrite what an administrator has changed in it.
+    // This file is left out of the archive, because unpacking would overwrite an administrator's edits.
     mkdirSync(join(tree, 'etc/logrotate.d'), { recursive: true });
     cpSync(join(ROOT, 'scripts/packaging/logrotate'), join(tree, 'etc/logrotate.d/holdfast'));
     if (hasDebianTools()) made.push(['Debian and Ubuntu: apt', packDebian(tree, version, arch)]);
@@ -108,7 +109,7 @@ export function packageAll(arch = process.arch) {
     process.stdout.write(`${path}\non ${where} install ./${path.split('/').pop()}\n`);
 }
 
-/** Everything that is no folder, and our own folders, in order. */
+/** Lists the archive entries in order: all files and symlinks, and the directories that Holdfast owns. */
 function entriesOf(tree) {
   return treeEntries(tree)
     .filter(({ path, isFolder }) => !isFolder || OWN_FOLDERS.some((own) => `${path}/`.startsWith(`${own}/`)))
@@ -142,14 +143,14 @@ function layOut(tree, { packages, bill, version, platform }) {
   }
   writeLicences(join(tree, 'usr/share/doc/holdfast/licenses'), packages);
   writeFileSync(join(tree, 'usr/share/doc/holdfast/holdfast.cdx.json'), bill);
-  // Folders made here have the umask of whoever packs; they are everybody's to read on the machine.
+  // The tree was created with the builder's umask, but must be world-readable once installed.
   spawnSync('chmod', ['-R', 'u=rwX,go=rX', tree]);
 }
 
-/** Libraries in the bundles of the agents, which have no manifest of their own. */
+/** Libraries bundled into the agents, which have no package.json that lists them. */
 const AGENT_LIBRARIES = ['mongodb'];
 
-/** Packages that our own ones name: all that is in the bundles or beside them. */
+/** Returns all third-party packages that are shipped, whether bundled or not. */
 function packagesInside() {
   const manifests = readdirSync(join(ROOT, 'packages')).map((name) =>
     join(ROOT, 'packages', name, 'package.json'),
@@ -162,7 +163,7 @@ function packagesInside() {
   );
 }
 
-/** Files that only people who work on a package need stay behind: tests, examples, documents and sources in C. */
+/** Paths in dependencies that are not needed at run time: tests, examples, documentation and C sources. */
 const NOT_RUN =
   /\/node_modules\/(?:@[^/]+\/)?[^/]+\/(?:.*\/)?(?:tests?|__tests__|fixtures|examples?|bench(?:marks?)?|docs?|\.github|vendor|deps)(?:\/|$)/;
 const NO_PROGRAM =

@@ -1,4 +1,4 @@
-// The RPM package, from the same tree and the same scripts as Debian's.
+// Builds the RPM package from the same tree and maintainer scripts as the Debian package.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,17 +8,17 @@ import { ROOT, runOrExit } from './setup.mjs';
 import { treeEntries } from './tree-entries.mjs';
 
 const ARCHITECTURES = { x64: 'x86_64', arm64: 'aarch64' };
-/** Folders that are ours alone; elsewhere single files are listed. */
+/** Directories that Holdfast owns entirely. Elsewhere, files are listed individually. */
 const OWN_FOLDERS = ['/usr/lib/holdfast', '/usr/share/doc/holdfast'];
 
-/** Folders that others bring too, and that go with the last of them. */
+/** Directories co-owned with other packages, which RPM removes with the last owner. */
 const SHARED_FOLDERS = /^\/usr\/(?:lib\/firewalld|share\/(?:fish|zsh|bash-completion))(?:\/|$)/;
 
-/** Debian's zsh looks for completions of packages elsewhere. */
+/** The tree uses Debian's directory for zsh completions, which differs from that of RPM systems. */
 const DEBIAN_ZSH = '/usr/share/zsh/vendor-completions';
 const ZSH = '/usr/share/zsh/site-functions';
 
-/** True if this machine has the tool. */
+/** Whether rpmbuild is installed. */
 export function hasRpmTools() {
   return spawnSync('rpmbuild', ['--version'], { stdio: 'ignore' }).status === 0;
 }
@@ -32,7 +32,7 @@ export function packRpm(tree, version, arch) {
     writeFileSync(spec, specText({ tree, version }));
     const settings = {
       _topdir: work,
-      // The files are finished: nothing is to be stripped, compiled or linked to.
+      // The files are final, so rpmbuild must not strip or byte-compile them, or add build-id links.
       __os_install_post: '%{nil}',
       _build_id_links: 'none',
       _binary_payload: 'w4.gzdio',

@@ -1,4 +1,4 @@
-// The entry of npm's scripts, such as `npm start` and `npm test`: does all set-up, then runs the real thing on the pinned Node.
+// Entry point of the npm scripts. Installs and builds as needed, then runs on the pinned Node.js.
 import { spawn, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -46,7 +46,7 @@ async function start(rest) {
     cwd: ROOT,
     stdio: 'inherit',
   });
-  // The child decides how to end: it has daemons to stop. A terminal sends Ctrl-C to both.
+  // Forward signals so that the child can stop its daemons. A terminal already sends it Ctrl-C.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     process.on(signal, () => {
       if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);
@@ -61,13 +61,13 @@ async function build() {
   ensureBundled();
 }
 
-/** Content of the libraries' archives for `npm pack`, which runs this first. */
+/** Builds the libraries. `npm pack` runs this first. */
 async function libraries() {
   await ensureInstalled();
   buildLibraries();
 }
 
-/** `--arch arm64` makes them for machines with that processor. */
+/** Builds the release packages. `--arch arm64` selects another CPU architecture. */
 async function pack(words) {
   const [, arch, rest] = /^(?:--arch[ =](x64|arm64))?(.*)$/s.exec(words.join(' '));
   if (rest) {
@@ -122,13 +122,13 @@ async function test(tier, selection) {
     say(`tests: ${phase.name} took ${Math.round((performance.now() - startedMs) / 1000)} s`);
   }
   rmSync(reports, { recursive: true, force: true });
-  // At the end, since those who keep only the last lines of a long output must find it there.
+  // Failures are repeated at the end so that they survive truncation of the output to its last lines.
   for (const line of totals.failures) say(`failed: ${line}`);
   process.stdout.write(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped\n`);
   process.exit(broken || totals.failed > 0 ? 1 : 0);
 }
 
-/** Type errors in tests fail the test command, and so do format and lint errors; warnings do not. */
+/** Type-checks the tests and checks formatting and lint rules. Errors fail the run; warnings do not. */
 function checkTests() {
   say('checking the types of tests, format and style');
   runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', join(ROOT, 'test')]);
@@ -167,7 +167,7 @@ function addTotals(totals, report, phase) {
         const [problem] = failureMessages.at(-1).split('\n', 1);
         totals.failures.push(`${file}: ${fullName}: ${problem.slice(0, 300)}`);
       }
-      // A file that cannot be loaded, or whose set-up fails, has a message of its own.
+      // A test file that fails to load or set up reports a file-level message.
       if (status === 'failed' && message)
         totals.failures.push(`${file}: ${message.split('\n', 1)[0].slice(0, 300)}`);
     }

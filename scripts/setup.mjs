@@ -1,5 +1,5 @@
-// Parts that have to exist first: dependencies, then bundles. Runs on any Node from 20 on, before anything is
-// installed, so it uses nothing but Node itself. Each part keeps a stamp and is skipped when nothing changed.
+// Installs the dependencies and builds the bundles. Runs on any Node.js from version 20, before anything is installed,
+// so it uses only built-in modules. Each step keeps a stamp file and is skipped if its inputs are unchanged.
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -16,33 +16,33 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
-/** The Node that everything but these scripts runs on; pinned in package.json. */
+/** The Node.js binary, pinned in package.json, on which everything but these scripts runs. */
 export const PINNED_NODE = join(ROOT, 'node_modules/node/bin/node');
 
 const INSTALL_STAMP = join(ROOT, 'node_modules/.holdfast-install');
 const BUILD_STAMP = join(ROOT, 'packages/daemon/dist/bundle/.stamp');
 const LIBRARIES_STAMP = join(ROOT, 'packages/agent-sdk/dist/.libraries-stamp');
 const BUILD_INPUTS = ['packages', 'resource-agents', 'scripts', 'package-lock.json'];
-/** Commands that `npx NAME` runs in this folder. */
+/** Commands to link into node_modules/.bin, so that `npx NAME` finds them. */
 const COMMANDS = [
   'packages/cli/dist/bundle/holdfast',
   'packages/cli/dist/bundle/crm',
   'packages/daemon/dist/bundle/holdfastd',
 ];
-/** Not written by people, or nothing that is built; the manifest is written by the build itself. */
+/** Names excluded from the build hash because they are generated or are not inputs of the build. */
 const SKIPPED = new Set(['node_modules', 'dist', 'test', 'testdata', 'oclif.manifest.json']);
 
-/** Tells the script `prepare`, which npm runs at the end of an installation, that what follows is not its business. */
+/** Environment variable that disables the `prepare` script during an installation started from here. */
 const IN_SETUP = 'HOLDFAST_SETUP';
 
-/** Installs what package-lock.json says, unless that is what is installed. */
+/** Runs `npm ci` unless the installed dependencies already match package-lock.json. */
 export async function ensureInstalled() {
   if (existsSync(PINNED_NODE) && stampOf(INSTALL_STAMP) === installationWanted()) return;
   say('installing dependencies (npm ci)');
   const npm = process.env.npm_execpath;
   const [command, first] = npm?.endsWith('.js') ? [process.execPath, [npm]] : ['npm', []];
   await runInterruptible(command, [...first, 'ci', '--no-audit', '--no-fund', '--loglevel=error'], {
-    // The daemons' own flags must not reach npm, and a production setting of the caller must not hide our tools.
+    // The daemons' Node.js flags must not reach npm, and NODE_ENV=production would omit the build tools.
     env: { ...process.env, NODE_ENV: 'development', NODE_OPTIONS: '', [IN_SETUP]: '1' },
   });
   if (!existsSync(PINNED_NODE)) {
@@ -52,10 +52,7 @@ export async function ensureInstalled() {
   markInstalled();
 }
 
-/**
- * After `npm install` in a checkout, or of its git address: everything is there to build with, unless tools were left
- * out on purpose.
- */
+/** Builds after `npm install` in a checkout or from a git URL, unless the development dependencies were omitted. */
 export function prepareInstalled() {
   if (process.env[IN_SETUP]) return;
   if (!existsSync(PINNED_NODE) || !existsSync(join(ROOT, 'node_modules/esbuild'))) {
@@ -67,7 +64,7 @@ export function prepareInstalled() {
   buildLibraries();
 }
 
-/** Content of the libraries' archives, for `npm pack` and for who makes an agent of their own, unless it is there. */
+/** Builds the libraries for `npm pack` and for agent authors, unless they are up to date. */
 export function buildLibraries() {
   const wanted = hashOf(BUILD_INPUTS.map((path) => join(ROOT, path)));
   if (stampOf(LIBRARIES_STAMP) === wanted) return;
@@ -96,7 +93,7 @@ export function ensureBundled() {
   writeFileSync(BUILD_STAMP, wanted);
 }
 
-/** npm links commands of workspaces only if they exist when it installs; these are built later. */
+/** Links the commands. npm does not, because they are built only after it has installed the workspaces. */
 function linkCommands() {
   for (const command of COMMANDS) {
     const link = join(ROOT, 'node_modules/.bin', command.split('/').pop());
@@ -109,7 +106,7 @@ export function say(text) {
   process.stderr.write(`holdfast: ${text}\n`);
 }
 
-/** Runs a program with this terminal; ends this process with its exit code when it fails. */
+/** Runs a program with inherited stdio. If it fails, exits with its exit code. */
 export function runOrExit(command, args, options = {}) {
   const result = spawnSync(command, args, { cwd: ROOT, stdio: 'inherit', ...options });
   if (result.error) say(`${command}: ${result.error.message}`);
@@ -117,11 +114,11 @@ export function runOrExit(command, args, options = {}) {
 }
 
 /**
- * The same for what takes minutes: npm and all that it started end with Ctrl-C, also where npm itself would go on, and
- * so does this process.
+ * Like `runOrExit`, for long-running commands. A signal kills the command's whole process group, even if npm would
+ * ignore it, and then exits this process.
  */
 async function runInterruptible(command, args, options) {
-  // Its own group, so that nothing of it is left.
+  // A separate process group allows all of the command's descendants to be killed.
   const child = spawn(command, args, {
     cwd: ROOT,
     stdio: ['ignore', 'inherit', 'inherit'],
@@ -132,7 +129,7 @@ async function runInterruptible(command, args, options) {
     try {
       process.kill(-child.pid, signal);
     } catch {
-      // It has just ended by itself.
+      // The process group has already exited.
     }
   };
   const numbers = { SIGINT: 2, SIGTERM: 15, SIGHUP: 1 };
@@ -152,7 +149,7 @@ async function runInterruptible(command, args, options) {
       say(`${command}: ${error.message}`);
       resolve(1);
     });
-    // What it started may take longer to end than it does itself.
+    // After an interrupt, wait for the SIGKILL, because descendants may outlive the command.
     child.once('exit', (status, signal) => interrupted || resolve(signal ? 1 : status));
   });
   for (const signal of Object.keys(numbers)) process.off(signal, onSignal);
@@ -163,7 +160,7 @@ function stampOf(path) {
   return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }
 
-/** Of contents and places in the checkout: a copy of one is as installed and as built as the original. */
+/** Hashes file contents and relative paths, so that a copied checkout still counts as installed and built. */
 function hashOf(paths) {
   const hash = createHash('sha256').update(process.platform + process.arch);
   const visit = (path) => {

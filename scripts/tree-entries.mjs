@@ -2,8 +2,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Everything below a folder, with paths from there, in order. Links are entries of their own: Node's recursive reading goes
- * through them.
+ * Lists a directory recursively in sorted order, with relative paths. Unlike Node.js's recursive `readdir`, it does not
+ * follow symlinks.
  */
 export function treeEntries(folder, below = '') {
   return readdirSync(join(folder, below), { withFileTypes: true })

@@ -3,11 +3,12 @@ import { appendFileSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Takes a kernel lock on a file for as long as this process lives. When another process of any node holds it, two
- * copies of the service run at once: that is written to `violations`, which must stay empty in a healthy cluster.
+ * Takes an exclusive file lock for the lifetime of this process. If a process on any node already holds it, two
+ * instances of the service are running at once. This is logged to `violations`, which must stay empty in a healthy
+ * cluster.
  *
- * The lock belongs to the open file, which the short-lived flock(1) shares with us, so it is ours when flock has ended,
- * and the kernel lets it go however we end.
+ * The lock belongs to the open file description, which flock(1) shares with this process. It therefore outlives flock,
+ * and the kernel releases it however this process exits.
  */
 export function holdExclusiveLock(directory: string, holder: string): void {
   const lock = openSync(join(directory, 'lock'), 'a');

@@ -1,5 +1,5 @@
-// The example's second resource: counts how often each node has started the service. It reads the service's journal, so
-// it has to run where the service runs and start after it.
+// The example's second resource, which counts how often each node has started the service. It reads the service's
+// journal, so it must be colocated with the service and ordered after it.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

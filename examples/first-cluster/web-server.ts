@@ -1,5 +1,5 @@
-// The example's service: a real HTTP server that keeps a journal in its data directory. Each run has a start id, so that
-// whoever polls it from outside can tell one copy from another.
+// The example's service: an HTTP server that keeps a journal in its data directory. Each run has a start id, so that an
+// external client can distinguish one instance from another.
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -34,7 +34,7 @@ type Context = AgentContext<typeof PARAMETERS>;
 
 const CLAIM = '.holdfast-claim';
 
-/** A directory that one node at a time holds. */
+/** Resource agent for a directory that one node holds at a time. */
 export const dataDirectory = defineAgent({
   name: 'data-directory',
   version: '1.0',
@@ -92,19 +92,19 @@ export const dataDirectory = defineAgent({
 
   async stop(context) {
     const { directory } = context.parameters;
-    // Only our own claim: another node may hold the directory by now.
+    // Remove the claim only if it is ours, because another node may have taken over the directory.
     if (isHeld(context)) rmSync(join(directory, CLAIM), { force: true });
     rmSync(ownClaim(context), { force: true });
   },
 });
 
-/** The resource and its node, by a name that is the same for every operation of one daemon. */
+/** Identifies the resource and its node by a string that is the same in all operations of one daemon. */
 function holder(context: Context): string {
   const { HOLDFAST_NODE, HOLDFAST_DEV_NODE } = context.environment;
   return `${context.instance} on ${HOLDFAST_NODE ?? HOLDFAST_DEV_NODE ?? hostname()}`;
 }
 
-/** Our copy of the claim is in the run folder, which a boot empties: like a mount, a claim does not outlive a boot. */
+/** Returns the path of the local copy of the claim. It is cleared at boot, so the claim is lost like a mount. */
 function ownClaim(context: Context): string {
   return join(context.runFolder, `data-directory-${context.instance}.claim`);
 }

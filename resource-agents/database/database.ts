@@ -68,7 +68,7 @@ type Context = AgentContext<typeof PARAMETERS>;
 
 const PG_ISREADY_REJECTING = 1;
 
-/** A PostgreSQL server. */
+/** Resource agent for a single, unreplicated PostgreSQL server. */
 export const database = defineAgent({
   name: 'database',
   version: '1.0',
@@ -117,7 +117,7 @@ export const database = defineAgent({
 
   async start(context) {
     const { pgdata, listen, options, logfile } = context.parameters;
-    // Only with `initdb`, and where there is nobody's data: see validate.
+    // `validate` lets this happen only if `initdb` is set and the directory holds no user data.
     if (directoryState(pgdata) !== 'database') await makeDatabase(context);
     await makeSocketFolder(context);
     const config = configurationFile(context);
@@ -133,7 +133,7 @@ export const database = defineAgent({
     const args = ['start', '-D', pgdata, '-l', log, '-W', '-o', server];
     const result = await asServer(context, 'pg_ctl', args, context.remainingMs, await allGroups(context));
     if (result.code !== 0) throw new AgentError(`pg_ctl failed: ${lastLine(result)}; see ${log}`);
-    // pg_ctl would wait for connections with its own time limit; recovery may take all the time the cluster gives.
+    // Wait here rather than in pg_ctl, which has its own time limit: recovery may use the whole start timeout.
     const serves = await context.waitUntil(async () => {
       if ((await askReady(context)).code === 0) return true;
       if (postmasterPid(context.parameters.pgdata) === undefined && (await pidFileStaysAway(context))) {
@@ -168,7 +168,7 @@ async function query(context: Context): Promise<void> {
     throw new AgentError(`a query failed: ${lastLine(result)}`);
 }
 
-/** pg_ctl hands the options to a shell. */
+/** Quotes a string for the shell, through which pg_ctl passes the server options. */
 function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }

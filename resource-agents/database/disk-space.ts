@@ -1,20 +1,20 @@
 import { existsSync, statfsSync } from 'node:fs';
 
-/** A recovery, a rewind and a promotion write new files of the log, 16 MB each and more. */
+/** Minimum free space. Recovery, pg_rewind and promotion each write at least one 16 MB WAL segment. */
 const LEAST_SPACE_BYTES = 64 * 1024 * 1024;
 
-/** Reason why a server cannot work with these folders: their disk is full. Undefined: there is room. */
+/** Returns an error message if the disk of one of the directories is full, otherwise undefined. */
 export function lackOfSpace(...folders: readonly string[]): string | undefined {
   const full = folders.filter(existsSync).find((folder) => freeBytes(folder) < LEAST_SPACE_BYTES);
   return full && `the disk of ${full} is full: make room there`;
 }
 
-/** True if there is so much room that a server would be better off here than where there is none. */
+/** Returns true if there is enough free space to justify taking over from a node with a full disk. */
 export function hasAmpleSpace(...folders: readonly string[]): boolean {
   return folders.filter(existsSync).every((folder) => freeBytes(folder) >= 4 * LEAST_SPACE_BYTES);
 }
 
-/** Space that is left for the server's user on the disk of a folder. */
+/** Returns the space available to unprivileged users on the file system of a directory. */
 export function freeBytes(folder: string): number {
   const { bavail, bsize } = statfsSync(folder);
   return bavail * bsize;

@@ -4,23 +4,23 @@ import { isServer, postmasterPid, serverProcesses, signalAll } from './server-pr
 import type { ServerContext } from './server-programs.ts';
 import { skipStuckArchiver } from './stuck-archiver.ts';
 
-/** Kept back of the time for the immediate shutdown. */
+/** Part of the timeout reserved for an immediate shutdown. */
 const IMMEDIATE_RESERVE_MS = 10_000;
-/** Kept back of it for killing what is left. */
+/** Part of the timeout reserved for killing leftover processes. */
 const KILL_RESERVE_MS = 2000;
 const POLL_MS = 10;
 const SHUTDOWN_SIGNALS = { fast: 'SIGINT', immediate: 'SIGQUIT' } as const;
 
 /**
- * Ends the server and everything it has started: fast, then immediate, which makes the next start recover, then by
- * force. `timeoutMs`: by default what is left of the action's time. @throws AgentError when a process of it cannot be
- * killed
+ * Stops the server and all its processes. Tries a fast shutdown, then an immediate one, which causes crash recovery at
+ * the next start, then SIGKILL. `timeoutMs` defaults to the action's remaining time. @throws AgentError if a process
+ * cannot be killed
  */
 export async function endServer(context: ServerContext, timeoutMs = context.remainingMs): Promise<void> {
   const { pgdata } = context.parameters;
   const endMs = performance.now() + timeoutMs;
   const leftMs = () => Math.max(0, endMs - performance.now());
-  // A stopped process would see no shutdown.
+  // A process suspended by SIGSTOP would not handle the shutdown signal.
   signalAll(serverProcesses(pgdata), 'SIGCONT');
   if (postmasterPid(pgdata) !== undefined) {
     const done = new AbortController();
@@ -33,7 +33,7 @@ export async function endServer(context: ServerContext, timeoutMs = context.rema
       await shutDown(context, 'immediate', Math.max(1000, leftMs() - KILL_RESERVE_MS));
     }
   }
-  // Processes left would keep the next start from the shared memory; nothing is lost, as with a power failure.
+  // Leftover backends hold shared memory and block the next start. Killing them is as safe as a power loss.
   const left = new Set<number>();
   const ended = await context.waitUntil(() => {
     for (const pid of serverProcesses(pgdata)) left.add(pid);
@@ -45,8 +45,8 @@ export async function endServer(context: ServerContext, timeoutMs = context.rema
 }
 
 /**
- * Returns true if the server has exited in time. Sends the signal of `pg_ctl stop`, which itself would look for the
- * exit only every 100 ms while a switchover waits.
+ * Signals a shutdown and returns true if the server exits in time. `pg_ctl stop` is not used because it polls only
+ * every 100 ms, which would delay a switchover.
  */
 async function shutDown(
   { parameters: { pgdata } }: ServerContext,

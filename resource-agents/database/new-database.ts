@@ -3,45 +3,45 @@ import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { asServer, identityOf, lastLine, type ServerContext } from './server-programs.ts';
 
-/** initdb works here, inside the data directory, and gives the folder its second name when it is done. */
+/** Staging subdirectory of the data directory in which initdb runs. It is renamed to `FINISHED` on success. */
 const WORKSHOP = 'holdfast-initdb';
-/** Mark of a new database that is whole, and only has to be moved up. */
+/** Name of the staging directory once it is complete and its contents only need to be moved up. */
 const FINISHED = 'holdfast-initdb-done';
-/** A mount point has it. initdb itself would refuse such a directory. */
+/** Present at the root of a mounted file system. initdb would reject a directory that contains it. */
 const OF_FILESYSTEM = 'lost+found';
-/** Numbers from here on are databases that somebody has made. */
+/** First OID of user-created databases (PostgreSQL's FirstNormalObjectId). */
 const FIRST_OWN_DATABASE = 16_384;
-/** initdb makes that many before it is done. */
+/** Number of databases that a completed initdb creates. */
 const DATABASES_OF_INITDB = 3;
 
-/** Content of a data directory. `unfinished`: an initdb that was interrupted, with nobody's data. */
+/** State of a data directory. `unfinished` means an interrupted initdb, with no user data. */
 export type DirectoryState = 'empty' | 'unfinished' | 'database' | 'other';
 
-/** Looks, and changes nothing. */
+/** Classifies a data directory without modifying it. */
 export function directoryState(pgdata: string): DirectoryState {
   const names = listOrNone(pgdata).filter((name) => name !== OF_FILESYSTEM);
   if (names.length === 0) return 'empty';
   if (isBeingMade(pgdata)) return 'unfinished';
   if (!names.includes('base')) return names.includes('PG_VERSION') ? 'database' : 'other';
   const databases = listOrNone(join(pgdata, 'base')).map(Number).filter(Number.isInteger);
-  // initdb makes the first one before it writes a version: the disk of the others is not there, or cannot be read.
+  // An empty `base` next to PG_VERSION means an unmounted or unreadable disk, not an interrupted initdb.
   if (databases.length === 0 && names.includes('PG_VERSION')) return 'database';
   const hasOwn = databases.some((number) => number >= FIRST_OWN_DATABASE);
   return hasOwn || databases.length >= DATABASES_OF_INITDB ? 'database' : 'unfinished';
 }
 
-/** True if what a directory has was begun by `makeDatabase`: nobody can miss it. */
+/** Returns true if the directory holds an incomplete run of `makeDatabase`, which is safe to discard. */
 export function isBeingMade(pgdata: string): boolean {
   const names = listOrNone(pgdata);
   return names.includes(WORKSHOP) || names.includes(FINISHED);
 }
 
-/** Puts a whole data directory into an empty folder. @throws AgentError */
+/** Populates an empty directory with a complete data directory. @throws AgentError */
 export type DatabaseMaker = (context: ServerContext, folder: string) => Promise<void>;
 
 /**
- * Makes a database where there is none, by default an empty one. One whose making was interrupted, by a timeout or a
- * loss of power, is made again: it would refuse to run, and to be made anew, for ever. @throws AgentError
+ * Creates the data directory's contents, by default with initdb. An attempt that was interrupted by a timeout or power
+ * loss is redone, because its remains could neither be started nor initialized again. @throws AgentError
  */
 export async function makeDatabase(context: ServerContext, make: DatabaseMaker = runInitdb): Promise<void> {
   const { pgdata } = context.parameters;
@@ -55,7 +55,7 @@ export async function makeDatabase(context: ServerContext, make: DatabaseMaker =
   rmdirSync(finished);
 }
 
-/** An empty folder of the server's user, alone in the data directory. */
+/** Empties the data directory and creates the staging directory in it, owned by the server's user. */
 async function makeWorkshop(context: ServerContext): Promise<string> {
   const { pgdata } = context.parameters;
   const workshop = join(pgdata, WORKSHOP);

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import type { AgentContext, Parameter } from '@holdfast/agent-sdk';
 import { identityOf, type ServerContext } from './server-programs.ts';
 
-/** Folder of the configuration of each server on Debian and Ubuntu: VERSION/NAME/postgresql.conf. */
+/** Configuration root on Debian and Ubuntu, which has VERSION/NAME/postgresql.conf for each server. */
 const DEBIAN_FOLDER = '/etc/postgresql';
-/** Longest path of a Unix socket, unix(7), less its end. */
+/** Maximum length of a Unix socket path without the terminating NUL; see unix(7). */
 const SOCKET_PATH_LENGTH = 107;
 const COMMON_SOCKET_FOLDER = '/var/run/postgresql';
 
@@ -17,8 +17,8 @@ type FolderContext = ConfiguredContext &
   }>;
 
 /**
- * The server's configuration file where it is not in the data directory: as configured, else the one of Debian's that
- * names this data directory. Undefined: the server finds it by itself.
+ * Returns the configured postgresql.conf, or else the Debian one that names this data directory. Returns undefined if
+ * the server can find the file by itself.
  */
 export function configurationFile(
   { parameters }: ConfiguredContext,
@@ -33,14 +33,14 @@ export function configurationFile(
     .find((file) => dataDirectoryIn(file) === pgdata.replace(/(?<=.)\/+$/, ''));
 }
 
-/** Folder of the server's Unix socket. A path that is too long for one would keep the server from starting. */
+/** Returns the Unix socket directory: by default the data directory, unless that path is too long. */
 export function socketFolder({ parameters }: FolderContext): string {
   const { pgdata, port, socket_directory: given } = parameters;
   if (given !== undefined) return given;
   return `${pgdata}/.s.PGSQL.${port}`.length > SOCKET_PATH_LENGTH ? COMMON_SOCKET_FOLDER : pgdata;
 }
 
-/** Makes the folder of the socket where it is missing: below /run it is gone after each boot. */
+/** Creates the socket directory if it is missing, as it is after each boot when it is under /run. */
 export async function makeSocketFolder(context: FolderContext): Promise<void> {
   const folder = socketFolder(context);
   if (existsSync(folder)) return;

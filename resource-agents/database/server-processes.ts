@@ -2,17 +2,17 @@ import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync }
 import { join } from 'node:path';
 import { findProcess } from '@holdfast/agent-sdk';
 
-/** Pid of the server on a data directory, if it lives: the first line of its own lock file. */
+/** Returns the pid from the first line of postmaster.pid, if that server is alive. */
 export function postmasterPid(pgdata: string): number | undefined {
   const pid = lockHolder(join(pgdata, 'postmaster.pid'));
-  // A crash leaves the file, and the pid may be another's by now.
+  // The file survives a crash, so the pid may have been reused.
   return pid !== undefined && findProcess(pid) !== undefined && isOfServer(pid, pgdata) ? pid : undefined;
 }
 
 /**
- * Pids of all processes of the server, also of those that outlive a killed one for a while. Only they run its program
- * in its data directory. Where that cannot be looked at any more (its disk has failed, or it was unmounted below the
- * server) the first process shows by its command line which one it has, and the others are where it is.
+ * Returns the pids of all server processes, including backends that outlive a killed postmaster: those that run
+ * `postgres` with the data directory as working directory. If that path is inaccessible (failed or unmounted disk), the
+ * postmaster is found by its command line, and the backends by sharing its working directory.
  */
 export function serverProcesses(pgdata: string): number[] {
   if (!hasProc()) return [postmasterPid(pgdata)].filter((pid) => pid !== undefined);
@@ -25,9 +25,9 @@ export function serverProcesses(pgdata: string): number[] {
 }
 
 /**
- * Files of a killed server would stop a new one if its pid were another's by now, or a zombie's that nobody
- * collects. The caller has made sure that no process of the server on this data directory lives; the lock of the socket
- * may be that of another server, so its process is looked at.
+ * Removes the lock files of a killed server, which would block a start if its pid was reused or is a zombie. The caller
+ * must ensure that no server process uses this data directory. The socket lock may belong to another server, so its
+ * holder is checked first.
  */
 export function removeStaleLocks(pgdata: string, socketFolder: string, port: number): void {
   rmSync(join(pgdata, 'postmaster.pid'), { force: true });
@@ -37,18 +37,18 @@ export function removeStaleLocks(pgdata: string, socketFolder: string, port: num
     rmSync(lock, { force: true });
 }
 
-/** True if a living process runs the server's program. */
+/** Returns true if the process is alive and runs `postgres`. */
 export function isServer(pid: number): boolean {
   return runsServer(pid) && findProcess(pid) !== undefined;
 }
 
-/** Sends a signal to processes of the server. */
+/** Sends a signal to each of the processes. */
 export function signalAll(pids: Iterable<number>, signal: NodeJS.Signals): void {
   for (const pid of pids) {
     try {
       process.kill(pid, signal);
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
   }
 }
@@ -62,7 +62,7 @@ function lockHolder(path: string): number | undefined {
   }
 }
 
-/** True if a process runs the server's program in this data directory, or was told so at its start. */
+/** Returns true if the process runs `postgres` with this data directory as its cwd or `-D` argument. */
 function isOfServer(pid: number, pgdata: string): boolean {
   if (!hasProc()) return true;
   if (!runsServer(pid)) return false;
@@ -74,7 +74,7 @@ function folderOf(pid: number): string {
   return `/proc/${pid}/cwd/.`;
 }
 
-/** Identity of a file, whatever its path; undefined where it cannot be looked at. */
+/** Returns a file's device and inode, or undefined if it is inaccessible. */
 function fileId(path: string): string | undefined {
   try {
     const { dev, ino } = statSync(path);
@@ -84,7 +84,7 @@ function fileId(path: string): string | undefined {
   }
 }
 
-/** The data directory that a server was told at its start; only its first process shows it. */
+/** Returns the `-D` argument of a process. Only the postmaster shows it. */
 function dataDirectoryOf(pid: number): string | undefined {
   try {
     const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
@@ -95,11 +95,11 @@ function dataDirectoryOf(pid: number): string | undefined {
   }
 }
 
-/** True if a process runs the program of PostgreSQL's server, or where that cannot be seen. */
+/** Returns true if the process's executable is `postgres`, or if there is no /proc to check. */
 function runsServer(pid: number): boolean {
   if (!hasProc()) return true;
   try {
-    // An upgrade may have replaced the file meanwhile.
+    // A package upgrade may have replaced the executable.
     return /\/postgres( \(deleted\))?$/.test(readlinkSync(`/proc/${pid}/exe`));
   } catch {
     return false;

@@ -10,7 +10,7 @@ import {
   type Parameter,
 } from '@holdfast/agent-sdk';
 
-/** Where packages have the programs of each version: Debian, PostgreSQL's own for Red Hat, SUSE, Alpine. */
+/** Locations of each version's binaries in the Debian, PGDG Red Hat, SUSE and Alpine packages. */
 const PLACES = [
   { parent: 'usr/lib/postgresql', name: /^([\d.]+)$/, part: 'bin' },
   { parent: 'usr', name: /^pgsql-([\d.]+)$/, part: 'bin' },
@@ -18,7 +18,7 @@ const PLACES = [
   { parent: 'usr/libexec', name: /^postgresql([\d.]+)$/, part: '' },
 ] as const;
 
-/** Facts needed to run the programs of a server. */
+/** The agent context needed to run PostgreSQL programs. */
 export type ServerContext = AgentContext<{
   readonly pgdata: Parameter<string>;
   readonly bindir: Parameter<string | undefined>;
@@ -34,17 +34,17 @@ export async function asServer(
   more: Identity & Pick<CommandOptions, 'env'> = {},
 ): Promise<CommandResult> {
   const identity = await identityOf(context);
-  // Since version 15 they look there for .pgpass and certificates, and the daemon's is that of root.
+  // Unset HOME, which is root's: since version 15, libpq looks there for .pgpass and certificates.
   const env = { ...(identity.uid === undefined ? {} : { HOME: undefined }), ...more.env };
   const options = { ...identity, ...more, env, cwd: '/', timeoutMs };
   return context.run(join(programFolder(context), program), args, options);
 }
 
-/** User and group of the server; PostgreSQL refuses to run as root. @throws ArgumentError */
+/** Returns the user and group to run as, since PostgreSQL refuses to run as root. @throws ArgumentError */
 export async function identityOf(context: ServerContext): Promise<Identity> {
   if (process.getuid?.() !== 0) return {};
   const { user } = context.parameters;
-  // Once by `id`, which knows every source of users, and then from the data directory, which it owns.
+  // Use the owner of the data directory. Before it exists, use `id`, which knows every source of users.
   try {
     const { uid, gid } = statSync(join(context.parameters.pgdata, 'PG_VERSION'));
     if (uid !== 0) return { uid, gid };
@@ -55,21 +55,21 @@ export async function identityOf(context: ServerContext): Promise<Identity> {
   return { uid, gid };
 }
 
-/** All groups of the server's user, for what goes on running: its key may belong to `ssl-cert`. */
+/** Returns the supplementary groups for the server process, whose TLS key may belong to `ssl-cert`. */
 export async function allGroups(context: ServerContext): Promise<Identity> {
   const { uid } = await identityOf(context);
-  // The owner of the data directory need have no entry among this host's users.
+  // The owner of the data directory may have no passwd entry on this host.
   const known = uid === undefined ? undefined : await identityOfUser(String(uid)).catch(() => undefined);
   return known === undefined ? {} : { groups: known.groups };
 }
 
-/** The last thing a program said, without the advice that is indented below it. */
+/** Returns a program's last line of output, skipping the indented hints below it. */
 export function lastLine(result: Pick<CommandResult, 'stdout' | 'stderr'>): string {
   const lines = (result.stderr.trim() || result.stdout.trim()).split('\n');
   return lines.findLast((line) => !/^\s/.test(line)) ?? '';
 }
 
-/** Folder of the programs. `root`: that of the filesystem. @throws NotInstalledError */
+/** Finds the directory of the binaries. `root` is the file system root. @throws NotInstalledError */
 export function programFolder(context: ServerContext, root = '/'): string {
   const { bindir, pgdata } = context.parameters;
   const candidates =
@@ -81,7 +81,7 @@ export function programFolder(context: ServerContext, root = '/'): string {
   throw new NotInstalledError(`there is no pg_ctl in ${bindir ?? 'the usual folders: set bindir'}`);
 }
 
-/** The folder for the version of the data directory; for none yet, all, newest first. */
+/** Returns the binary directories for the data directory's version; if it has none, all, newest first. */
 function versionFolders(pgdata: string, root: string): string[] {
   const wanted = versionOf(pgdata);
   const installed = PLACES.flatMap(({ parent, name, part }) =>
@@ -96,7 +96,7 @@ function versionFolders(pgdata: string, root: string): string[] {
     .map(({ folder }) => folder);
 }
 
-/** Undefined: the data directory is new, damaged, or on a filesystem that is not mounted here. */
+/** Reads PG_VERSION. Returns undefined if the data directory is new, damaged or not mounted. */
 export function versionOf(pgdata: string): string | undefined {
   try {
     return /^[\d.]+$/.exec(readFileSync(join(pgdata, 'PG_VERSION'), 'utf8').trim())?.[0];

@@ -2,26 +2,27 @@ import { chownSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync
 import { basename, dirname } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 
-/** Copies that were set aside; whoever wants to keep more of them moves them elsewhere. */
+/** Maximum number of old data directories kept. To keep more, the operator must move them elsewhere. */
 const MOST_ASIDE = 3;
 
 /**
- * A path beside a data directory, on the same disk: however the directory is spelled, and also where it is a link, so
- * that what is moved there stays where there is room for it.
+ * Returns a sibling path of a data directory. Symlinks are resolved, so that it is on the same disk and data moved
+ * there needs no extra space.
  */
 export function beside(folder: string, ending: string): string {
   const path = folder.replace(/(?<=.)\/+$/, '');
   return `${existsSync(path) ? realpathSync(path) : path}.${ending}`;
 }
 
-/** Names beside a data directory that begin like this. */
+/** Lists the siblings of a data directory whose suffix starts with the given string. */
 export function namesBeside(folder: string, ending: string): string[] {
   const beginning = beside(folder, ending);
   return readdirSync(dirname(beginning)).filter((name) => name.startsWith(basename(beginning)));
 }
 
 /**
- * Moves a data directory away, where it is kept until a person removes it, and leaves an empty one. Gives that place.
+ * Renames a data directory, leaves an empty one in its place, and returns the new path. The old data is kept until an
+ * operator removes it.
  * @throws AgentError
  */
 export function setAside(folder: string): string {

@@ -9,8 +9,8 @@ const STALL_MS = 10_000;
 const POLL_MS = 500;
 
 /**
- * Ends a fast shutdown that waits only for a hanging `archive_command`. The shutdown checkpoint is written and the
- * standbys have it by then, so the shutdown is still a clean one. Returns when `signal` is aborted.
+ * Cuts short a fast shutdown that is waiting only for a hung `archive_command`. The shutdown is still clean, because
+ * the shutdown checkpoint has been written and sent to the standbys. Returns when `signal` is aborted.
  */
 export async function skipStuckArchiver(context: ServerContext, signal: AbortSignal): Promise<void> {
   const { pgdata } = context.parameters;

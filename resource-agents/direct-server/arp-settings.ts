@@ -4,25 +4,25 @@ import { join } from 'node:path';
 
 const FOLDER = '/proc/sys/net/ipv4/conf/all';
 /**
- * `arp_ignore=1`: answer only for addresses on the interface that is asked. `arp_announce=2`: never name another address
- * as one's own when asking. Of `all` and the interface the higher number counts (ip-sysctl of the kernel).
+ * `arp_ignore=1` replies only for addresses of the receiving interface. `arp_announce=2` never uses another address as
+ * the source of a request. The higher of `all` and the interface's value applies (see the kernel's ip-sysctl).
  */
 const WANTED = { arp_ignore: 1, arp_announce: 2 } as const;
 type Setting = keyof typeof WANTED;
 const SETTINGS = Object.keys(WANTED) as Setting[];
 
 const PREFIX = 'direct-server-';
-/** Values of before, written by the first resource that changes them. */
+/** File with the original values, written by the first resource that changes them. */
 const BEFORE = 'direct-server.before';
 
-/** Keeps this machine from answering for addresses of its loopback interface. IPv6 has no need of it. */
+/** Stops this host from answering ARP requests for addresses on `lo`. Not needed for IPv6. */
 export function quietSettings(runFolder: string, instance: string, ip: string): void {
   if (isIP(ip) === 6) return;
   const before = join(runFolder, BEFORE);
   writeFileSync(join(runFolder, `${PREFIX}${instance}`), '');
   if (!existsSync(before)) {
     const values = Object.fromEntries(SETTINGS.map((name) => [name, present(name)]));
-    // A half of it would keep every later stop from ending.
+    // Write atomically, because a truncated file would make every later stop fail.
     writeFileSync(`${before}.new`, JSON.stringify(values));
     renameSync(`${before}.new`, before);
   }
@@ -30,19 +30,19 @@ export function quietSettings(runFolder: string, instance: string, ip: string): 
     if (present(name) < WANTED[name]) writeFileSync(join(FOLDER, name), String(WANTED[name]));
 }
 
-/** Settings that somebody has changed since, with their values. */
+/** Describes each ARP setting that has been lowered below the required value. */
 export function wrongSettings(ip: string): string[] {
   if (isIP(ip) === 6) return [];
   const wrong = SETTINGS.filter((name) => present(name) < WANTED[name]);
   return wrong.map((name) => `net.ipv4.conf.all.${name} is ${present(name)}, not ${WANTED[name]}`);
 }
 
-/** True from before a resource changes settings until they are put back. */
+/** Returns true from just before a resource changes the ARP settings until they are restored. */
 export function isQuieted(runFolder: string, instance: string): boolean {
   return existsSync(join(runFolder, `${PREFIX}${instance}`));
 }
 
-/** Puts back the values of before, with the last resource that needs them. */
+/** Restores the original ARP settings when the last resource that needs them stops. */
 export function restoreSettings(runFolder: string, instance: string): void {
   const own = `${PREFIX}${instance}`;
   const before = join(runFolder, BEFORE);
@@ -50,12 +50,12 @@ export function restoreSettings(runFolder: string, instance: string): void {
   if (isLast && existsSync(before)) {
     const values = JSON.parse(readFileSync(before, 'utf8')) as Readonly<Record<Setting, number>>;
     for (const name of SETTINGS) {
-      // Whoever has changed it meanwhile wants it so.
+      // Keep a value that an administrator has changed in the meantime.
       if (present(name) === WANTED[name]) writeFileSync(join(FOLDER, name), String(values[name]));
     }
     rmSync(before);
   }
-  // Last, so that an action which is killed before this is gone through again.
+  // Remove the marker last, so that an interrupted stop is repeated.
   rmSync(join(runFolder, own), { force: true });
 }
 

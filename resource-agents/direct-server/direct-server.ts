@@ -20,7 +20,7 @@ const PARAMETERS = {
 
 type Context = AgentContext<typeof PARAMETERS>;
 
-/** The server's half of direct routing: it takes packets for an address that another machine answers for. */
+/** Agent for a real server in direct routing: it accepts packets for the load balancer's virtual IP. */
 export const directServer = defineAgent({
   name: 'direct-server',
   version: '1.0',
@@ -54,7 +54,7 @@ export const directServer = defineAgent({
   },
 
   async start(context) {
-    // Before the address is there, or neighbours learn it from here.
+    // Suppress ARP before adding the address, or neighbours would learn it from this host.
     quietSettings(context.runFolder, context.instance, context.parameters.ip);
     if (!(await hasAddress(context)))
       await context.runChecked('ip', ['address', 'add', placeOf(context), 'dev', 'lo']);
@@ -63,7 +63,7 @@ export const directServer = defineAgent({
   async stop(context) {
     if (await hasAddress(context)) {
       const removed = await context.run('ip', ['address', 'del', placeOf(context), 'dev', 'lo']);
-      // Another stop, under a name the resource had before, can be quicker.
+      // A concurrent stop under the resource's previous name may already have removed the address.
       if (removed.code !== 0 && (await hasAddress(context)))
         throw new AgentError(`the address is still on lo: ${removed.stderr.trim()}`);
     }
@@ -71,7 +71,7 @@ export const directServer = defineAgent({
   },
 });
 
-/** The address alone: with a network the machine would send to its neighbours through the loopback interface. */
+/** Returns the address with a host prefix. A shorter one would route the whole subnet to `lo`. */
 function placeOf({ parameters: { ip } }: Context): string {
   return `${ip}/${isIP(ip) === 6 ? 128 : 32}`;
 }

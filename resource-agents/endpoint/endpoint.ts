@@ -32,7 +32,7 @@ const CHECK_TIMEOUT_MS = 3000;
 const STOP_GRACE_MS = 1000;
 const FLAGS = ['--max-semi-space-size=1', '--max-old-space-size=64', '--no-warnings'];
 
-/** A fixed address without root: a forwarder that listens there on the node that runs it. */
+/** Agent for a TCP forwarder on a fixed address, a substitute for a virtual IP that needs no root. */
 export const endpoint = defineAgent({
   name: 'endpoint',
   version: '1.0',
@@ -107,7 +107,7 @@ function forwarderOf(context: Context): SupervisedProcess {
   return new SupervisedProcess(context);
 }
 
-/** Beside this file, in the build as in the sources. */
+/** Returns the path of the forwarder script, which is next to this file in the sources and in a build. */
 function forwarderScript(): string {
   const name = import.meta.url.endsWith('.ts') ? './forwarder.ts' : './endpoint-forwarder.mjs';
   return fileURLToPath(new URL(name, import.meta.url));

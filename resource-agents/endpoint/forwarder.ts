@@ -1,5 +1,5 @@
-// Passes connections on: forwarder.mjs LISTEN_HOST LISTEN_PORT TARGET READY_FILE. TARGET is HOST:PORT or the path of a
-// socket. The ready file gets the pid once the address is ours: that the port answers does not show who answers.
+// TCP forwarder. Usage: forwarder.mjs LISTEN_HOST LISTEN_PORT TARGET READY_FILE. TARGET is HOST:PORT or a socket path.
+// The pid is written to READY_FILE once the address is bound, since an open port could belong to another process.
 import { writeFileSync } from 'node:fs';
 import { connect, createServer, type NetConnectOpts } from 'node:net';
 

@@ -55,18 +55,18 @@ const PARAMETERS = {
 
 type Context = AgentContext<typeof PARAMETERS>;
 
-/** A device named by its UUID or label, as mount takes it. */
+/** Matches a device given by UUID or label, in the syntax of `mount`. */
 const BY_TAG = /^-([UL])\s+(\S+)$/;
-/** Time that users of the filesystem are asked to end before they are killed. */
+/** Time that processes using the file system get after SIGTERM before they are killed. */
 const TERM_MS = 5000;
 /**
- * Signs of a filesystem that the kernel writes to no more: `ro`, or, for ext4 since Linux 6.15, what it has made
- * read-only after an error while the mount still says `rw`, or has shut down.
+ * Mount options that show a file system is no longer writable. Since Linux 6.15, ext4 keeps `rw` after an error and
+ * adds `emergency_ro` or `shutdown`.
  */
 const BROKEN = ['ro', 'emergency_ro', 'shutdown'] as const;
 const STATUS_FOLDER = '.holdfast-status';
 
-/** A mounted filesystem. */
+/** Resource agent that mounts a file system. */
 export const filesystem = defineAgent({
   name: 'filesystem',
   version: '1.0',
@@ -117,7 +117,7 @@ export const filesystem = defineAgent({
     if (result.code === 127) throw new NotInstalledError('the command mount is missing');
     if (result.code === 0) return;
     const said = result.stderr.trim().split('\n')[0];
-    // mount(8): 1 is a wrong call or missing permission, 32 a failed mount.
+    // In mount(8), exit code 1 is a usage or permission error, and 32 is a failed mount.
     if (/special device .* does not exist|can't find/.test(said ?? '')) throw new ArgumentError(`${said}`);
     throw new AgentError(`mount failed: ${said}`);
   },
@@ -129,7 +129,7 @@ export const filesystem = defineAgent({
       const below = listMounts().filter(
         ({ directory }) => directory === path || directory.startsWith(`${path}/`),
       );
-      // The last one mounted has to go first.
+      // Unmount in the reverse order of mounting.
       for (const mount of below.reverse()) {
         const result = await context.run('umount', [mount.directory], { timeoutMs: context.remainingMs });
         if (result.code === 0) continue;
@@ -145,14 +145,14 @@ export const filesystem = defineAgent({
 });
 
 /**
- * The mount of our device on our directory; undefined where there certainly is none.
- * @throws AgentError where something is mounted there and nobody can tell whether it is ours, or ours is covered
+ * Returns the mount of the resource's device on its directory, or undefined if there is certainly none.
+ * @throws AgentError if a mount there cannot be identified, or another mount hides the resource's
  */
 async function findMount(context: Context): Promise<Mount | undefined> {
   const path = resolvePath(context.parameters.directory);
   const mounts = listMounts().filter((each) => each.directory === path);
   const topmost = mounts.at(-1);
-  // The kernel names the disk below a directory that is mounted a second time, not the directory.
+  // For a bind mount the kernel shows the underlying device, so the source cannot be compared.
   if (topmost === undefined || isBind(context)) return topmost;
   const names = await sourceNames(context);
   if (names === undefined)
@@ -174,7 +174,7 @@ function isBind({ parameters }: Context): boolean {
   return (parameters.options ?? '').split(',').some((option) => option === 'bind' || option === 'rbind');
 }
 
-/** The names under which the kernel may show our device; undefined when it cannot be found (any more). */
+/** Returns the names that the kernel may show for the device, or undefined if the device is missing. */
 async function sourceNames(context: Context): Promise<string[] | undefined> {
   const { device } = context.parameters;
   const byTag = BY_TAG.exec(device);
@@ -215,7 +215,7 @@ function endUsers(context: Context, path: string, signal: NodeJS.Signals): void 
     try {
       process.kill(pid, signal);
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
   }
 }

@@ -9,7 +9,7 @@ export interface Mount {
   readonly options: readonly string[];
 }
 
-/** All mounts, in the order they were made. */
+/** Lists all mounts in the order in which they were mounted. */
 export function listMounts(mountinfo = readFileSync('/proc/self/mountinfo', 'utf8')): Mount[] {
   return mountinfo
     .split('\n')
@@ -27,12 +27,12 @@ export function listMounts(mountinfo = readFileSync('/proc/self/mountinfo', 'utf
     });
 }
 
-/** The kernel writes blanks, tabs, line breaks and backslashes of paths as octal numbers. */
+/** Decodes the octal escapes that the kernel uses for spaces, tabs, newlines and backslashes in paths. */
 function unescapeOctal(text: string): string {
   return text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
 }
 
-/** The file behind a loop device, if the source is one. */
+/** Returns the backing file if the source is a loop device. */
 export function backingFile(source: string): string | undefined {
   const name = /^\/dev\/(loop\d+)$/.exec(source)?.[1];
   if (name === undefined) return undefined;
@@ -43,7 +43,7 @@ export function backingFile(source: string): string | undefined {
   }
 }
 
-/** The path behind symbolic links, or the path itself where there is nothing yet. */
+/** Resolves symbolic links. Returns the path unchanged if it does not exist. */
 export function resolvePath(path: string): string {
   try {
     return realpathSync(path);
@@ -52,7 +52,7 @@ export function resolvePath(path: string): string {
   }
 }
 
-/** Pids of the processes that use something at or below a directory: what keeps it from being unmounted. */
+/** Returns the pids of processes that use files in a directory tree and so prevent its unmount. */
 export function usersOf(directory: string): number[] {
   const isInside = (path: string) => path === directory || path.startsWith(`${directory}/`);
   return readdirSync('/proc')

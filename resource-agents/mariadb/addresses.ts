@@ -2,7 +2,7 @@ import { networkInterfaces } from 'node:os';
 import { AgentError } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
 
-/** Addresses at which the copies reach each other, by their machines: none of them needs a name that resolves. */
+/** The replication IP address of each node, published as a node attribute so that DNS is not needed. */
 export class Addresses {
   readonly #context: Context;
   readonly #name: string;
@@ -13,7 +13,7 @@ export class Addresses {
     this.#name = `address-of-${context.instance.replace(/:\d+$/, '')}`;
   }
 
-  /** Tells the others where this copy is. @throws AgentError when the machine has no such address */
+  /** Publishes this node's address. @throws AgentError if no local address matches the parameter `address` */
   async publish(): Promise<void> {
     const { address: beginning } = this.#context.parameters;
     const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
@@ -23,19 +23,19 @@ export class Addresses {
     await this.#context.runChecked('attrd_updater', tell);
   }
 
-  /** Undefined: that copy has not told. */
+  /** Returns a node's address, or undefined if it has not published one. */
   async of(node: string): Promise<string | undefined> {
     return (await this.#all()).get(node);
   }
 
-  /** The machine whose copy has an address. */
+  /** Returns the node that has published the address. */
   async nodeAt(address: string | undefined): Promise<string | undefined> {
     return [...(await this.#all())].find(([, each]) => each === address)?.[0];
   }
 
   async #all(): Promise<ReadonlyMap<string, string>> {
     if (this.#known) return this.#known;
-    // Pacemaker tells an agent that has this variable of its own machine only, whatever it asks for.
+    // If this variable is set, Pacemaker returns only the local node's value, even with `--all`.
     const env = { OCF_RESKEY_CRM_meta_on_node: undefined };
     const query = ['--name', this.#name, '--query', '--all'];
     const { stdout } = await this.#context.run('attrd_updater', query, { env });

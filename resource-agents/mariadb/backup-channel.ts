@@ -14,10 +14,10 @@ import type { Context } from './parameters.ts';
 
 export const FRAME = { data: 0, end: 1, error: 2 } as const;
 const HEADER_BYTES = 5;
-/** One cipher suite without certificates, so that neither end can be authenticated by anything but the key. */
+/** A single pre-shared key cipher suite, so that only the key can authenticate either side. */
 const TLS = { minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2', ciphers: 'ECDHE-PSK-CHACHA20-POLY1305' } as const;
 const CONNECT_MS = 5000;
-/** Either end gives up when the other one has not sent or read anything for this long. Milliseconds. */
+/** Idle timeout in milliseconds: each side gives up if the other sends or reads nothing for this long. */
 const SILENCE_MS = 60_000;
 
 /** The address at which a replica listens, and the random token of its request. */
@@ -26,13 +26,13 @@ export interface BackupRequest {
   readonly token: string;
 }
 
-/** The token is never sent over this connection, so a recording does not help to guess the password. */
+/** Derives the TLS key. The token is not sent on this connection, so a capture cannot reveal the password. */
 function keyOf({ parameters }: Context, { token }: BackupRequest): Buffer {
   return createHmac('sha256', parameters.replication_password).update(`holdfast backup ${token}`).digest();
 }
 
 /**
- * Listens until a peer with the key has connected. `whileListening` runs meanwhile, and ends the wait by throwing.
+ * Listens until a peer with the key connects. `whileListening` runs meanwhile and can abort by throwing.
  * @throws Error
  */
 export async function acceptPrimary(
@@ -40,7 +40,7 @@ export async function acceptPrimary(
   request: BackupRequest,
   whileListening: (signal: AbortSignal) => Promise<never>,
 ): Promise<TLSSocket> {
-  // Loaded here because every monitor would pay for it otherwise.
+  // Loaded lazily, so that it does not slow down every monitor.
   const { createServer } = await import('node:tls');
   const key = keyOf(context, request);
   const server = createServer({ ...TLS, handshakeTimeout: CONNECT_MS, pskCallback: () => key });
@@ -49,7 +49,7 @@ export async function acceptPrimary(
   try {
     await once(server.listen(context.parameters.backup_port, request.address), 'listening');
     const [socket] = await Promise.race([once(server, 'secureConnection'), whileListening(over.signal)]);
-    // The next read reports it.
+    // Socket errors are reported by the next read.
     return socket.on('error', () => undefined);
   } finally {
     over.abort();
@@ -69,12 +69,12 @@ export async function connectToReplica(context: Context, request: BackupRequest)
   });
   const timer = setTimeout(() => socket.destroy(new AgentError('the connection timed out')), CONNECT_MS);
   await once(socket, 'secureConnect').finally(() => clearTimeout(timer));
-  // The next write reports it.
+  // Socket errors are reported by the next write.
   socket.on('error', () => undefined);
   return socket;
 }
 
-/** Resolves when the operating system has taken the frame. @throws Error */
+/** Sends a frame and resolves once the operating system has accepted it. @throws Error */
 export function sendFrame(socket: Socket, type: number, content: Buffer = Buffer.alloc(0)): Promise<void> {
   const header = Buffer.alloc(HEADER_BYTES, type);
   header.writeUInt32BE(content.length, 1);

@@ -5,17 +5,17 @@ import { readCopy } from './copy-state.ts';
 import { includes, positionOf, stateOfCopy } from './gtid.ts';
 import { quoted, type Sql } from './sql.ts';
 
-/** The files in which mariadb-backup describes a backup have one of these prefixes; the second since MariaDB 11.1. */
+/** Prefixes of mariadb-backup's metadata files. The second is used since MariaDB 11.1. */
 export const INFO_PREFIXES = ['xtrabackup_', 'mariadb_backup_'];
 
-/** Where the binary log of the source ended when a backup was taken. */
+/** The source's binary log position at the time of a backup. */
 export interface BackupInfo {
   readonly file: string;
   readonly offset: bigint;
   readonly gtid: string;
 }
 
-/** @throws AgentError unless the folder has a full, prepared backup with a position */
+/** Reads a backup's position. @throws AgentError unless it is a full, prepared backup with a position */
 export function readBackupInfo(folder: string): BackupInfo {
   const read = (name: string) => {
     const path = INFO_PREFIXES.map((prefix) => join(folder, `${prefix}${name}`)).find(existsSync);
@@ -25,7 +25,7 @@ export function readBackupInfo(folder: string): BackupInfo {
   if (/^backup_type = (full-backuped|incremental)/m.test(read('checkpoints')))
     throw new AgentError('the backup is not prepared; run mariadb-backup --prepare on it');
   if (/^partial = Y/m.test(read('info'))) throw new AgentError('the backup is partial');
-  // The option --copy-back restores only the second of these files.
+  // `--copy-back` restores only the `info` file, so fall back to that.
   const [, file, offset, gtid] =
     /^(\S+)\s+(\d+)\s+(\d+-\d+-\d+\S*)/.exec(read('binlog_info')) ??
     /^binlog_pos = filename '(.+)', position '(\d+)', GTID of the last change '(\d.*)'/m.exec(read('info')) ??
@@ -35,8 +35,8 @@ export function readBackupInfo(folder: string): BackupInfo {
 }
 
 /**
- * Returns the `gtid_binlog_state` for a replica that starts at a position, and the position of the primary.
- * @throws AgentError unless the primary has passed through that position, and still has every later transaction
+ * Returns the `gtid_binlog_state` for a replica that starts at `gtid`, and the primary's position.
+ * @throws AgentError unless `gtid` is in the primary's history and its binary log has all later transactions
  */
 export async function placeInHistory(
   primary: Sql,

@@ -14,17 +14,17 @@ import { identityOf, program } from './data-directory.ts';
 import type { Context } from './parameters.ts';
 import { quoted, Sql } from './sql.ts';
 
-/** The time for the primary's next monitor to see the request and connect. Milliseconds. */
+/** Milliseconds allowed for the primary's next monitor to see the request and connect. */
 const ANSWER_MS = 20_000;
 const CHECK_MS = 2000;
-/** The server reads a binary log file from its start to find a position. Milliseconds. */
+/** Timeout in milliseconds for a position lookup, which scans a binary log file from its start. */
 const SCAN_MS = 300_000;
-/** Data files can be moved only between servers that agree in these. */
+/** Queries the settings that must match for data files to be portable between two servers. */
 const FORMAT = `
 select concat('version ', substring_index(@@version, '.', 2), ', innodb_page_size ', @@innodb_page_size,
   ', lower_case_table_names ', @@lower_case_table_names) as format`;
 
-/** Fills a folder with a prepared backup of the primary, and returns its GTID position. @throws Error */
+/** Fills a directory with a prepared backup of the primary, and returns its GTID position. @throws Error */
 export async function receiveBackup(context: Context, primary: Sql, folder: string): Promise<string> {
   const [tool, mbstream] = [program(context, 'mariadb-backup'), program(context, 'mbstream')];
   const [own, other] = await Promise.all([new Sql(context).ask(FORMAT), primary.ask(FORMAT)]);
@@ -33,7 +33,7 @@ export async function receiveBackup(context: Context, primary: Sql, folder: stri
   const options = { ...(await identityOf(context)), cwd: folder, timeout: TRANSFER_MS };
   const socket = await requestBackup(context, primary);
   const extract = spawn(mbstream, ['-x'], { ...options, stdio: ['pipe', 'ignore', 'pipe'] });
-  // The write that failed reports it.
+  // Pipe errors are reported by the failed write.
   extract.stdin.on('error', () => undefined);
   const extracted = exitOf('mbstream', extract);
   try {
@@ -44,7 +44,7 @@ export async function receiveBackup(context: Context, primary: Sql, folder: stri
   }
   const prepare = [`--defaults-file=${join(folder, 'backup-my.cnf')}`, '--prepare', `--target-dir=${folder}`];
   await exitOf('mariadb-backup', spawn(tool, prepare, { ...options, stdio: ['ignore', 'ignore', 'pipe'] }));
-  // The tool records gtid_current_pos, which omits what the primary wrote in other domains under an earlier server ID.
+  // Query the GTID: mariadb-backup's gtid_current_pos omits other domains written under an earlier server ID.
   const { file, offset } = readBackupInfo(folder);
   const lookup = `select coalesce(binlog_gtid_pos(${quoted(file)}, ${offset}), '') as position`;
   return (await primary.ask(lookup, SCAN_MS)).position ?? '';
@@ -59,7 +59,7 @@ async function requestBackup(context: Context, primary: Sql): Promise<Socket> {
       await publishRequest(context, request);
       for (const endMs = performance.now() + ANSWER_MS; performance.now() < endMs; ) {
         await sleep(CHECK_MS, undefined, { signal });
-        // No monitor runs during a demotion, which may be waiting for this very replica.
+        // The primary runs no monitor during a demotion, and the demotion may be waiting for this replica.
         if (!(await readCopy(primary)).isWritable) throw new AgentError('the primary is being demoted');
       }
       const place = `${address} port ${context.parameters.backup_port}`;

@@ -1,9 +1,9 @@
 import type { BackupRequest } from './backup-channel.ts';
 import type { Context } from './parameters.ts';
 
-/* A replica asks the primary for a backup through a private node attribute. */
+/* A replica requests a backup from the primary through a private node attribute. */
 
-/** The primary's monitor does not wait longer than this for the requests. Milliseconds. */
+/** Timeout in milliseconds for reading the requests in the primary's monitor. */
 const QUERY_MS = 2000;
 
 export async function publishRequest(context: Context, { address, token }: BackupRequest): Promise<void> {
@@ -15,14 +15,14 @@ export async function publishRequest(context: Context, { address, token }: Backu
   ]);
 }
 
-/** A request that stays behind does no harm, because nothing listens for it. */
+/** Deletes this node's request. Errors are ignored: a stale request is harmless, as nothing is listening. */
 export async function withdrawRequest(context: Context): Promise<void> {
   await context.run('attrd_updater', [...name(context), '--delete', '--private']);
 }
 
-/** The requests of all nodes. */
+/** Returns the backup requests of all nodes. */
 export async function readRequests(context: Context): Promise<BackupRequest[]> {
-  // With this variable, Pacemaker answers for the local node only.
+  // If this variable is set, Pacemaker returns only the local node's value, even with `--all`.
   const options = { env: { OCF_RESKEY_CRM_meta_on_node: undefined }, timeoutMs: QUERY_MS };
   const { stdout } = await context.run('attrd_updater', [...name(context), '--query', '--all'], options);
   const values = [...stdout.matchAll(/value="([0-9a-f]{64})@([^"]+)"/g)];

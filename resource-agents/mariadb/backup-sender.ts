@@ -12,26 +12,26 @@ import { logFile, program } from './data-directory.ts';
 import type { Context } from './parameters.ts';
 import { Sql } from './sql.ts';
 
-/** The argument with which this program is the process that sends a backup. */
+/** Command-line argument that runs this program as the backup sender. */
 export const SEND_BACKUP = 'send-backup';
 const ADDRESS = 'HOLDFAST_BACKUP_ADDRESS';
 const TOKEN = 'HOLDFAST_BACKUP_TOKEN';
 const CHECK_MS = 1000;
 /** A backup is cancelled when sessions have waited for its locks for this long. Milliseconds. */
 const BLOCKED_MS = 10_000;
-/** Backups run one at a time; one that waits for its turn blocks nobody. */
+/** Counts the sessions blocked by a backup, excluding other backups that are queued behind it. */
 const BLOCKED_SESSIONS = `
 select count(*) as blocked from information_schema.processlist
 where state = 'Waiting for backup lock' and coalesce(info, '') not like 'BACKUP STAGE START%'`;
 
-/** Starts a detached sender for each new request, and does not wait for it. For the primary's monitor. */
+/** Starts a detached sender for each new backup request. Called by the primary's monitor. */
 export async function startSenders(context: Context): Promise<void> {
   if (context.parameters.backup_port === 0) return;
   const requests = await readRequests(context);
   const pidFileOf = (token: string) => join(context.runFolder, `${prefix(context)}${token.slice(0, 12)}.pid`);
   const known = pidFiles(context);
   for (const { address, token } of requests) {
-    // The pid file outlives the sender, so that each request is answered once.
+    // The pid file outlives the sender, so that each request is served only once.
     if (known.includes(pidFileOf(token))) continue;
     await new SupervisedProcess({ pidFile: pidFileOf(token) }).start({
       command: process.execPath,
@@ -47,7 +47,7 @@ export async function startSenders(context: Context): Promise<void> {
   }
 }
 
-/** Cancels all backups that this node sends. */
+/** Cancels all backups that this node is sending. */
 export async function stopSenders(context: Context): Promise<void> {
   for (const pidFile of pidFiles(context)) await new SupervisedProcess({ pidFile }).stop({ graceMs: 0 });
 }
@@ -62,7 +62,7 @@ function prefix({ instance }: Context): string {
   return `mariadb-${instance}.sender-`;
 }
 
-/** The work of the detached process: sends a backup to one replica, or the reason why there is none. */
+/** Entry point of the sender process. Sends a backup, or an error message, to one replica. */
 export async function sendBackup(context: Context): Promise<void> {
   const { [ADDRESS]: address = '', [TOKEN]: token = '' } = context.environment;
   const socket = await connectToReplica(context, { address, token }).catch((error: Error) => {
@@ -88,7 +88,7 @@ async function stream(context: Context, socket: Socket): Promise<void> {
     throw new AgentError('commits are waiting for a replica, and mariadb-backup would wait for them');
   const { tmpdir = '' } = await sql.ask('select @@global.tmpdir as tmpdir');
   const { args, env } = sql.connection;
-  // The tool blocks commits until it has read the end of the redo log, by default for up to a second.
+  // mariadb-backup blocks commits until it has copied the end of the redo log, by default for up to 1 s.
   const options = ['--backup', '--stream=xbstream', `--tmpdir=${tmpdir}`, '--log-copy-interval=100'];
   const backup = spawn(tool, [...args, ...options], {
     env: { ...context.environment, ...env },
@@ -107,7 +107,7 @@ async function stream(context: Context, socket: Socket): Promise<void> {
   }
 }
 
-/** Throws when the backup holds up the primary, as when the replica stops reading while commits are blocked. */
+/** Throws if the backup blocks the primary, as when the replica stops reading while commits are locked. */
 async function watchLocks(sql: Sql, signal: AbortSignal): Promise<never> {
   const startMs = performance.now();
   for (let freeMs = startMs; performance.now() - startMs < TRANSFER_MS; ) {
@@ -121,7 +121,7 @@ async function watchLocks(sql: Sql, signal: AbortSignal): Promise<never> {
   throw new AgentError(`the backup took more than ${TRANSFER_MS / 3_600_000} hours`);
 }
 
-/** The tool writes nothing while it waits for another backup. */
+/** Sends empty frames, because mariadb-backup writes nothing while it waits for another backup. */
 async function keepAlive(socket: Socket, signal: AbortSignal): Promise<never> {
   for (;;) {
     await sleep(CHECK_MS, undefined, { signal });

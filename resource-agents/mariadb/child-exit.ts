@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { AgentError } from '@holdfast/agent-sdk';
 
-/** The longest time for any step that moves the whole database. Milliseconds. */
+/** Timeout in milliseconds for any step that transfers the whole database. */
 export const TRANSFER_MS = 48 * 3_600_000;
 
 /** Waits until a program has exited. @throws AgentError with its last error message unless it succeeded */
@@ -9,7 +9,7 @@ export function exitOf(name: string, child: ChildProcess): Promise<void> {
   return new Promise((resolve, reject) => {
     let output = '';
     child.stderr?.on('data', (chunk: Buffer) => {
-      // The client prints the whole statement before its error, and mariadb-backup a line for each file.
+      // Keep only the tail: the client echoes the failed statement, and mariadb-backup logs every file.
       output = `${output}${chunk}`.slice(-2000);
     });
     child.once('error', reject);

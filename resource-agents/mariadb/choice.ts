@@ -1,10 +1,10 @@
 import { replication } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
 
-/** Promotion scores. The primary stays while it can; with a `full` disk it yields to a replica whose disk is not `tight`. */
+/** Promotion scores. The primary keeps its role unless its disk is `full` and a replica's is not `tight`. */
 export const SCORE = { promoted: 1000, replica: 100, full: 10, tight: 5 } as const;
 
-/** Chooses the copy to promote; before there was any data, the first of those who could have some. */
+/** Chooses the replica to promote. If no node has any data yet, chooses the first node by name. */
 export function choose(
   context: Context,
   record: replication.ReplicationRecord | undefined,
@@ -21,7 +21,7 @@ export function choose(
   const acceptsLoss = synchronous === 'off' && record !== undefined;
   const chosen = replication.chooseCopy({ record, reports, expected, acceptsLoss, preferred });
   const [first] = names;
-  // Two databases from before there were transaction numbers: nobody can tell whether they are the same.
+  // Without GTIDs, two existing databases cannot be shown to be identical.
   const unnumbered = reports.filter(({ position }) => position?.[0]?.branches.length === 0);
   if (!record && unnumbered.length > 1)
     return { kind: 'refused', why: 'diverged', nodes: unnumbered.map(({ node }) => node) };
@@ -30,7 +30,7 @@ export function choose(
   return { kind: 'chosen', node: first, followers: names.slice(1), mayLose: false };
 }
 
-/** Why no copy may be promoted, for people. */
+/** Explains to the operator why no replica can be promoted. */
 export function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { kind: 'refused' }>): string {
   const names = nodes.join(', ') || 'nobody';
   const texts = {

@@ -4,27 +4,28 @@ import type { CopyState } from './copy-state.ts';
 import type { Context } from './parameters.ts';
 
 /*
- * A replica acknowledges a commit when the commit is in its relay log. With GTIDs the server deletes that log whenever
- * replication starts with both threads stopped: after a restart, CHANGE MASTER, or STOP SLAVE and START SLAVE. So a
- * replica is *complete*, which means that it still has everything that it ever acknowledged, only with a proof.
+ * A semi-synchronous replica acknowledges a commit once it is in the relay log. With GTIDs, the server deletes the
+ * relay log whenever replication starts with both threads stopped: after a restart, CHANGE MASTER, or STOP SLAVE and
+ * START SLAVE. A replica therefore needs a proof to count as *complete*, meaning that it still has every commit it ever
+ * acknowledged.
  *
- * The proof is made when the replica has received all that the primary had written. It names the replication threads
- * of that moment, and holds as long as one of them still runs. Any node can check that against the live server.
+ * The proof is recorded once the replica has received all that the primary had written. It consists of the ids of the
+ * replication threads, and is valid while one of them still runs. Any node can check it against the live server.
  */
 
-/** The proof of a server whose replication has not been started since it had everything. */
+/** Completeness proof of a server whose replication has not been started since it was last complete. */
 const IDLE = 'idle';
-/** In the data directory between a clean stop and the next start; it holds the position at the stop. */
+/** File in the data directory that holds the GTID position from a clean stop until the next start. */
 const STOPPED_COMPLETE = 'holdfast-complete';
 
-/** True if a proof, as a report carries it, holds for the present state of that server. */
+/** Returns true if a reported completeness proof is still valid for the server's current state. */
 export function holdsFor(proof: string | undefined, { threads: { io, sql } }: CopyState): boolean {
   if (proof === IDLE) return io === undefined && sql === undefined;
   const [provenIo, provenSql] = proof?.split(',') ?? [];
   return (io !== undefined && io === provenIo) || (sql !== undefined && sql === provenSql);
 }
 
-/** The proof of this node's server, if it holds. */
+/** Returns the local server's completeness proof, if it is still valid. */
 export function proofOf(context: Context, state: CopyState): string | undefined {
   const proof = existsSync(proofFile(context)) ? readFileSync(proofFile(context), 'utf8') : undefined;
   return holdsFor(proof, state) ? proof : undefined;
@@ -41,17 +42,17 @@ export function recordProof(context: Context, { threads: { io, sql } }: CopyStat
   return proof;
 }
 
-/** A new server numbers its threads from the beginning, so no older proof may outlive a start. */
+/** Deletes the completeness proof. Required at each start, because a new server reuses thread ids. */
 export function forgetProof(context: Context): void {
   rmSync(proofFile(context), { force: true });
 }
 
-/** For a complete replica that receives nothing, has applied its relay log, and is about to be shut down. */
+/** Saves the proof before a shutdown. The replica must be complete, disconnected and fully applied. */
 export function keepProofOverRestart({ parameters }: Context, { gtid }: CopyState): void {
   writeFileSync(join(parameters.datadir, STOPPED_COMPLETE), gtid);
 }
 
-/** Uses up the proof of the last stop. Its removal must be on disk before the replica acknowledges anything again. */
+/** Consumes the proof saved at the last stop. Its removal is synced before the replica acknowledges again. */
 export function takeProofOfLastStop(context: Context, state: CopyState): void {
   const { datadir } = context.parameters;
   const path = join(datadir, STOPPED_COMPLETE);

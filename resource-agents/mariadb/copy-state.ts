@@ -4,40 +4,40 @@ import { includes, newestOf, positionOf } from './gtid.ts';
 import type { Context } from './parameters.ts';
 import { quoted, type Sql } from './sql.ts';
 
-/** Facts that a server tells of itself. */
+/** The replication state of a MariaDB server, as queried from it. */
 export interface CopyState {
   readonly isWritable: boolean;
   readonly position: replication.DataPosition;
-  /** The last transaction of each domain, as the server prints it. */
+  /** The last GTID of each replication domain, in the server's format. */
   readonly gtid: string;
   readonly binlogState: string;
-  /** Its commits wait for a replica. */
+  /** Whether commits wait for a replica (`rpl_semi_sync_master_enabled`). */
   readonly waits: boolean;
-  /** Replicas that acknowledge and are connected. */
+  /** Number of connected semi-synchronous replicas. */
   readonly acknowledging: number;
-  /** Commits that wait for an acknowledgement now. */
+  /** Number of commits currently waiting for an acknowledgement. */
   readonly waiting: number;
-  /** It acknowledges what it receives. */
+  /** Whether the server acknowledges what it receives (`rpl_semi_sync_slave_enabled`). */
   readonly acknowledges: boolean;
-  /** The database has scheduled events. */
+  /** Whether the database has scheduled events. */
   readonly hasEvents: boolean;
-  /** Connection ids of its replication threads; absent for a thread that is stopped. */
+  /** Connection ids of the replication threads; absent for a stopped thread. */
   readonly threads: { readonly io?: string; readonly sql?: string };
-  /** Undefined: it follows nobody. */
+  /** The replication source; undefined if none is configured. */
   readonly upstream: Upstream | undefined;
 }
 
-/** The server that a replica follows. */
+/** The state of a replica's connection to its source, from SHOW SLAVE STATUS. */
 export interface Upstream {
   readonly address: string;
   readonly isConnected: boolean;
   readonly isApplying: boolean;
-  /** Its IO thread is connected, or tries to connect. */
+  /** Whether the IO thread is connected or trying to connect. */
   readonly isReceiving: boolean;
-  /** Error that replication ended with; 0: none. */
+  /** Number of the error that stopped replication; 0 if none. */
   readonly error: number;
   readonly problem: string;
-  /** The last transaction of each domain that was received. */
+  /** The last GTID received in each replication domain. */
   readonly received: string;
   readonly lagMs: number | undefined;
 }
@@ -54,11 +54,11 @@ select @@global.read_only as is_read_only, @@global.gtid_binlog_state as binlog_
   (select max(id) from information_schema.processlist where command = 'Slave_IO') as io_thread,
   (select max(id) from information_schema.processlist where command = 'Slave_SQL') as sql_thread;
 show slave status;`;
-/** A replica that acknowledges would first look for its source, to close the connection there as well. */
+/** Stops the IO thread. Semi-sync is disabled first, or the replica would contact its source to disconnect. */
 const STOP_RECEIVING = `${acknowledgement(false)}; stop slave io_thread`;
 /** `ER_MASTER_FATAL_ERROR_READING_BINLOG` */
 const FATAL_READ_ERROR = 1236;
-/** Its texts for a damaged log. A damaged event header often reads as an oversized packet. */
+/** Messages of error 1236 for a damaged binary log. A corrupt event header often reads as a huge packet. */
 const DAMAGED_LOG = /truncated|bogus data|crc check|checksum verification|exceeded max_allowed_packet/;
 /** `ER_SLAVE_INCIDENT`: the source has made changes that it could not write to its binary log. */
 const INCIDENT_ERROR = 1590;
@@ -66,12 +66,12 @@ const INCIDENT_ERROR = 1590;
 const NO_SUCH_THREAD = 1094;
 /** With less free space, a write to the binary log may block at any moment. */
 const EXHAUSTED_BYTES = 1024 * 1024;
-/** It is looked at as often: it may have given up. Seconds. */
+/** Seconds between checks of the SQL thread while waiting for it, since it may stop with an error. */
 const LOOK_SECONDS = 2;
-/** Time for connections to end that were closed. Milliseconds. */
+/** Milliseconds allowed for killed connections to terminate. */
 const CLOSE_MS = 10_000;
 
-/** @throws AgentError when the server does not answer */
+/** Queries a server's replication state. @throws AgentError if the server does not respond */
 export async function readCopy(sql: Sql): Promise<CopyState> {
   return readAnswer(await sql.ask(QUESTIONS));
 }
@@ -109,25 +109,25 @@ function readUpstream(said: Readonly<Record<string, string>>): Upstream {
   };
 }
 
-/** True if the binary log of a replica's source lacks its position, is damaged after it, or has a gap there. */
+/** Returns true if the source's binary log lacks the replica's position, or is damaged or has a gap after it. */
 export function hasLostItsPlace({ error, problem }: Pick<Upstream, 'error' | 'problem'>): boolean {
   const isMissing = error === FATAL_READ_ERROR && /GTID/.test(problem);
   return isMissing || error === INCIDENT_ERROR || isAtDamagedEvent({ error, problem });
 }
 
-/** True if the source cannot read the next event of its binary log. */
+/** Returns true if the source cannot read the next event of its binary log. */
 export function isAtDamagedEvent({ error, problem }: Pick<Upstream, 'error' | 'problem'>): boolean {
   return error === FATAL_READ_ERROR && DAMAGED_LOG.test(problem);
 }
 
-/** True if the relay log of a replica has transactions that it has not applied. */
+/** Returns true if the replica's relay log has transactions that it has not applied. */
 export function hasUnapplied({ gtid, upstream }: CopyState): boolean {
   return !includes(gtid, upstream?.received ?? '');
 }
 
 /**
- * Stops a replica from receiving, and waits until it has applied its relay log or `applyMs` have passed. `hasUnapplied`
- * of the result says which. @throws AgentError when the server does not answer
+ * Stops a replica's IO thread, and waits up to `applyMs` for it to apply its relay log. Use `hasUnapplied` on the
+ * result to see if it finished. @throws AgentError if the server does not respond
  */
 export async function cutStream(sql: Sql, applyMs: number): Promise<CopyState> {
   const endMs = performance.now() + applyMs;
@@ -142,7 +142,7 @@ export async function cutStream(sql: Sql, applyMs: number): Promise<CopyState> {
   return state;
 }
 
-/** Restarts the IO thread alone, which keeps the relay log as long as the SQL thread runs. */
+/** Restarts only the IO thread, which preserves the relay log as long as the SQL thread is running. */
 export async function reconnect(sql: Sql, acknowledges: boolean): Promise<void> {
   await sql.ask(`${STOP_RECEIVING}; ${acknowledgement(acknowledges)}; start slave io_thread`);
 }
@@ -151,7 +151,7 @@ function acknowledgement(isOn: boolean): string {
   return `set global rpl_semi_sync_slave_enabled=${isOn ? 'on' : 'off'}`;
 }
 
-/** True if a copy gets everything up to a position within some seconds. */
+/** Waits for a server to reach a GTID position. Returns false on timeout or error. */
 export async function reaches(sql: Sql, gtid: string, seconds: number): Promise<boolean> {
   try {
     const wait = `select master_gtid_wait(${quoted(gtid)}, ${seconds}) as outcome`;
@@ -162,10 +162,10 @@ export async function reaches(sql: Sql, gtid: string, seconds: number): Promise<
 }
 
 /**
- * Has a copy follow the server at an address, from where its data end. That is read when nothing comes in any more:
- * its own monitor and the copy that is promoted may both tell it to.
+ * Makes a server replicate from `address`, starting at its own last GTID. That position is read after replication has
+ * stopped, because its own monitor and the new primary may both call this.
  *
- * This deletes the relay log. The source must have every transaction in it that a client may have been promised.
+ * This deletes the relay log, so the source must have every transaction in it that may have been confirmed to a client.
  */
 export async function follow(
   { parameters }: Context,
@@ -178,7 +178,7 @@ export async function follow(
     `master_port=${port}`,
     `master_user=${quoted(replication_user)}`,
     `master_password=${quoted(replication_password)}`,
-    // A server of 11.4 or later verifies by default, and would follow no older one: an upgrade would stop halfway.
+    // MariaDB 11.4 and later verify by default and could not replicate from older servers during an upgrade.
     `master_ssl_verify_server_cert=${tls_ca ? 1 : 0}`,
     `master_ssl_ca=${quoted(tls_ca)}`,
     ...(tls_ca ? ['master_ssl=1'] : []),
@@ -189,7 +189,7 @@ export async function follow(
   const [written, applied] = ['@@global.gtid_binlog_pos', '@@global.gtid_slave_pos'];
   const statements = [
     'stop slave',
-    // What it wrote itself when it was promoted is its own past, too.
+    // The position must include the transactions that this server wrote as a primary.
     `set global gtid_slave_pos=if(${written}='', ${applied}, ${written})`,
     acknowledgement(acknowledges),
     `change master to ${source.join(', ')}`,
@@ -199,14 +199,15 @@ export async function follow(
 }
 
 /**
- * Clients cannot be closed safely. Killing a session that waits for disk space leaves half an event in the binary log,
- * and the server keeps the GTID of that transaction, which no replica can ever receive (MDEV-27803).
+ * Thrown when client connections cannot be killed safely. Killing a session that waits for disk space leaves a partial
+ * event in the binary log, and the server keeps that transaction's GTID, which no replica can ever receive
+ * (MDEV-27803).
  */
 export class DiskExhaustedError extends AgentError {}
 
 /**
- * Closes all connections that clients have at this moment, and waits until none of them does anything any more. Those
- * who come later, as some do at once, begin with what counts now. @throws DiskExhaustedError
+ * Kills all existing client connections and waits until they are gone. Clients that reconnect, as some do at once, get
+ * the current global settings. @throws DiskExhaustedError
  */
 export async function closeClients(context: Context, sql: Sql): Promise<void> {
   const { newest = '' } = await sql.ask('select connection_id() as newest');
@@ -222,7 +223,7 @@ export async function closeClients(context: Context, sql: Sql): Promise<void> {
     if (kills === '') return true;
     if (is_blocked === '1' || freeBytes(context.parameters.datadir) < EXHAUSTED_BYTES)
       throw new DiskExhaustedError('the server has no disk space left for its binary log');
-    // One of them may have ended by itself.
+    // A connection may have closed by itself in the meantime.
     const ignoreEnded = `declare continue handler for ${NO_SUCH_THREAD} begin end`;
     await sql.ask(`delimiter //\nbegin not atomic ${ignoreEnded}; ${kills}; end//`).catch(() => undefined);
     return false;

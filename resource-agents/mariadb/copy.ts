@@ -34,18 +34,18 @@ import {
 } from './server.ts';
 import { Sql, TooManyConnectionsError } from './sql.ts';
 
-/** Whoever is promoted meanwhile is not held up by a new plan. */
+/** Dampening of the score removal at a stop, so that a new transition does not delay a promotion. */
 const STOP_DELAY_MS = 5000;
 
-/** Time that a monitor waits for a replica to apply its relay log; the next one waits again. Milliseconds. */
+/** Milliseconds that each monitor waits for a replica to apply its relay log. */
 const MONITOR_APPLY_MS = 6000;
-/** Time that a stop keeps for the shutdown after the replica has applied its relay log. Milliseconds. */
+/** Milliseconds of the stop timeout reserved for the shutdown, after the relay log is applied. */
 const SHUTDOWN_MS = 30_000;
 
-/** A state that only a new start ends, such as data that cannot follow the primary. */
+/** A failure that only a restart of the resource can fix, such as data that has diverged from the primary. */
 class StrayError extends AgentError {}
 
-/** The copy of this machine: its server, and its place among the other copies. */
+/** The MariaDB instance on this node: its server process and its role in replication. */
 export class Copy {
   readonly #context: Context;
   readonly board: ReplicationBoard;
@@ -59,7 +59,7 @@ export class Copy {
     this.sql = new Sql(context);
   }
 
-  /** Finds its state. A recurring monitor also sees to what has changed around it. */
+  /** Returns the instance's state. A recurring monitor also reconciles replication with the other nodes. */
   async look(): Promise<AgentState> {
     const context = this.#context;
     const isRecurring = context.operation === 'monitor' && !context.isProbe;
@@ -71,15 +71,15 @@ export class Copy {
     const mayHang = isEnding && !isRecovering(context) && serverProcess(context).find() !== undefined;
     if (mayHang && (await killIfHung(context)) && context.operation === 'stop') await this.#withdraw();
     if (serverProcess(context).find() === undefined) {
-      // Also after a probe: no further action need follow, and the last report of a primary blocks every promotion.
+      // Withdraw even in a probe: no other action may follow, and a stale primary report blocks all promotions.
       await this.#inCluster(() => this.#tellEnd());
-      // No stop is run for a dead server, and the next start deletes the folder that a restore writes to.
+      // No stop is run for a dead server, and the next start deletes the directory that a restore writes to.
       if (!context.isProbe) await Promise.all([endCopy(context), stopSenders(context)]);
-      // A server that was killed takes no writes, which is all that a demotion is for; what follows is its stop.
+      // A dead server accepts no writes, so the demotion has succeeded. A stop follows.
       return context.operation === 'demote' ? 'running' : 'stopped';
     }
     if (isRecovering(context)) {
-      // Others may be promoted meanwhile; a server that cannot recover ends by itself.
+      // Other nodes can be promoted during crash recovery. A server that cannot recover exits by itself.
       if (!isRecurring || !(await isServing(context))) return 'running';
       recovered(context);
       await this.#join();
@@ -92,7 +92,7 @@ export class Copy {
       const trouble = isFull
         ? 'too many connections: the one reserved for administrators is in use too'
         : 'its server does not answer';
-      // Also before a failure: the last report would count until the server has been stopped, which may take long.
+      // Report even when failing, or the stale report would count until the stop, which may take long.
       if (isRecurring) await this.#inCluster(() => this.#reportNoConnection(trouble));
       // A failover would only move the same clients to a server with the same limit.
       if (!isFull) throw error;
@@ -104,7 +104,7 @@ export class Copy {
     return state.isWritable ? 'promoted' : 'running';
   }
 
-  /** Repeats the last report with a warning. A replica that cannot be asked can neither vouch nor be promoted. */
+  /** Republishes the last report with a warning. An unreachable replica is not complete and not promotable. */
   async #reportNoConnection(trouble: string): Promise<void> {
     const last = (await this.board.reports()).find(({ node }) => node === this.#context.nodeName);
     if (!wasWritable(this.#context)) await this.board.setPromotionScore(undefined);
@@ -114,7 +114,7 @@ export class Copy {
     await this.board.report({ ...known, ...unfit, trouble });
   }
 
-  /** Starts it as a replica: of the promoted copy where there is one. */
+  /** Starts the server as a replica, replicating from the primary if there is one. */
   async start(): Promise<void> {
     if (await this.board.takeReinitRequest()) this.#discard();
     if (!hasSpaceToStart(this.#context)) this.#context.log('warn', 'the start waits for disk space');
@@ -124,7 +124,7 @@ export class Copy {
     giveWay(this.#context);
   }
 
-  /** Sets the data aside without reading them, since they may be too damaged for the server to start. */
+  /** Moves the data aside without reading it, since it may be too damaged for the server to start. */
   #discard(): void {
     const context = this.#context;
     const { datadir } = context.parameters;
@@ -145,8 +145,8 @@ export class Copy {
   }
 
   /**
-   * True if the server was the promoted one, and others have all that it had acknowledged: one of them takes over
-   * faster than this one recovers.
+   * Returns true if this node was the primary and a replica has all acknowledged commits. That replica can take over
+   * faster than this server can recover.
    */
   async #hasHeirs(): Promise<boolean> {
     const record = await this.board.readRecord();
@@ -159,7 +159,7 @@ export class Copy {
     return choose(this.#context, record, replicas).kind === 'chosen';
   }
 
-  /** Starts the server that has given way: to follow the next one, or since there is none after all. */
+  /** Completes a deferred start, once a new primary exists or the wait for one has timed out. */
   async #return(): Promise<void> {
     if (!hasSpaceToStart(this.#context)) return this.#inCluster(() => this.#reportNoSpace());
     if ((await this.#source()) === undefined && !isLeftAlone(this.#context)) return;
@@ -167,7 +167,7 @@ export class Copy {
     await this.#bringUp();
   }
 
-  /** Starts a former primary that was waiting for a replica to take over: the cluster promotes this node after all. */
+  /** Completes a deferred start of a former primary that the cluster has decided to promote again. */
   async startIfGivingWay(): Promise<void> {
     if (!isGivingWay(this.#context)) return;
     tookBack(this.#context);
@@ -183,7 +183,7 @@ export class Copy {
     await this.#withdraw();
   }
 
-  /** The next start deletes the relay log. A running primary has those transactions, so the stop need not wait. */
+  /** Applies the relay log, which the next start deletes. Waits only briefly if a primary has that data. */
   async #applyRelayLog(): Promise<void> {
     const context = this.#context;
     if (isRecovering(context) || isEmpty(context) || !this.#hasRoom()) return;
@@ -203,13 +203,13 @@ export class Copy {
     });
   }
 
-  /** The server serves: it finds its place among the others. */
+  /** Joins replication once the server accepts connections. */
   async #join(): Promise<void> {
     const context = this.#context;
     takeProofOfLastStop(context, await readCopy(this.sql));
     await this.addresses.publish();
     const source = await this.#source();
-    // Its data were moved away already, by an action that ended there.
+    // The data is already empty, so an interrupted earlier action must have moved it aside.
     if (isEmpty(context)) rmSync(renewal(context), { force: true });
     else if (source !== undefined) {
       if (await this.#isStray(source)) await this.#renew(source);
@@ -218,24 +218,24 @@ export class Copy {
     await this.#settle(await readCopy(this.sql));
   }
 
-  /** The promoted copy tells where it is, and has as many others as possible keep its commits. */
+  /** Runs the primary's monitor: publishes its position and maintains semi-synchronous replication. */
   async #lead(state: CopyState): Promise<void> {
     const record = await this.board.readRecord();
-    // Replicas acknowledge only while the record names them, and only a promotion writes a new one.
+    // Replicas acknowledge only while the replication record lists them, and only a promotion creates it.
     if (!record) throw new StrayError('it takes writes, but there is no replication record');
     if (record.primary !== this.#context.nodeName) {
-      // The cluster sees two promoted copies now, and demotes this one.
+      // The cluster now sees two promoted instances and demotes this one.
       this.#context.log('warn', 'somebody has let this copy take writes, beside the cluster');
       return;
     }
     await this.#report(state, 'primary');
-    // Before its clients hang: on a full disk the server waits for room.
+    // Lower the score before clients hang: on a full disk the server blocks until there is space.
     await this.board.setPromotionScore(this.#hasRoom() ? SCORE.promoted : SCORE.full);
     await protect(this.#context, this, state);
     await startSenders(this.#context);
   }
 
-  /** Has the copy follow the promoted one, or get its data; without one it tells how far it is. */
+  /** Makes a replica replicate from the primary, or seeds it. Without a primary, reports its position. */
   async #settle(state: CopyState): Promise<void> {
     const context = this.#context;
     const source = await this.#source();
@@ -275,11 +275,11 @@ export class Copy {
       source,
       mayAcknowledge: isNamed && !isAsync,
     });
-    // A rebuild that was called off must not strike a sound replica at some later start.
+    // Clear the marker, so that a cancelled rebuild does not wipe a healthy replica at a later start.
     if (hasProof(context, now)) rmSync(renewal(context), { force: true });
     await this.#report(now, 'replica');
     if (!now.upstream?.isApplying) await this.board.setPromotionScore(undefined);
-    // Without a connection the primary may be lost, and the score is needed now.
+    // Leave the score unchanged while disconnected: the primary may be down, and failover needs the score.
     else if (now.upstream.isConnected)
       await this.board.setPromotionScore(
         isAsync || (isNamed && hasProof(context, now)) ? this.#score() : undefined,
@@ -288,7 +288,7 @@ export class Copy {
     if (now.hasEvents && now.upstream?.isConnected) await mirrorEvents(context, this.sql, source);
   }
 
-  /** Nobody is promoted. Once nothing more can come in, the copy that has everything says so by its score. */
+  /** Runs while there is no primary. Stops receiving, and sets a promotion score if this replica is chosen. */
   async #wait(): Promise<void> {
     const context = this.#context;
     const { board } = this;
@@ -297,7 +297,7 @@ export class Copy {
     const state = isEmpty(context) ? undefined : await cutStream(this.sql, MONITOR_APPLY_MS);
     if (state && hasUnapplied(state)) {
       await this.#report(state, 'replica');
-      // A promotion would fail, and the restart after it would delete the relay log.
+      // A promotion would fail, and the restart that follows would delete the relay log.
       await board.setPromotionScore(undefined);
       return;
     }
@@ -305,7 +305,7 @@ export class Copy {
     else await board.report({ role: 'empty', atMs: Date.now(), cutAt });
     const reports = await board.reports();
     const chosen = choose(context, record, reports);
-    // A score from before stays: whoever is promoted asks all the others once more.
+    // A stale score is harmless, because a promotion queries all other replicas again.
     if (chosen.kind === 'chosen' && chosen.node === context.nodeName)
       await board.setPromotionScore(this.#score());
     const isFinal = reports.every((each) => each.role !== 'replica' || each.cutAt === cutAt || each.stalled);
@@ -363,25 +363,25 @@ export class Copy {
     });
   }
 
-  /** The score of a replica that may be promoted. A primary with a full disk hands over only to one with ample room. */
+  /** Returns this replica's score. A primary with a full disk hands over only to one with ample space. */
   #score(): number | undefined {
     if (!this.#hasRoom()) return undefined;
     return hasAmpleSpace(this.#context.parameters.datadir) ? SCORE.replica : SCORE.tight;
   }
 
-  /** On a full disk a server waits for room, and so do its clients. */
+  /** Checks for free disk space. On a full disk the server blocks, and so do its clients. */
   #hasRoom(): boolean {
     return lackOfSpace(this.#context.parameters.datadir) === undefined;
   }
 
-  /** It neither takes writes nor acknowledges any. Where others have all that it had, one of them is promoted. */
+  /** Withdraws the report of a dead server, and its score too if a replica with all commits can take over. */
   async #tellEnd(): Promise<void> {
     const hasHeirs = this.#context.operation === 'monitor' && (await this.#hasHeirs());
     if (hasHeirs) await this.board.setPromotionScore(undefined);
     await this.board.withdraw();
   }
 
-  /** A cluster that cannot be asked at the moment is no failure of the database. */
+  /** Runs work that uses the cluster, and only logs errors: an unavailable cluster is not a database failure. */
   async #inCluster(work: () => Promise<void>): Promise<void> {
     try {
       await work();
@@ -391,26 +391,26 @@ export class Copy {
     }
   }
 
-  /** Address of the promoted copy, unless it is this one. */
+  /** Returns the primary's address, unless this node is the primary. */
   async #source(): Promise<string | undefined> {
     const reports = await this.board.reports();
     const primary = reports.find(({ node, role }) => role === 'primary' && node !== this.#context.nodeName);
     return primary && this.addresses.of(primary.node);
   }
 
-  /** True if its data can no longer follow the promoted copy. */
+  /** Returns true if this server's data can no longer be used to replicate from the primary. */
   async #isStray(source: string): Promise<boolean> {
     const own = await readCopy(this.sql);
-    // It may not serve at the moment; then replication will tell.
+    // The primary may be unreachable for now. Replication will then reveal any divergence.
     const other = await readCopy(new Sql(this.#context, source)).catch(() => undefined);
     if (!other) return false;
     const relation = replication.compareData(own.position, other.position);
-    // Data without any transaction number are from elsewhere.
+    // Data without any GTID does not come from this cluster.
     const isForeign = own.gtid === '' || relation === 'ahead' || relation === 'diverged';
     return isForeign || existsSync(renewal(this.#context));
   }
 
-  /** Keeps the data aside and begins with none. */
+  /** Moves the data aside and restarts the server with an empty database. */
   async #renew(source: string): Promise<void> {
     const context = this.#context;
     const { position } = await readCopy(this.sql);
@@ -425,21 +425,21 @@ export class Copy {
     await this.#noteLoss(lost, `${context.nodeName}:${place}`);
   }
 
-  /** The promotion that ended the time of this copy cost so much. */
+  /** Records how many transactions were lost in the failover that replaced this node as primary. */
   async #noteLoss(lost: bigint, keptIn?: string): Promise<void> {
     const record = await this.board.readRecord();
     const [before, last] = record?.promotions.slice(-2) ?? [];
     if (!record || !last || before?.node !== this.#context.nodeName || last.lost !== undefined) return;
     const note = { ...last, lost, ...(keptIn === undefined ? {} : { keptIn }) };
     const promotions = [...record.promotions.slice(0, -1), note];
-    // The note is only for display: neither a concurrent write nor a change of leader may fail the start.
+    // The loss is informational, so neither a concurrent write nor a leader change may fail the start.
     await this.#inCluster(async () => {
       await this.board.writeRecord(record, { ...record, revision: record.revision + 1, promotions });
     });
   }
 }
 
-/** There while the data are to be made anew. */
+/** Returns the path of the marker file that requests a rebuild of this replica. */
 function renewal({ runFolder, instance }: Context): string {
   return join(runFolder, `mariadb-${instance}.renew`);
 }

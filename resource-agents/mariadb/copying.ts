@@ -23,12 +23,12 @@ import {
   unstageBackup,
 } from './staged-backup.ts';
 
-/** Argument by which this program is the process that copies. */
+/** Command-line argument that runs this program as the process that seeds a replica. */
 export const COPY_DATA = 'copy-data';
 const SOURCE = 'HOLDFAST_COPY_FROM';
-/** The server's own limit. A dump writes binary values as hexadecimal, so a row may need twice its size. Bytes. */
+/** The server's maximum packet size in bytes. A dump writes binary values in hex, doubling a row's size. */
 const LARGEST_PACKET = 2 ** 30;
-/** Databases and users as they are, at one position. */
+/** Options for a consistent dump of all databases and users at one GTID position. */
 const DUMP = [
   '--all-databases',
   '--single-transaction',
@@ -44,19 +44,19 @@ const DUMP = [
   '--ignore-table=mysql.gtid_slave_pos',
 ];
 
-/** The process that gets the data of another copy; it goes on while monitors look after it. */
+/** Returns the background process that seeds this replica. It keeps running between monitors. */
 function copyProcess(context: Context): SupervisedProcess {
   return new SupervisedProcess({ pidFile: join(context.runFolder, `mariadb-${context.instance}-copy.pid`) });
 }
 
-/** True while data are on their way. */
+/** Returns true while the seeding process is running. */
 export function isCopying(context: Context): boolean {
   return copyProcess(context).find() !== undefined;
 }
 
 /**
- * True if the data under way are those of this promotion. Those of an earlier one may never come: a machine that was
- * lost does not end a connection.
+ * Returns true if the seeding was started in this promotion term. One from an earlier term may hang forever, because a
+ * dead node does not close its connections.
  */
 export function isCopyOf(context: Context, term: number): boolean {
   try {
@@ -72,9 +72,9 @@ interface CopySource {
   readonly term: number | undefined;
 }
 
-/** Begins to fill an empty copy. */
+/** Starts the process that seeds an empty replica. */
 async function beginCopy(context: Context, { address, term }: CopySource): Promise<void> {
-  // A copy process that was killed may have left programs running.
+  // A seeding process that was killed may have left child processes running.
   await endCopy(context);
   unstageBackup(context);
   context.log('info', `an empty copy gets its data from ${address}`);
@@ -92,12 +92,12 @@ function termFile({ runFolder, instance }: Context): string {
   return join(runFolder, `mariadb-${instance}-copy.term`);
 }
 
-/** Ends it where it is; the next one begins anew. */
+/** Kills the seeding process. The next one starts from scratch. */
 export async function endCopy(context: Context): Promise<void> {
   await copyProcess(context).stop({ graceMs: 0 });
 }
 
-/** Why the last attempt to copy the data failed; undefined if none has since the last success. */
+/** Returns why the last seeding attempt failed, or undefined if none has failed since the last success. */
 export function copyFailure(context: Context): string | undefined {
   const path = failureFile(context);
   return existsSync(path) ? `copying the data failed: ${readFileSync(path, 'utf8')}` : undefined;
@@ -107,12 +107,12 @@ function failureFile({ runFolder, instance }: Context): string {
   return join(runFolder, `mariadb-${instance}-copy.failure`);
 }
 
-/** Lists the methods whose backup was installed since the last success, and so must have been unusable. */
+/** Returns the file that lists the methods whose backup was installed but proved unusable. */
 function installedFile({ runFolder, instance }: Context): string {
   return join(runFolder, `mariadb-${instance}-copy.installed`);
 }
 
-/** Stages a backup, or else loads a dump and marks the data as complete. Failures are kept for the monitor. */
+/** Stages a backup, or else loads a dump and marks the data as complete. Saves failures for the monitor. */
 export async function copyData(context: Context): Promise<void> {
   const { create_replica_command: command, backup_port: port } = context.parameters;
   const failures: string[] = [];
@@ -124,7 +124,7 @@ export async function copyData(context: Context): Promise<void> {
     restoreBackup(context, method).then(
       () => true,
       (error: Error) => {
-        // Without the tool, a dump is the normal way.
+        // If mariadb-backup is not installed, falling back to a dump is normal.
         const isNormal = error instanceof NotInstalledError;
         context.log(isNormal ? 'info' : 'warn', `${method} is not used: ${error.message}`);
         if (!isNormal) recordFailure(`${method}: ${error.message}`);
@@ -149,7 +149,7 @@ async function restoreBackup(context: Context, method: StagedBackup['method']): 
   const installed = existsSync(installedFile(context)) ? readFileSync(installedFile(context), 'utf8') : '';
   if (installed.includes(method))
     throw new AgentError(`the server did not start on its last backup; see ${logFile(context)}`);
-  // A node without the tool has no other reason to report.
+  // Check for the tool first, so that a node without it reports no other error.
   if (method === 'mariadb-backup') program(context, method);
   removeStagingFolder(context);
   const folder = await makeStagingFolder(context);
@@ -161,15 +161,15 @@ async function restoreBackup(context: Context, method: StagedBackup['method']): 
       position = readBackupInfo(folder).gtid;
     }
   } finally {
-    // What a command has left running could still write to the folder.
+    // Processes left behind by the command could still write to the directory.
     signalAll(copyProcess(context).strays(), 'SIGKILL');
   }
   await stageBackup(context, { method, position, ...(await placeInHistory(primary, position)) });
 }
 
 /**
- * Takes the next step for an empty replica whose copy process is not running: installs the backup that the process has
- * staged, or starts the process. Returns true if the replica has its data now.
+ * Advances the seeding of an empty replica whose seeding process is not running: installs the staged backup, or starts
+ * the process. Returns true if the replica now has its data.
  */
 export async function continueCopy(context: Context, source: CopySource): Promise<boolean> {
   const isCurrent = source.term !== undefined && isCopyOf(context, source.term);
@@ -199,7 +199,7 @@ function complete(context: Context, how: string): void {
   for (const path of [failureFile(context), installedFile(context)]) rmSync(path, { force: true });
   const message = `the copy is complete at ${how}`;
   context.log('info', message);
-  // The copy process logs to the server's log, and a monitor does not.
+  // The seeding process's output goes to the server log, but a monitor's does not.
   if (context.environment[SOURCE] === undefined) appendFileSync(logFile(context), `holdfast: ${message}\n`);
 }
 
@@ -217,13 +217,13 @@ async function loadDump(context: Context): Promise<void> {
   const { binlogState } = await readCopy(source);
   const { position = '' } = await own.ask('select @@global.gtid_slave_pos as position');
   const state = quoted(stateOfCopy(binlogState, position));
-  // The binary log begins with what was before it, so that others can follow this copy from there.
+  // Seed the binary log state with the earlier history, so that others can replicate from this server.
   await own.ask(`reset master; set global gtid_binlog_state=${state}`);
   forgetRestore(context);
   complete(context, `${position}, from a dump`);
 }
 
-/** Removes databases that an interrupted copy has left and the source may not have any more. */
+/** Drops the databases left by an interrupted load, which may no longer exist on the source. */
 async function removeRest(own: Sql): Promise<void> {
   const { rest = '' } = await own.ask(`
     select coalesce(group_concat(concat('drop database \`', replace(schema_name, '\`', '\`\`'), '\`')

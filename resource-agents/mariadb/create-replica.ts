@@ -8,7 +8,7 @@ import { identityOf } from './data-directory.ts';
 import { includes } from './gtid.ts';
 import type { Context } from './parameters.ts';
 
-/** Runs `create_replica_command`, which fills the folder. @throws AgentError */
+/** Runs `create_replica_command`, which restores a backup into the directory. @throws AgentError */
 export async function runCreateCommand(context: Context, primary: string, folder: string): Promise<void> {
   const { create_replica_command: command = '', port } = context.parameters;
   if (existsSync(restoredMark(context)))
@@ -25,24 +25,24 @@ export async function runCreateCommand(context: Context, primary: string, folder
   if (result.code !== 0) throw new AgentError(`it exited with status ${result.code}: ${lastLine(result)}`);
 }
 
-/** Until the replica has reached this position, the command is not used again: the same backup would fail again. */
+/** Disables the command until the replica reaches this position, since a bad backup would fail again. */
 export function markRestored(context: Context, primaryPosition: string): void {
   forgetRestore(context);
   writeFileSync(restoredMark(context), primaryPosition, { flag: 'wx' });
 }
 
-/** Ends that state if a replica at this position has caught up. */
+/** Enables `create_replica_command` again if the replica has caught up to the recorded position. */
 export function settleRestore(context: Context, position: string): void {
   const mark = restoredMark(context);
   if (existsSync(mark) && includes(position, readFileSync(mark, 'utf8'))) forgetRestore(context);
 }
 
-/** For a replica that has caught up, or was built in another way. */
+/** Removes the restore marker, once the replica has caught up or was built by another method. */
 export function forgetRestore(context: Context): void {
   rmSync(restoredMark(context), { force: true });
 }
 
-/** It is beside the data directory, which is set aside when the replica cannot follow. */
+/** Returns the marker's path. It is outside the data directory so that it survives a rebuild. */
 function restoredMark({ parameters }: Context): string {
   return beside(parameters.datadir, 'restored');
 }

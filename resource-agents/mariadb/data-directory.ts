@@ -19,42 +19,42 @@ import {
 } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
 
-/** In a data directory that the agent has made and that nothing was copied to yet. */
+/** Marker file in a data directory that the agent has initialized but not yet seeded. */
 const EMPTY = 'holdfast-empty';
 const INSTALL_MS = 60_000;
 const FOLDERS = ['/usr/sbin', '/usr/bin', '/usr/libexec', '/usr/local/bin', '/usr/local/sbin'];
-/** Beside the folder of a server that was unpacked somewhere. */
+/** Sibling directories of `bindir` in a tarball installation. */
 const PARTS = ['bin', 'scripts'];
 
-/** MySQL has it since version 8, and MariaDB never. */
+/** The data dictionary file of MySQL 8 and later. MariaDB never has it. */
 const DICTIONARY_OF_MYSQL = 'mysql.ibd';
 
-/** File that the server logs to. */
+/** Returns the path of the server's log file. */
 export function logFile({ parameters }: Context): string {
   return parameters.logfile ?? `${parameters.datadir.replace(/\/+$/, '')}.log`;
 }
 
-/** The file that marks data which are nobody's yet. */
+/** Returns the path of the marker file for a data directory without user data. */
 export function emptyMark(context: Context): string {
   return join(context.parameters.datadir, EMPTY);
 }
 
-/** True if the data directory has no data that anybody could miss. */
+/** Returns true if the data directory is marked as having no user data. */
 export function isEmpty(context: Context): boolean {
   return existsSync(emptyMark(context));
 }
 
-/** The directory has data now. */
+/** Marks the data directory as holding real data. */
 export function filled(context: Context): void {
   for (const mark of [unfinishedMark(context), emptyMark(context)]) rmSync(mark, { force: true });
 }
 
-/** From here on the directory is filled, and worth nothing before that is complete. */
+/** Marks the data directory as being seeded. Its contents are disposable until that completes. */
 export function filling(context: Context): void {
   writeFileSync(unfinishedMark(context), '');
 }
 
-/** @throws ArgumentError for data of MySQL: MariaDB's server would leave files there before it gives up */
+/** @throws ArgumentError if the data is MySQL's, because mariadbd would write files there before failing */
 export function refuseDataOfMysql({ parameters }: Context): void {
   const { datadir } = parameters;
   if (!existsSync(join(datadir, DICTIONARY_OF_MYSQL))) return;
@@ -64,21 +64,21 @@ export function refuseDataOfMysql({ parameters }: Context): void {
   );
 }
 
-/** Makes an empty database where there is none. @throws AgentError where there is something else */
+/** Initializes an empty database unless one exists. @throws AgentError if the directory has other files */
 export async function makeEmptyDatabase(context: Context): Promise<void> {
   const { datadir, user, socket } = context.parameters;
   if (existsSync(join(datadir, 'mysql')) && !isUnfinished(context)) return;
   const files = existsSync(datadir) ? readdirSync(datadir) : [];
-  // A mount that is not there must not be papered over with an empty database beside the real one.
+  // Do not hide a missing mount by initializing an empty database in its place.
   if (files.length > 0 && !isUnfinished(context))
     throw new AgentError(`${datadir} has files, but no database: empty it, or mount what belongs there`);
   for (const each of files) rmSync(join(datadir, each), { recursive: true, force: true });
   const identity = await identityOf(context);
   makeFolder(datadir, identity);
-  // Servers with the same process number in other containers may use the same /tmp.
+  // Avoid /tmp, which may be shared with servers that have the same pid in other containers.
   const temporary = dirname(socket);
   makeFolder(temporary, identity);
-  // First the mark: what an interrupted installation leaves is nobody's data.
+  // The markers are written first, so that the remains of an interrupted installation are disposable.
   const options = [
     `--datadir=${datadir}`,
     `--tmpdir=${temporary}`,
@@ -99,33 +99,33 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
   rmSync(unfinishedMark(context), { force: true });
 }
 
-/** The error in what `mariadb-install-db` says: of the server that it runs, else its own. */
+/** Extracts the error from the output of `mariadb-install-db`, preferring the server's to the script's. */
 export function installationProblem(output: string): string | undefined {
   return (/\[ERROR\] *(.+)/.exec(output) ?? /FATAL ERROR: *(.+)/.exec(output))?.[1];
 }
 
-/** The mark of data that are nobody's yet is back, since nobody has got them. */
+/** Marks the data directory as empty again, after a failed first promotion. */
 export function emptied(context: Context): void {
   writeFileSync(emptyMark(context), '');
 }
 
-/** System user of the server; nobody else than this process where that is not root. */
+/** Returns the server's system user. If the agent is not root, the server runs as the agent's user. */
 export async function identityOf(context: Context): Promise<Identity> {
   return process.getuid?.() === 0 ? identityOfUser(context.parameters.user) : {};
 }
 
-/** Makes a folder for the server where there is none. */
+/** Creates a directory owned by the server's user, unless it exists. */
 export function makeFolder(path: string, { uid, gid }: Identity): void {
   if (existsSync(path)) return;
   mkdirSync(path, { recursive: true, mode: 0o755 });
   if (uid !== undefined && gid !== undefined) chownSync(path, uid, gid);
 }
 
-/** A program by its name; beside a server of its own are the others that belong to it. @throws NotInstalledError */
+/** Finds a MariaDB program, preferring the installation in `bindir`. @throws NotInstalledError */
 export function program(context: Context, name: string): string {
   const { bindir } = context.parameters;
   const usual = [...(context.environment.PATH ?? '').split(':'), ...FOLDERS];
-  // Packages have the server in another folder than the programs that use it.
+  // Distribution packages install the server and the client programs in different directories.
   const beside = bindir ? [bindir, ...PARTS.map((part) => join(bindir, '..', part))] : [];
   const folders = bindir && name === 'mariadbd' ? [bindir] : [...beside, ...usual];
   const find = (each: string) => folders.map((folder) => join(folder, each)).find(isExecutable);

@@ -16,12 +16,12 @@ interface ScheduledEvent {
   readonly isEnabled: boolean;
 }
 
-/** As hexadecimal, since names may hold any character. */
+/** Lists the scheduled events, hex-encoded because names may contain any character. */
 const EVENTS = `
   set session group_concat_max_len = 1 << 30;
   select coalesce(group_concat(concat_ws(' ', hex(db), hex(name), hex(definer), status)), '') as events from mysql.event`;
 
-/** Gives the events of a replica the status that they have on the primary. */
+/** Copies the enabled status of the scheduled events from the primary to a replica. */
 export async function mirrorEvents(context: Context, sql: Sql, source: string): Promise<void> {
   await stopScheduler(sql);
   const own = await readEvents(sql);
@@ -29,7 +29,7 @@ export async function mirrorEvents(context: Context, sql: Sql, source: string): 
   const statements = own.flatMap(({ schema, name, definer, isEnabled }) => {
     const wanted = primary.some((each) => each.schema === schema && each.name === name && each.isEnabled);
     if (wanted === isEnabled) return [];
-    // Without the clause the agent's own user would become the definer.
+    // Without the DEFINER clause, the agent's own user would become the definer.
     const event = `${identifier(schema)}.${identifier(name)}`;
     return `alter definer=${account(definer)} event ${event} ${wanted ? 'enable' : 'disable'}`;
   });
@@ -47,7 +47,7 @@ export async function startScheduler(context: Context, sql: Sql): Promise<void> 
   }
 }
 
-/** An event whose definer may write on a read-only server would make a replica diverge. */
+/** Stops the event scheduler. An event whose definer can bypass read_only would make a replica diverge. */
 export async function stopScheduler(sql: Sql): Promise<void> {
   const { scheduler } = await sql.ask('select @@global.event_scheduler as scheduler');
   if (scheduler === 'ON') await sql.ask('set global event_scheduler=off');
@@ -71,7 +71,7 @@ function identifier(name: string): string {
   return `\`${name.replaceAll('`', '``')}\``;
 }
 
-/** `user@host`, or `role@` for a role. */
+/** Quotes a definer, which is `user@host`, or `role@` for a role. */
 function account(definer: string): string {
   const at = definer.lastIndexOf('@');
   const host = definer.slice(at + 1);

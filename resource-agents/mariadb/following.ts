@@ -4,28 +4,28 @@ import { includes, newestOf } from './gtid.ts';
 import type { Context } from './parameters.ts';
 import { Sql } from './sql.ts';
 
-/** Time in one monitor for a replica to receive what the primary has. Milliseconds. */
+/** Milliseconds that one monitor waits for a replica to receive all of the primary's transactions. */
 const RECEIVE_MS = 2000;
-/** Time after which an SQL thread that was restarted has met its error again. Milliseconds. */
+/** Milliseconds within which a restarted SQL thread hits a persistent error again. */
 const RETRY_MS = 300;
 
-/** A replica and the primary that it is to follow. */
+/** A replica's state and the primary that it must replicate from. */
 export interface Following {
   readonly state: CopyState;
   /** Address of the primary. */
   readonly source: string;
-  /** The replication record names this replica. */
+  /** Whether the replication record lists this replica as semi-synchronous. */
   readonly mayAcknowledge: boolean;
 }
 
 /**
- * Keeps a replica following the primary, and returns its new state. The relay log is deleted only for a new primary,
- * which has every acknowledged commit, or when the primary has just shown that it can send all of it again.
+ * Keeps a replica replicating from the primary, and returns its new state. The relay log is deleted only for a new
+ * primary, which has every acknowledged commit, or after checking that the primary can resend all of it.
  */
 export async function keepFollowing(context: Context, sql: Sql, following: Following): Promise<CopyState> {
   const { source, mayAcknowledge } = following;
   let { state } = following;
-  // One thread that still runs carries the proof over to the other one.
+  // Refresh the completeness proof while one thread keeps it valid, so that it covers both threads.
   if (hasProof(context, state)) recordProof(context, state);
   const { upstream } = state;
   if (upstream?.address !== source) await follow(context, sql, { address: source, acknowledges: false });
@@ -59,7 +59,7 @@ async function resumeApplying(context: Context, sql: Sql, { state, source }: Fol
   await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
 }
 
-/** Every commit that the replica acknowledged before is in the primary's log, up to the position that it has now. */
+/** Records a completeness proof once the replica reaches the primary's position, which covers all its acks. */
 async function prove(context: Context, sql: Sql, source: string): Promise<CopyState> {
   const primary = await readCopy(new Sql(context, source)).catch(() => undefined);
   let state = await readCopy(sql);

@@ -5,12 +5,12 @@ type HistoryBranch = DataPosition[string]['branches'][number];
 
 /** The `server_id` of the first primary. Each later promotion has a higher one. */
 export const FIRST_SERVER_ID = 1_000_001;
-/** Server IDs from here on are not those of primaries, and leave room below those of the replicas. */
+/** Upper bound of the server IDs of primaries. It leaves a gap below the IDs of replicas. */
 const END_SERVER_ID = 2 ** 30;
-/** After the loss of the record, the next ID skips between this many and twice as many. */
+/** If the replication record was lost, the next server ID skips between one and two times this many. */
 const SKIPPED_IDS = 500_000;
 
-/** One global transaction id, `DOMAIN-SERVER-NUMBER`. */
+/** A global transaction ID, `DOMAIN-SERVER-SEQUENCE`. */
 interface Gtid {
   readonly domain: string;
   readonly server: string;
@@ -18,15 +18,15 @@ interface Gtid {
 }
 
 /**
- * Position of a copy by what its server says. Each promoted copy writes under a number of its own, so that the servers
- * of a domain are the branches of its history.
+ * Converts a server's GTID state to a position. Each primary writes under a new server ID, so the server IDs in a
+ * domain identify the branches of its history.
  *
- * @param state the last transaction that each server wrote into a domain, as in `gtid_binlog_state`
- * @param newest the last transaction of each domain
+ * @param state the last GTID of each server in each domain, as in `gtid_binlog_state`
+ * @param newest the last GTID of each domain
  */
 export function positionOf(state: string, newest: string): DataPosition {
   const last = readGtids(newest);
-  // Data from before there were transaction numbers.
+  // The data was written before GTIDs were in use.
   if (last.length === 0) return { 0: { at: 0n, branches: [] } };
   const written = readGtids(state);
   return Object.fromEntries(
@@ -37,7 +37,7 @@ export function positionOf(state: string, newest: string): DataPosition {
   );
 }
 
-/** The last transactions of two positions together, by domain. */
+/** Merges two GTID positions, keeping the later GTID of each domain. */
 export function newestOf(one: string, other: string): string {
   const newest = new Map<string, Gtid>();
   for (const each of [...readGtids(one), ...readGtids(other)])
@@ -45,7 +45,7 @@ export function newestOf(one: string, other: string): string {
   return toText([...newest.values()]);
 }
 
-/** True if a position is at or beyond another one in every domain. */
+/** Returns true if `position` is at or beyond `other` in every domain. */
 export function includes(position: string, other: string): boolean {
   const own = readGtids(position);
   return readGtids(other).every(({ domain, number }) =>
@@ -54,8 +54,9 @@ export function includes(position: string, other: string): boolean {
 }
 
 /**
- * The `server_id` of the next primary. If an ID were used twice, different transactions would have the same GTID. Without
- * the record an absent server may have used IDs that no position shows, so a random number of them is skipped.
+ * Returns the `server_id` of the next primary. Reusing an ID would give different transactions the same GTID. Without
+ * the replication record, an offline server may have used IDs that no position shows, so a random number of them is
+ * skipped.
  *
  * @param random between 0 and 1
  */
@@ -72,13 +73,13 @@ export function primaryServerId(
   return Math.max(FIRST_SERVER_ID + (record?.term ?? 0), ...used.map((id) => id + 1 + skipped));
 }
 
-/** The position as soon as the first transaction under a new number is written, in the first domain. */
+/** Returns the position after the first transaction that a new primary writes in domain 0. */
 export function positionAfterPromotion(position: DataPosition, server: number): DataPosition {
   const { at, branches } = position[0] ?? { at: 0n, branches: [] };
   return { ...position, 0: { at: at + 1n, branches: [...branches, { name: String(server), from: at }] } };
 }
 
-/** `gtid_binlog_state` for a copy that was made at `position` of a server whose state was read afterwards. */
+/** Derives `gtid_binlog_state` for a backup taken at `position` from the source's later `state`. */
 export function stateOfCopy(state: string, position: string): string {
   const last = readGtids(position);
   const before = readGtids(state).filter(({ domain, server, number }) => {

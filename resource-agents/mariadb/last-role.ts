@@ -2,13 +2,13 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Context } from './parameters.ts';
 
-/** Records whether the server may take writes, for monitors that find no free connection to ask it. */
+/** Records whether the server is writable, for monitors that cannot get a free connection to query it. */
 export function rememberWritable(context: Context, isWritable: boolean): void {
   if (!isWritable) rmSync(marker(context), { force: true });
   else if (!wasWritable(context)) writeFileSync(marker(context), '');
 }
 
-/** True if the server took writes when it was last seen, or has been told to since. */
+/** Returns true if the server was writable when last checked, or has been made writable since. */
 export function wasWritable(context: Context): boolean {
   return existsSync(marker(context));
 }

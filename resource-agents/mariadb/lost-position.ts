@@ -6,9 +6,9 @@ import { type CopyState, follow, hasUnapplied, isAtDamagedEvent, readCopy } from
 import type { Context } from './parameters.ts';
 import { Sql } from './sql.ts';
 
-/** Begins the trouble that such a replica reports. The other replicas recognize it by this text. */
+/** Prefix of the error that a replica reports on losing its position. Other replicas match on this text. */
 export const LOST_POSITION = 'it cannot continue from the binary log of the primary';
-/** A replica reports nothing between its stop and the beginning of its rebuild. Milliseconds. */
+/** Milliseconds to wait for a missing report, since a replica has none between its stop and its rebuild. */
 const RESTART_MS = 60_000;
 
 /** A replica that has lost its position in the binary log of the primary. */
@@ -21,17 +21,17 @@ export interface LostReplica {
 }
 
 /**
- * Returns true if the replica is to be rebuilt now. That is never at the first call, because the others need time to
- * report the same error. At a damaged event, replication is first restarted at the applied position, which passes the
- * incomplete end of a crashed server's log. Nothing is discarded unless the primary answers and takes writes: only
- * then is it known to have every acknowledged commit.
+ * Returns true if the replica must be rebuilt now. The first call always returns false, so that other replicas have
+ * time to report the same error. At a damaged event, replication is first restarted at the applied position, which
+ * skips the truncated end of a crashed server's log. No data is discarded unless the primary is reachable and writable,
+ * which shows that it has every acknowledged commit.
  */
 export async function retryOrGiveUp(context: Context, sql: Sql, replica: LostReplica): Promise<boolean> {
   const { state, source, term, reports } = replica;
   if (state.upstream?.isApplying && hasUnapplied(state)) return false;
   const primary = new Sql(context, source);
   if (!(await readCopy(primary).catch(() => undefined))?.isWritable) return false;
-  // A restart could also pass an incident event, and with it changes that the log lacks.
+  // Do not retry at an incident event: a restart could skip it, and with it the unlogged changes.
   const mayRetry = state.upstream !== undefined && isAtDamagedEvent(state.upstream);
   const attempt = `${term} ${mayRetry ? state.gtid : ''}`;
   const path = attemptFile(context);
@@ -45,13 +45,13 @@ export async function retryOrGiveUp(context: Context, sql: Sql, replica: LostRep
     return false;
   }
   if (!isNext(context, reports)) return false;
-  // The server reads a log file from its beginning to find a position, so the new replica must begin in a new file.
+  // Rotate the binary log: the server scans a file from its start, so the rebuilt replica needs a new one.
   await primary.ask('flush binary logs');
   rmSync(path);
   return true;
 }
 
-/** Replicas are rebuilt one at a time, in the order of their names, so that one keeps its data meanwhile. */
+/** Returns true on this replica's turn. Replicas are rebuilt one at a time by name, so one keeps its data. */
 function isNext(context: Context, reports: readonly replication.CopyReport[]): boolean {
   const self = context.nodeName ?? '';
   const path = attemptFile(context);
@@ -65,7 +65,7 @@ function isNext(context: Context, reports: readonly replication.CopyReport[]): b
   return !isAnyMissing || Date.now() - statSync(path).mtimeMs > RESTART_MS;
 }
 
-/** Holds the term and the position of the last retry. Its time is when this replica last had a reason to wait. */
+/** Returns the file with the term and position of the last retry. Its mtime is the last time it had to wait. */
 function attemptFile({ runFolder, instance }: Context): string {
   return join(runFolder, `mariadb-${instance}.retried`);
 }

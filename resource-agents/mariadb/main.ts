@@ -8,7 +8,7 @@ const detached = new Map([
   [SEND_BACKUP, sendBackup],
 ]).get(process.argv[2] ?? '');
 if (detached) {
-  // With the parameters of the action that began it.
+  // A detached process inherits the parameters of the action that started it.
   const log = (_level: string, message: string) => console.error(`holdfast: ${message}`);
   const { code, reason } = await executeAction(
     { ...mariadb, notify: detached },

@@ -4,7 +4,7 @@ import { program, refuseDataOfMysql } from './data-directory.ts';
 import { PARAMETERS } from './parameters.ts';
 import { demote, promote } from './promotion.ts';
 
-/** A MariaDB server that is one copy of a replicated database. */
+/** Resource agent for one instance of a replicated MariaDB database. */
 export const mariadb = defineAgent({
   name: 'mariadb',
   version: '1.0',

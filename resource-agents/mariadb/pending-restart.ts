@@ -2,16 +2,16 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Context } from './parameters.ts';
 
-/** Every user who may read the status sees the report, so only values that cannot be secrets are in it. */
+/** Values that cannot be secrets. Only these are reported, since every user who can read the status sees them. */
 const PLAIN_VALUE = /^([\d.]+[kmgt]?|on|off)$/i;
 const SECRET_NAME = /pass|secret|token|auth|filekey/;
 
-/** Keeps the options of the configuration file with which the server starts, one a line. */
+/** Saves the configuration file's options that the server is starting with, one per line. */
 export function rememberOptions(context: Context, options: string): void {
   writeFileSync(optionsFile(context), options, { mode: 0o600 });
 }
 
-/** The options that differ from those with which the server started. MariaDB itself does not track them. */
+/** Returns the options that have changed since the server started. MariaDB itself does not track this. */
 export function pendingOptions(context: Context, options: string): string[] {
   const path = optionsFile(context);
   if (!existsSync(path)) return [];
@@ -26,7 +26,7 @@ export function pendingOptions(context: Context, options: string): string[] {
     });
 }
 
-/** Some options add up when they are repeated, so all values of a name count. */
+/** Parses options, keeping all values of a repeated name because some options are cumulative. */
 function parseOptions(options: string): Map<string, string> {
   const values = new Map<string, string>();
   for (const [, name = '', value = 'on'] of options.matchAll(/^--([^=\n]+)(?:=(.*))?$/gm))

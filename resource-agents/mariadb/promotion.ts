@@ -24,21 +24,21 @@ import { quoted, RefusedError, Sql } from './sql.ts';
 
 type CopyReport = replication.CopyReport;
 
-/** Time for a copy to get from another one what it lacks, or for replicas to get the last writes. Seconds. */
+/** Seconds allowed for a replica to catch up during a promotion or demotion. */
 const CATCH_UP_SECONDS = 10;
-/** Time that a promotion or a demotion keeps for what comes after its wait for replicas. Milliseconds. */
+/** Milliseconds of a promotion or demotion reserved for the steps after waiting for replicas. */
 const REST_MS = 15_000;
-/** Time for the next monitor of a replica. Milliseconds. */
+/** Milliseconds to wait for a replica's next monitor to publish a report. */
 const REPORT_MS = 15_000;
-/** For so long after a promotion the other copies may be as new as the database. Milliseconds. */
+/** Milliseconds after a promotion during which the replicas may still be being seeded. */
 const NEW_MS = 60_000;
-/** Rights for replication, for copies of everything, and to be led by the copy that is promoted. */
+/** Privileges needed to replicate, take backups and dumps, and let a new primary reconfigure a replica. */
 const RIGHTS = [
   ...['replication slave', 'replication slave admin', 'slave monitor', 'binlog monitor', 'process', 'reload'],
   ...['select', 'show databases', 'show view', 'lock tables', 'trigger', 'event'],
 ];
 
-/** Lets this copy take writes, once it has everything that a client was ever told of. */
+/** Makes this server the primary, once it has every commit that was confirmed to a client. */
 export async function promote(context: Context, copy: Copy): Promise<void> {
   const { board, sql, addresses } = copy;
   const { synchronous } = context.parameters;
@@ -66,12 +66,12 @@ export async function promote(context: Context, copy: Copy): Promise<void> {
   const { position } = (chosen.node === self && states.get(self)) || (await readCopy(sql));
   const number = primaryServerId(before, [position, ...reports.map((each) => each.position)], Math.random());
   const since = positionAfterPromotion(position, number);
-  // The primary before has demoted itself, or is this one: it has nothing else.
+  // No commit is lost if the previous primary was reachable, since it was demoted or is this server.
   const isKnown = before === undefined ? number === FIRST_SERVER_ID : states.has(before.primary);
   const loss = isKnown ? { lost: 0n } : {};
   const record = replication.promotedRecord(before, { node: self, atMs: Date.now(), since, ...loss });
   const acknowledgement = { count: 0, among: synchronous === 'off' ? [] : followers };
-  // Before the record, which would ask for ever for the data of a first copy that ended in between.
+  // Clear the empty marker first. Otherwise a crash would leave a record that waits forever for this data.
   const wasEmpty = isEmpty(context);
   filled(context);
   if (!(await board.writeRecord(before, { ...record, acknowledgement }))) {
@@ -80,7 +80,7 @@ export async function promote(context: Context, copy: Copy): Promise<void> {
   }
   const alone = `stop slave; reset slave all; set global server_id=${number}; set session server_id=${number}`;
   await sql.ask(`${alone}; ${userStatements(context)}`);
-  // A connection goes on writing under the number that the server had when it began.
+  // Existing connections would keep writing under the server ID that they started with.
   await closeClients(context, sql);
   const waits = synchronous === 'strict' || (synchronous === 'on' && followers.length > 0);
   rememberWritable(context, true);
@@ -91,7 +91,7 @@ export async function promote(context: Context, copy: Copy): Promise<void> {
     if (!address || !own) return;
     await follow(context, new Sql(context, address), { address: own, acknowledges: synchronous !== 'off' });
   };
-  // Whoever does not hear it finds out by its next monitor.
+  // A replica that cannot be reconfigured here is reconfigured by its next monitor.
   await Promise.all([
     board.report({ role: 'primary', position: since, unit: 'transactions', atMs: Date.now() }),
     board.setPromotionScore(SCORE.promoted),
@@ -100,7 +100,7 @@ export async function promote(context: Context, copy: Copy): Promise<void> {
   await startScheduler(context, sql);
 }
 
-/** Ends all writing here, and lets replicas get the last of it. */
+/** Stops all writes on this server and lets the replicas catch up. */
 export async function demote(context: Context, copy: Copy): Promise<void> {
   const { board, sql } = copy;
   await stopSenders(context);
@@ -119,7 +119,7 @@ export async function demote(context: Context, copy: Copy): Promise<void> {
   rememberWritable(context, false);
   const state = await readCopy(sql);
   const { gtid, position } = state;
-  // What somebody wrote here beside the cluster, nobody else gets.
+  // Only the recorded primary hands over. Writes made outside cluster control are not replicated.
   const before = await board.readRecord();
   const isOwn = before !== undefined && before.primary === context.nodeName;
   const record = isOwn ? await nameHeirs(context, copy, before, state) : before;
@@ -143,13 +143,13 @@ export async function demote(context: Context, copy: Copy): Promise<void> {
 /** Makes the server read-only and closes its clients. @throws DiskExhaustedError */
 async function endWrites(context: Context, sql: Sql): Promise<void> {
   await stopScheduler(sql);
-  // The next step needs two connections, and the server reserves only one.
+  // The next step needs two connections, and the server reserves only one for administrators.
   if (await isAtConnectionLimit(sql)) await closeClients(context, sql);
   let isOver = false;
   const closing = sql.ask('set global read_only=on', context.remainingMs).finally(() => {
     isOver = true;
   });
-  // It waits for commits, and those may wait for a replica that never comes.
+  // Setting read_only waits for commits, which may be waiting forever for a replica, so keep killing clients.
   const clearing = async () => {
     while (!isOver) await closeClients(context, sql);
   };
@@ -163,7 +163,7 @@ async function isAtConnectionLimit(sql: Sql): Promise<boolean> {
   return is_full === '1';
 }
 
-/** True if the server has sent its whole binary log to every replica that is connected. */
+/** Returns true if the server has sent its whole binary log to every connected replica. */
 async function hasSentAll(sql: Sql): Promise<boolean> {
   const { sending } = await sql.ask(`select count(*) as sending from information_schema.processlist
     where command like 'Binlog Dump%' and state not like '%has sent all binlog%'`);
@@ -171,8 +171,8 @@ async function hasSentAll(sql: Sql): Promise<boolean> {
 }
 
 /**
- * Waits until a replica has everything that was written here, and tells which ones do. Just after a promotion the first
- * copies may still be in the making: they get the time that this action has, since none could be promoted without.
+ * Waits until a replica has all of this server's transactions, and returns those that do. Shortly after a promotion,
+ * replicas that are still being seeded get the rest of the timeout, because otherwise none could be promoted.
  */
 async function serveRest(
   context: Context,
@@ -208,8 +208,8 @@ async function serveRest(
 }
 
 /**
- * Lets replicas get everything. The record then says that any of those that have it may be promoted, even if this node
- * and the other replicas stop at the same time. Returns the record that counts.
+ * Lets the replicas catch up and lists those that did in the replication record, so that any of them can be promoted
+ * even if this node and the other replicas stop. Returns the current record.
  */
 async function nameHeirs(
   context: Context,
@@ -226,7 +226,7 @@ async function nameHeirs(
   return (await copy.board.writeRecord(record, named)) ? named : copy.board.readRecord();
 }
 
-/** Reports of all copies once none of them receives anything more. */
+/** Stops replication on all reachable replicas and returns their final positions. */
 async function askAll(
   context: Context,
   { board, sql, addresses }: Copy,
@@ -240,7 +240,7 @@ async function askAll(
     const address = await addresses.of(node);
     if (!isOwn && role !== 'replica') return report;
     try {
-      // What it told earlier does not count: it may have received more since.
+      // The replica's last report cannot be used, because it may have received more since.
       if (!isOwn && address === undefined) throw new AgentError('it has not told its address');
       const state = await cutStream(isOwn ? sql : new Sql(context, address), context.remainingMs - REST_MS);
       if (hasUnapplied(state))
@@ -259,7 +259,7 @@ async function askAll(
     } catch (error) {
       const own = !isOwn && error instanceof RefusedError && (await nextReport(context, board, node, cutAt));
       if (own) return own;
-      // Without an answer it does not count.
+      // A replica that does not respond is reported without a position.
       context.log('warn', `${node} does not say how far it is: ${(error as Error).message}`);
       return { node, role, atMs: report.atMs };
     }
@@ -268,8 +268,8 @@ async function askAll(
 }
 
 /**
- * The next report of a replica whose monitor has stopped its replication. That monitor connects as the administrator,
- * so it needs neither a free connection nor the replication password. Undefined if none arrives in time.
+ * Waits for a replica's own monitor to stop replication and report. That monitor connects as the administrator, so it
+ * needs neither a free connection nor the replication password. Returns undefined on timeout.
  */
 async function nextReport(
   context: Context,
@@ -290,14 +290,14 @@ async function nextReport(
   return hasArrived ? report : undefined;
 }
 
-/** Gets what another copy has and this one lacks. */
+/** Replicates the missing transactions from a replica that is further ahead. */
 async function catchUp(
   context: Context,
   { sql, addresses }: Copy,
   node: string,
   states: ReadonlyMap<string, CopyState>,
 ): Promise<void> {
-  // Data from before there were transaction numbers would seem to be there at once.
+  // An empty server would wrongly appear to have caught up with data that has no GTIDs.
   if (isEmpty(context)) throw new AgentError(`the data are on ${node}, and this copy has none yet`);
   const address = await addresses.of(node);
   const state = states.get(node);
@@ -311,7 +311,7 @@ async function catchUp(
   throw new AgentError(`${node} has commits that this copy lacks and cannot get from it`);
 }
 
-/** The first transaction of each promotion: the user that the other copies come with. */
+/** Returns the SQL that sets up the replication user, the first transaction after each promotion. */
 function userStatements({ parameters }: Context): string {
   const user = `${quoted(parameters.replication_user)}@'%'`;
   const password = `identified by ${quoted(parameters.replication_password)}`;

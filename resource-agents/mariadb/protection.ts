@@ -4,18 +4,18 @@ import { type CopyState, reaches, readCopy } from './copy-state.ts';
 import type { Context } from './parameters.ts';
 import { Sql } from './sql.ts';
 
-/** Steps in one monitor; what is left comes with the next one. */
+/** Maximum number of steps per monitor. The next monitor continues with the rest. */
 const MOST_STEPS = 6;
-/** Time that a replica which has lost its connection has to return before commits go on without it. Milliseconds. */
+/** Milliseconds that a disconnected replica has to reconnect before commits continue without it. */
 const RETURN_MS = 1500;
-/** Time for a replica to get everything that was written before it had to acknowledge. Seconds. */
+/** Seconds allowed for a replica to catch up on the commits from before it became semi-synchronous. */
 const SETTLE_SECONDS = 3;
-/** One group of commits waits for its acknowledgement, and a second one is in the binary log behind it. */
+/** One commit group waits for its acknowledgement, and a second can be behind it in the binary log. */
 const STUCK_GROUPS = 2;
 /** `ER_NO_SUCH_QUERY` */
 const NO_SUCH_QUERY = 1957;
 
-/** Parts of the agent that the promoted copy works with. */
+/** The parts of the agent that the primary needs to manage semi-synchronous replication. */
 export interface PrimaryParts {
   readonly board: ReplicationBoard;
   readonly addresses: Addresses;
@@ -23,15 +23,15 @@ export interface PrimaryParts {
 }
 
 /**
- * The promoted copy's care for who has to have a commit before a client is told of it. Any replica that acknowledges
- * counts for the server, and a replica acknowledges only while the record names it. So the record names each replica
- * that runs, and forgets it only when it has stopped, and another one has all that it had.
+ * Reconciles semi-synchronous replication on the primary. The server accepts an acknowledgement from any replica, and a
+ * replica acknowledges only while the replication record lists it. The record therefore lists every running replica,
+ * and drops one only after it has stopped and another has all its commits.
  */
 export async function protect(context: Context, parts: PrimaryParts, own: CopyState): Promise<void> {
   const { board, sql } = parts;
   const self = context.nodeName;
   const reports = await board.reports();
-  // A replica that cannot vouch for its commits would block every failover while the record names it.
+  // A replica without a completeness proof would block every failover while the record lists it.
   const running = reports.filter(
     ({ node, role, incomplete, sync }) =>
       role === 'replica' && node !== self && (!incomplete || sync === 'waits'),
@@ -41,9 +41,9 @@ export async function protect(context: Context, parts: PrimaryParts, own: CopySt
   let state = own;
   const hasReplica = !(await isAlone(context, sql, state));
   const isBlocked = hasReplica && (await isStuck(parts, context, state, running));
-  // With `on`, the steps below release the commit, since they switch the wait off.
+  // In mode `on`, the steps below release the commit by disabling semi-synchronous replication.
   if (isBlocked && mode === 'strict') await releaseCommits(parts, context, running);
-  // Strict commits wait either way, and a replica that returns acknowledges only after the record has named it.
+  // In strict mode commits wait anyway, and a returning replica acknowledges only once the record lists it.
   const following = mode === 'strict' || (hasReplica && !isBlocked) ? replicas : [];
   for (let step = 0; step < MOST_STEPS; step++) {
     const record = await board.readRecord();
@@ -53,7 +53,7 @@ export async function protect(context: Context, parts: PrimaryParts, own: CopySt
       board.writeRecord(record, { ...record, revision: record.revision + 1, acknowledgement });
     const isNamed = (node: string) => recorded.among.includes(node);
     if (mode !== 'off' && recorded.count === 0 && !replicas.every(isNamed)) {
-      // They begin to acknowledge now; until one does, nothing depends on them.
+      // List the replicas so that they start to acknowledge. Until one does, no commit depends on them.
       if (!(await write({ count: 0, among: replicas }))) return;
       continue;
     }
@@ -71,15 +71,15 @@ export async function protect(context: Context, parts: PrimaryParts, own: CopySt
   }
 }
 
-/** True if no replica is connected that acknowledges. While commits wait for one, it gets some time to return. */
+/** Returns true if no semi-synchronous replica is connected, allowing time to reconnect if commits wait. */
 async function isAlone(context: Context, sql: Sql, { acknowledging, waits }: CopyState): Promise<boolean> {
   if (acknowledging > 0 || !waits) return acknowledging === 0;
   return !(await context.waitUntil(async () => (await readCopy(sql)).acknowledging > 0, RETURN_MS));
 }
 
 /**
- * True if a commit keeps waiting although a replica has it. A replica never acknowledges what it received before it
- * reconnected, and all later commits queue up behind that one. Only ending the wait releases them.
+ * Returns true if a commit is still waiting although a replica has it. A replica never acknowledges what it received
+ * before reconnecting, and all later commits queue behind that one until its wait is interrupted.
  */
 async function isStuck(
   parts: PrimaryParts,
@@ -101,9 +101,9 @@ async function isStuck(
 }
 
 /**
- * Ends the wait of stuck commits while semi-synchronous replication stays on, so that no later commit passes without a
- * replica. An interrupted wait commits, together with the rest of its group. That is safe once a replica which the
- * record names has applied the group. The query id ensures that no later statement of that session is interrupted.
+ * Interrupts the wait of stuck commits while semi-synchronous replication stays on, so that later commits still need a
+ * replica. An interrupted wait commits its whole group, which is safe once a replica listed in the record has applied
+ * it. Killing by query id ensures that no later statement of the session is interrupted.
  */
 async function releaseCommits(
   parts: PrimaryParts,
@@ -124,7 +124,7 @@ async function releaseCommits(
   }
 }
 
-/** True if one of these replicas gets everything that has been written by now. */
+/** Returns true if one of the replicas reaches the primary's current position in time. */
 async function isSettled(
   { addresses, sql }: PrimaryParts,
   context: Context,

@@ -10,35 +10,35 @@ import { rememberOptions } from './pending-restart.ts';
 import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 
 const CONFIGURATIONS = ['/etc/mysql/my.cnf', '/etc/my.cnf'];
-/** A commit waits for its replica until the agent says otherwise. Milliseconds; the server takes no `never`. */
+/** Semi-sync timeout in milliseconds, effectively infinite: only the agent may fall back to asynchronous. */
 const FOR_GOOD_MS = 2_147_483_647;
-/** A link that says nothing for so long is a lost one. Seconds. */
+/** Seconds of silence after which a replication connection is considered lost. */
 const SILENCE_SECONDS = 6;
-/** For data that another copy has outrun: what was prepared and never acknowledged is taken back (MariaDB 10.6.19). */
+/** Options for a superseded primary: recovery rolls back unacknowledged transactions (MariaDB 10.6.19). */
 export const OUTRUN = ['--init-rpl-role=SLAVE', '--rpl-semi-sync-slave-enabled=ON'] as const;
-/** A server that takes longer does not keep the others from being promoted. Milliseconds. */
+/** Milliseconds that a start waits for the server, so that a slow recovery does not block a promotion. */
 const PATIENCE_MS = 15_000;
-/** Kept back of the stop operation's time for killing. Milliseconds. */
+/** Milliseconds of the stop timeout reserved for SIGKILL. */
 const KILL_RESERVE_MS = 7000;
-/** Time for a shutdown on a full disk. Milliseconds. */
+/** Milliseconds allowed for a shutdown on a full disk. */
 const FULL_DISK_MS = 5000;
-/** A start creates a temporary tablespace of 12 MB and new log files. */
+/** Free space needed for a start, which creates a 12 MB temporary tablespace and new log files. */
 const START_BYTES = 16 * 1024 * 1024;
-/** A server is hung if so many connections in a row get no answer for nearly the 2 s that each is given. */
+/** The server is considered hung if this many connections in a row nearly reach their 2 s timeout. */
 const HUNG = { attempts: 2, silentMs: 1800 };
-/** A replica that was away for longer is copied anew, unless the configuration keeps more. Seconds. */
+/** Default binary log retention in seconds. A replica that was down for longer must be rebuilt. */
 const KEEP_SECONDS = 7 * 86_400;
-/** Numbers of replicas begin here: below are those that promoted copies write under. */
+/** Lowest server ID of replicas. Primaries use lower IDs. */
 const FIRST_REPLICA = 2 ** 31;
 
-/** The server's process. */
+/** Returns a handle to the mariadbd process. */
 export function serverProcess(context: Context): SupervisedProcess {
   return new SupervisedProcess(context);
 }
 
 /**
- * Starts the server as a copy that follows nobody and takes no writes. False: it recovers what it had not finished, and
- * goes on with that. @throws AgentError when it ends
+ * Starts the server read-only, with replication stopped. Returns false if it is still in crash recovery, which
+ * continues in the background. @throws AgentError if it exits
  */
 export async function startServer(context: Context, more: readonly string[] = []): Promise<boolean> {
   const { datadir, socket } = context.parameters;
@@ -64,7 +64,7 @@ export async function startServer(context: Context, more: readonly string[] = []
     async () => {
       if (server.find() === undefined)
         throw new AgentError(`the server ended at once; see ${logFile(context)}`);
-      // The socket comes last; without it a client would only cost time.
+      // The server creates its socket last, so running the client earlier only wastes time.
       return existsSync(socket) && (await isServing(context));
     },
     Math.min(PATIENCE_MS, context.remainingMs),
@@ -83,12 +83,12 @@ export function refuseForeignServer(datadir: string): void {
     );
 }
 
-/** A server that works in a data directory, whoever has started it: each goes there at its start. */
+/** Finds any server that uses the data directory, by its working directory. */
 export function serverOn(datadir: string): number | undefined {
   const own = statSync(datadir, { throwIfNoEntry: false });
   const isThere = (pid: number) => {
     try {
-      // Containers have folders of the same path, so the folder itself counts.
+      // Compare inodes, because containers can have different directories at the same path.
       const { dev, ino } = statSync(`/proc/${pid}/cwd/.`);
       const program = basename(readlinkSync(`/proc/${pid}/exe`));
       return dev === own?.dev && ino === own.ino && /^(mariadbd|mysqld)\b/.test(program);
@@ -99,12 +99,12 @@ export function serverOn(datadir: string): number | undefined {
   return listProcesses().find(({ pid }) => isThere(pid))?.pid;
 }
 
-/** True from the start of a server until it is seen to serve. */
+/** Returns true from the start of the server until it is first seen accepting connections. */
 export function isRecovering(context: Context): boolean {
   return existsSync(recovery(context));
 }
 
-/** The server serves. */
+/** Records that the server has finished recovery and accepts connections. */
 export function recovered(context: Context): void {
   rmSync(recovery(context), { force: true });
 }
@@ -113,7 +113,7 @@ function recovery({ runFolder, instance }: Context): string {
   return join(runFolder, `mariadb-${instance}.recovers`);
 }
 
-/** Ends the server, by force when the time runs out. On a full disk a shutdown waits for room without end. */
+/** Stops the server, with SIGKILL on timeout. The grace period is short on a full disk, where shutdown hangs. */
 export async function stopServer(context: Context): Promise<void> {
   const graceMs = Math.max(1000, context.remainingMs - KILL_RESERVE_MS);
   const isFull = lackOfSpace(context.parameters.datadir) !== undefined;
@@ -121,8 +121,8 @@ export async function stopServer(context: Context): Promise<void> {
 }
 
 /**
- * Kills a server that does not even refuse a connection: it would not react to a demotion or a shutdown either, and no
- * replica is promoted while it exists. Its next start recovers every commit. Returns whether it was killed.
+ * Kills the server if connections to it time out. It would not respond to a demotion or shutdown either, and no replica
+ * is promoted while it exists. Crash recovery restores every commit. Returns whether it was killed.
  */
 export async function killIfHung(context: Context): Promise<boolean> {
   for (let attempt = 0; attempt < HUNG.attempts; attempt++) {
@@ -135,24 +135,24 @@ export async function killIfHung(context: Context): Promise<boolean> {
   return true;
 }
 
-/** Ends the server at once. @throws AgentError if it does not end */
+/** Kills the server with SIGKILL. @throws AgentError if it does not exit */
 export async function killServer(context: Context): Promise<void> {
   await serverProcess(context).stop({ signal: 'SIGKILL', graceMs: 0 });
 }
 
-/** False if a start would fail for lack of disk space, which would ban the node until a cleanup. */
+/** Returns false if a start would fail for lack of disk space, which would ban the node until a cleanup. */
 export function hasSpaceToStart({ parameters: { datadir } }: Context): boolean {
   return !existsSync(datadir) || freeBytes(datadir) >= START_BYTES;
 }
 
-/** True if the server answers. @throws AgentError when it lets nobody in */
+/** Returns true if the server responds. @throws AgentError if it denies access */
 export async function isServing(context: Context): Promise<boolean> {
   try {
     await new Sql(context).ask('select 1 as one', 2000);
     return true;
   } catch (error) {
     if (error instanceof TooManyConnectionsError) return true;
-    // That it will not let anybody in does not pass with time.
+    // Denied access is permanent, so waiting would not help.
     if (error instanceof RefusedError) throw error;
     return false;
   }
@@ -170,7 +170,7 @@ async function serverOptions(context: Context, own: string): Promise<string[]> {
     `--bind-address=${listen}`,
     `--pid-file=${socket.replace(/\.sock$/, '')}.pid`,
     `--server-id=${replicaNumber(context.nodeName ?? '')}`,
-    // Another name would begin another log beside the one that the others follow.
+    // Keep a configured binary log name: another name would start a new log that replicas do not know.
     ...(/^--log-bin(=|$)/m.test(own) ? [] : ['--log-bin=binlog']),
     ...(/^--(binlog-)?expire-logs/m.test(own) ? [] : [`--binlog-expire-logs-seconds=${KEEP_SECONDS}`]),
     '--relay-log=relay',
@@ -180,7 +180,7 @@ async function serverOptions(context: Context, own: string): Promise<string[]> {
     '--innodb-flush-log-at-trx-commit=1',
     '--read-only=ON',
     '--skip-slave-start',
-    // Scheduled events write in spite of read_only; a promotion starts the scheduler.
+    // Scheduled events can write despite read_only, so the scheduler is started only on promotion.
     ...((await wantsEvents(context, own)) ? ['--event-scheduler=OFF'] : []),
     `--slave-net-timeout=${SILENCE_SECONDS}`,
     '--rpl-semi-sync-master-enabled=OFF',
@@ -197,7 +197,7 @@ function defaultsOption({ parameters }: Context): string {
   return config === undefined ? '--no-defaults' : `--defaults-file=${config}`;
 }
 
-/** Options of the configuration file, one a line. */
+/** Returns the options in the configuration file, one per line. */
 export async function configured(context: Context): Promise<string> {
   const defaults = defaultsOption(context);
   if (defaults === '--no-defaults') return '';
@@ -205,14 +205,14 @@ export async function configured(context: Context): Promise<string> {
   return stdout.replaceAll('_', '-');
 }
 
-/** True if the configuration file or the parameter `options` switches the event scheduler on. */
+/** Returns true if the configuration file or the parameter `options` enables the event scheduler. */
 export async function wantsEvents(context: Context, fromFile?: string): Promise<boolean> {
   const all = `${fromFile ?? (await configured(context))} ${context.parameters.options.replaceAll('_', '-')}`;
   const last = [...all.matchAll(/--(?:loose-)?event-scheduler(?:=(\S*))?/g)].at(-1);
   return last !== undefined && /^(on|1|true)?$/i.test(last[1] ?? '');
 }
 
-/** Number of a machine's server while it follows. */
+/** Returns the `server_id` that a node uses as a replica, derived from a hash of its name. */
 export function replicaNumber(node: string): number {
   let hash = 0x811c9dc5;
   for (const char of node) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193);

@@ -3,12 +3,12 @@ import { program } from './data-directory.ts';
 import type { Context } from './parameters.ts';
 
 const CONNECT_SECONDS = 2;
-/** Programs of 11.4 and later refuse servers without a certificate that they can verify: all of before, as a rule. */
+/** Clients of 11.4 and later reject servers without a verifiable certificate, as most older ones are. */
 const WITHOUT_CERTIFICATE = '--skip-ssl-verify-server-cert';
-/** `NO_BACKSLASH_ESCAPES` and its kin would change what the statements, and the passwords in them, mean. */
+/** SQL modes such as `NO_BACKSLASH_ESCAPES` would change the meaning of statements and passwords. */
 const PLAIN_MODE = "set session sql_mode=''";
 
-/** Time for which a statement waits for a free connection. Milliseconds. */
+/** Milliseconds that a statement waits for a free connection. */
 const FREE_CONNECTION_MS = 1500;
 /** The client prints the server's error in another form if it arrives in place of the greeting. */
 const TOO_MANY_CONNECTIONS = /^ERROR (1040 |\d+ \(\w+\): Received error packet .* 1040 - )/;
@@ -20,7 +20,7 @@ export class RefusedError extends AgentError {}
 /** All connections are in use, including the one that the server reserves for administrators. */
 export class TooManyConnectionsError extends RefusedError {}
 
-/** A server that statements are sent to: the one of this machine by its socket, another one by its address. */
+/** SQL client for one server: the local one through its socket, or a remote one by address. */
 export class Sql {
   readonly #context: Context;
   readonly #address: string | undefined;
@@ -50,14 +50,14 @@ export class Sql {
     };
   }
 
-  /** Runs statements one after the other and gives all columns by their names. @throws AgentError */
+  /** Runs statements in order and returns all result columns by name. @throws AgentError */
   async ask(statements: string, timeoutMs = 10_000): Promise<Readonly<Record<string, string>>> {
     const endMs = performance.now() + FREE_CONNECTION_MS;
     for (;;) {
       try {
         return await this.#askOnce(statements, timeoutMs);
       } catch (error) {
-        // Every client that is being turned away occupies the reserved connection for a moment.
+        // Retry, because each rejected client briefly occupies the reserved connection.
         if (!(error instanceof TooManyConnectionsError) || performance.now() > endMs) throw error;
         await new Promise((resolve) => setTimeout(resolve, 50));
       }
@@ -67,7 +67,7 @@ export class Sql {
   async #askOnce(statements: string, timeoutMs: number): Promise<Readonly<Record<string, string>>> {
     const { args, env } = this.connection;
     const options = ['-E', '--unbuffered', `--connect-timeout=${CONNECT_SECONDS}`];
-    // Some have a password in them, and every user of a machine sees the arguments of its programs.
+    // Pass statements on stdin: some contain passwords, and any local user can see command-line arguments.
     const more = { timeoutMs, env, input: `${PLAIN_MODE};\n${statements}\n` };
     const client = program(this.#context, 'mariadb');
     const { code, stdout, stderr } = await this.#context.run(client, [...args, ...options], more);
@@ -82,7 +82,7 @@ export class Sql {
   }
 }
 
-/** A text as SQL says it. */
+/** Quotes a string as an SQL literal. */
 export function quoted(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
 }

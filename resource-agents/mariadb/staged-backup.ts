@@ -19,15 +19,15 @@ import { serverProcess, startServer } from './server.ts';
 import { quoted, Sql } from './sql.ts';
 
 /*
- * A backup is restored into a folder inside the data directory, while the empty server keeps running. The data
+ * A backup is restored into a subdirectory of the data directory while the empty server keeps running. The data
  * directory stays marked as empty and unfinished until a server runs on the backup and has its position, so a start
- * after any interruption deletes all of it.
+ * after any interruption deletes everything.
  */
 
-/** No database has a directory of this name, because the server encodes a hyphen. */
+/** The staging directory. No database can have this name, because the server encodes hyphens. */
 const FOLDER = 'holdfast-backup';
 const DESCRIPTION = `${FOLDER}.json`;
-/** The time for the empty server to shut down. Milliseconds. */
+/** Milliseconds allowed for the empty server to shut down. */
 const SHUTDOWN_MS = 5000;
 const LOCATIONS = `
 select coalesce(@@innodb_data_home_dir, '') as innodb_data_home_dir,
@@ -41,11 +41,11 @@ export interface StagedBackup {
   readonly method: 'create_replica_command' | 'mariadb-backup';
   readonly position: string;
   readonly binlogState: string;
-  /** The position of the primary when the restore ended. */
+  /** The primary's position when the restore finished. */
   readonly primaryPosition: string;
 }
 
-/** Returns an empty folder for a backup. @throws AgentError if the server would look for its files elsewhere */
+/** Creates the staging directory. @throws AgentError if the server keeps files outside the data directory */
 export async function makeStagingFolder(context: Context): Promise<string> {
   const locations = Object.entries(await new Sql(context).ask(LOCATIONS));
   const inside = ['', '.', context.parameters.datadir.replace(/\/+$/, '')];
@@ -56,10 +56,10 @@ export async function makeStagingFolder(context: Context): Promise<string> {
   return folder;
 }
 
-/** Declares the folder complete. */
+/** Syncs the staging directory to disk and marks the backup as complete. */
 export async function stageBackup(context: Context, backup: StagedBackup): Promise<void> {
   const folder = pathOf(context, FOLDER);
-  // These describe the source at the time of the backup, and would be wrong from the first transaction on.
+  // These files describe the source at backup time and would be stale after the first transaction.
   const isInfo = (name: string) => INFO_PREFIXES.some((each) => name.startsWith(each));
   for (const each of readdirSync(folder, { withFileTypes: true }))
     if (each.name.startsWith('holdfast-') || (each.isFile() && isInfo(each.name)))
@@ -74,19 +74,19 @@ export function stagedBackup(context: Context): StagedBackup | undefined {
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
 }
 
-/** From here on, whatever the folder has does not count as a backup. */
+/** Marks the contents of the staging directory as no longer a valid backup. */
 export function unstageBackup(context: Context): void {
   rmSync(pathOf(context, DESCRIPTION), { force: true });
 }
 
-/** This may take long, so it is not for a monitor. */
+/** Deletes the staging directory. This can be slow, so a monitor must not call it on a full one. */
 export function removeStagingFolder(context: Context): void {
   rmSync(pathOf(context, FOLDER), { recursive: true, force: true, maxRetries: 3 });
 }
 
 /**
  * Restarts the server on the backup and sets its position. Returns false while the server is still starting; call it
- * again once the server answers. @throws Error
+ * again once the server responds. @throws Error
  */
 export async function installBackup(context: Context, backup: StagedBackup): Promise<boolean> {
   if (existsSync(pathOf(context, FOLDER))) {

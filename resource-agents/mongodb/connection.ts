@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { type Db, MongoClient, type MongoClientOptions } from 'mongodb';
 import { type Context, NO_KEYFILE } from './parameters.ts';
 
-/** The server is not listening, or has not answered in time. Any other error shows that it is alive. */
+/** The server is not listening or did not respond in time. Any other error shows that it is alive. */
 export class NoAnswerError extends Error {
   readonly timedOut: boolean;
 
@@ -47,12 +47,12 @@ function clientOptions({ parameters }: Context): MongoClientOptions {
     appName: 'holdfast',
     directConnection: true,
     serverMonitoringMode: 'poll',
-    // The one timeout is that of `withServer`.
+    // Disable the driver's timeouts, so that only that of `withServer` applies.
     connectTimeoutMS: 0,
     serverSelectionTimeoutMS: 0,
   };
   if (keyfile !== NO_KEYFILE) {
-    // The members' internal user exists before the set does, and on a member whose data were wiped; no other user does.
+    // Only the internal user exists before the set is initiated and on a member whose data was wiped.
     options.auth = { username: '__system', password: firstKey(readFileSync(keyfile, 'utf8')) };
     options.authSource = 'local';
     options.authMechanism = 'SCRAM-SHA-256';
@@ -67,7 +67,7 @@ function clientOptions({ parameters }: Context): MongoClientOptions {
   return options;
 }
 
-/** A key file is YAML: one key, or a list of keys during a rotation. White space in a key is ignored. */
+/** Returns the first key of a YAML key file, which lists several during a rotation. Ignores white space. */
 function firstKey(text: string): string {
   const keys = text.replace(/#.*|^---/gm, '').split(/[-,]/);
   return keys.map((key) => key.replace(/[^A-Za-z0-9+/=]/g, '')).find((key) => key !== '') ?? '';

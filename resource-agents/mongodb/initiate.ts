@@ -4,16 +4,16 @@ import { INITIATED, InitiationRecord } from './initiation-record.ts';
 import { UNINITIATED } from './member-report.ts';
 import type { Context } from './parameters.ts';
 
-/** MongoDB's limit. */
+/** MongoDB's limit on the voting members of a replica set. */
 const MAX_VOTERS = 7;
 /** `replSetInitiate` waits up to 10 s for each round of heartbeats. Milliseconds. */
 const INITIATE_MS = 15_000;
 
 /**
  * Initiates the replica set if that is safe, and returns why this node's server is not a member yet. It is safe when
- * every instance of the clone runs, none has data, and this node holds the record. Reports may be a monitor interval
- * old, but `replSetInitiate` itself fails unless all members answer and have no configuration.
- * @param reports of all online nodes, with the current one of this node
+ * all clone instances run, none has data, and this node holds the initiation record. Reports may be one monitor
+ * interval old, but `replSetInitiate` itself fails unless all members respond and have no configuration.
+ * @param reports the reports of all online nodes, including this node's current one
  */
 export async function initiateIfSafe(context: Context, reports: readonly CopyReport[]): Promise<string> {
   const own = reports.find(({ node }) => node === context.nodeName);

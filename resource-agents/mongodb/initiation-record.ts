@@ -2,7 +2,7 @@ import { AgentError } from '@holdfast/agent-sdk';
 import { replicationRecordName } from '@holdfast/model';
 import { type Context, resourceId } from './parameters.ts';
 
-/** Exit codes of the cluster's commands. */
+/** Exit codes of Pacemaker's command-line tools. */
 export const NOT_FOUND = 105;
 const EXISTS = 108;
 
@@ -10,8 +10,8 @@ const EXISTS = 108;
 export const INITIATED = 'initiated=true';
 
 /**
- * The cluster's durable memory that a replica set exists, or that one node is initiating it. It has the name of a
- * replication record, so that backups and shadow configurations leave it alone, but it names no primary.
+ * A cluster property recording that the replica set exists or that one node is initiating it. It is named like a
+ * replication record, so that backups and shadow CIBs leave it unchanged, but it names no primary.
  */
 export class InitiationRecord {
   readonly name: string;
@@ -25,13 +25,13 @@ export class InitiationRecord {
     this.ownClaim = `initiator=${encodeURIComponent(context.nodeName ?? '')}`;
   }
 
-  /** The value; undefined if there is no record. @throws AgentError */
+  /** Returns the value, or undefined if there is no record. @throws AgentError */
   async read(): Promise<string | undefined> {
     const place = ['--type', 'crm_config', '--set-name', this.name, '--name', this.name];
     return (await this.#run('crm_attribute', [...place, '--query', '--quiet'], NOT_FOUND))?.trim();
   }
 
-  /** Creates the record atomically, which needs a quorum. False: it exists already. @throws AgentError */
+  /** Creates the record atomically, which needs quorum. Returns false if it exists. @throws AgentError */
   async create(value: string): Promise<boolean> {
     const set = `<cluster_property_set id="${this.name}">${this.#pair(value)}</cluster_property_set>`;
     return (

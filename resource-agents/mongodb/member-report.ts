@@ -15,7 +15,7 @@ const MAX_LAG_MS = 30_000;
 const INVALID_CONFIG = 93;
 const NOT_YET_INITIALIZED = 94;
 
-/** The member states that serve their purpose, by their numbers ("Replica Set Member States" in MongoDB's manual). */
+/** Roles of the healthy member states, by state number ("Replica Set Member States" in MongoDB's manual). */
 const HEALTHY: Readonly<Record<number, CopyRole>> = { 1: 'primary', 2: 'replica', 7: 'empty' };
 const PRIMARY = 1;
 const SECONDARY = 2;
@@ -47,18 +47,18 @@ interface SetConfig {
   }[];
 }
 
-/** The `HOST:PORT` that this node's server gets in a new replica set. */
+/** Returns the `HOST:PORT` of this node's server in a new replica set. */
 export function ownAddress({ nodeName, parameters: { domain, port } }: Context): string {
   return `${nodeName}${domain === undefined ? '' : `.${domain}`}:${port}`;
 }
 
-/** The report of a server that is not a working member. */
+/** Builds the report of a server that is not a working member of the replica set. */
 export function outsiderReport(context: Context, state: string, trouble: string): MemberReport {
   const replicaSet = { name: context.parameters.replica_set, state, term: 0, members: [] };
   return { role: 'stopped', address: ownAddress(context), atMs: Date.now(), replicaSet, trouble };
 }
 
-/** Queries this node's server. @param reports the last ones of all nodes, which map members to nodes */
+/** Queries this node's server. @param reports the latest report of each node, used to map members to nodes */
 export async function readMember(
   context: Context,
   admin: Db,
@@ -117,7 +117,7 @@ export async function readMember(
   };
 }
 
-/** The role is `empty` only if the server certainly has no collections: joining a set would drop them. */
+/** Reports the role `empty` only if the server certainly has no collections, since joining drops them. */
 async function readUninitiated(context: Context, admin: Db): Promise<MemberReport> {
   // Unlike listDatabases, this command works before the set is initiated.
   const { catalogStats } = await admin.command({ serverStatus: 1 });
@@ -126,7 +126,7 @@ async function readUninitiated(context: Context, admin: Db): Promise<MemberRepor
   return outsiderReport(context, UNINITIATED, 'it has the data of a standalone server');
 }
 
-/** The node of a member. The other reports remember it after that node has stopped reporting. */
+/** Finds the node of a member. Other nodes' reports keep the mapping after that node stops reporting. */
 function knownNode(reports: readonly CopyReport[], host: string | undefined): string | undefined {
   return (
     reports.find(({ address }) => address === host)?.node ??

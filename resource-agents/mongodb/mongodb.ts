@@ -4,7 +4,7 @@ import { PARAMETERS } from './parameters.ts';
 import { startServer, stopServer } from './server.ts';
 import { mongodPath, validateClone, validateConfigFile, validateParameters } from './validate.ts';
 
-/** One member of a MongoDB replica set. */
+/** Resource agent for one member of a MongoDB replica set. */
 export const mongodb = defineAgent({
   name: 'mongodb',
   version: '1.0',
@@ -34,7 +34,7 @@ export const mongodb = defineAgent({
   },
 
   async stop(context) {
-    // The member must not count as a vote during the seconds that it takes to shut down.
+    // Withdraw the report first, so that the member does not count as a vote while it shuts down.
     await withCluster(context, () => new ReplicationBoard(context).withdraw());
     await stopServer(context);
   },

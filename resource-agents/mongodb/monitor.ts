@@ -55,7 +55,7 @@ export async function withCluster<T>(context: Context, use: () => Promise<T>): P
   }
 }
 
-/** A server is hung after half of the monitor's timeout, which leaves time to report it. */
+/** Returns when the server counts as hung: at half the monitor's timeout, which leaves time to report it. */
 function answerTimeoutMs(context: Context): number {
   return Math.min(context.timeoutMs / 2, context.remainingMs);
 }

@@ -46,7 +46,7 @@ export const PARAMETERS = {
 /** Context of every action. */
 export type Context = AgentContext<typeof PARAMETERS>;
 
-/** The id of the primitive, without the number of the instance. */
+/** Returns the id of the primitive, without the clone instance number. */
 export function resourceId({ instance }: Context): string {
   return instance.replace(/:\d+$/, '');
 }

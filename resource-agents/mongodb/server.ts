@@ -6,7 +6,7 @@ import { NoAnswerError, withServer } from './connection.ts';
 import { type Context, NO_KEYFILE } from './parameters.ts';
 import { mongodPath } from './validate.ts';
 
-/** Time for one check of whether the server answers during a start or a stop. Milliseconds. */
+/** Timeout in milliseconds of one ping during a start or stop. */
 const PING_MS = 5000;
 /** Part of the stop timeout that is reserved for SIGKILL. Milliseconds. */
 const KILL_RESERVE_MS = 6000;
@@ -50,14 +50,14 @@ export async function startServer(context: Context): Promise<void> {
 export async function stopServer(context: Context): Promise<void> {
   const server = new SupervisedProcess(context);
   const error = await ping(context);
-  // A server that has closed its port may be writing its last checkpoint, so only silence counts as hung.
+  // A server that has closed its port may be writing its last checkpoint, so only a timeout means hung.
   const isHung = error instanceof NoAnswerError && error.timedOut;
   if (isHung) context.log('warn', `mongod is killed: ${error.message}`);
   const graceMs = isHung ? 0 : Math.max(0, context.remainingMs - KILL_RESERVE_MS);
   await server.stop({ signal: isHung ? 'SIGKILL' : 'SIGTERM', graceMs });
 }
 
-/** Returns the reason why the server did not answer, if there is one. */
+/** Pings the server. Returns the error, or undefined on success. */
 function ping(context: Context): Promise<Error | undefined> {
   return withServer(context, PING_MS, (admin) => admin.command({ ping: 1 })).then(
     () => undefined,
@@ -82,12 +82,12 @@ function serverArguments({ parameters }: Context): string[] {
   ];
 }
 
-/** The mongod that holds the data directory. After a crash the lock file names a process that is gone. */
+/** Returns the pid of the mongod that holds the data directory's lock, ignoring a stale lock file. */
 function lockHolder(dbpath: string): number | undefined {
   try {
     const pid = Number(readFileSync(join(dbpath, 'mongod.lock'), 'utf8'));
     if (!basename(readlinkSync(`/proc/${pid}/exe`)).startsWith('mongod')) return undefined;
-    // After a reboot the number may be that of a thread or of another server.
+    // After a reboot the pid may belong to a thread or another server, so check /proc/locks.
     const lock = statSync(join(dbpath, 'mongod.lock')).ino;
     return new RegExp(` ${pid} \\w+:\\w+:${lock} `).test(readFileSync('/proc/locks', 'utf8'))
       ? pid
@@ -97,7 +97,7 @@ function lockHolder(dbpath: string): number | undefined {
   }
 }
 
-/** The first error among the last lines that the server wrote after `offset`; the later ones are its consequences. */
+/** Returns the first error in the log's tail after `offset`. Later errors are usually its consequences. */
 async function lastError(logFile: string, offset: number): Promise<string> {
   await using file = await open(logFile);
   const position = Math.max(offset, (await file.stat()).size - LOG_TAIL_BYTES);

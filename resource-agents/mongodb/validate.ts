@@ -5,7 +5,7 @@ import { isTrue } from '@holdfast/model';
 import { NOT_FOUND } from './initiation-record.ts';
 import { type Context, NO_KEYFILE, resourceId } from './parameters.ts';
 
-/** Refuses parameters that cannot work on any node. @throws NotConfiguredError */
+/** Rejects parameters that cannot work on any node. @throws NotConfiguredError */
 export function validateParameters({ parameters }: Context): void {
   const { keyfile, dbpath, tls_certificate, tls_ca, config, logfile, replica_set, domain } = parameters;
   const paths = {
@@ -31,7 +31,7 @@ export function validateParameters({ parameters }: Context): void {
 }
 
 /**
- * Refuses a resource that is not an ordered clone. A `NotConfiguredError` would also stop the members that run.
+ * Rejects a resource that is not an ordered clone. A `NotConfiguredError` would also stop running members.
  * @throws ArgumentError
  */
 export async function validateClone(context: Context): Promise<void> {
@@ -45,7 +45,7 @@ export async function validateClone(context: Context): Promise<void> {
     throw new ArgumentError('the clone needs "meta ordered=true", so that its members stop one at a time');
 }
 
-/** Agents do not get `ordered` in their environment. If the cluster cannot be queried, the start goes ahead. */
+/** Queries `ordered`, which is not in an agent's environment. If the query fails, the start proceeds. */
 async function isUnordered(context: Context): Promise<boolean> {
   const clone = `//clone[.//primitive[@id="${resourceId(context)}"]]`;
   const xpath = `${clone}/meta_attributes/nvpair[@name="ordered"]`;
@@ -53,7 +53,7 @@ async function isUnordered(context: Context): Promise<boolean> {
   return code === NOT_FOUND || (code === 0 && !isTrue(/ value="([^"]*)"/.exec(stdout)?.[1]));
 }
 
-/** Refuses settings in the configuration file with which the agent could not watch the server. @throws ArgumentError */
+/** Rejects configuration file settings that would prevent monitoring the server. @throws ArgumentError */
 export async function validateConfigFile(context: Context): Promise<void> {
   const { config, keyfile, tls_certificate } = context.parameters;
   if (config === undefined) return;
@@ -85,7 +85,7 @@ export async function validateConfigFile(context: Context): Promise<void> {
   if (refusal) throw new ArgumentError(`${config}: ${refusal[2]}`);
 }
 
-/** Path of the server program. @throws NotInstalledError */
+/** Returns the path of `mongod`. @throws NotInstalledError */
 export function mongodPath({ parameters: { bindir }, environment }: Context): string {
   const directories = bindir === undefined ? (environment.PATH ?? '').split(':') : [bindir];
   const found = directories.map((directory) => join(directory, 'mongod')).find(isExecutable);

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 
-/** Established, and begun by a client that does not know yet that it has been heard. */
+/** The TCP states ESTABLISHED and SYN_RECV, as numbered in /proc/net/tcp. */
 const OPEN = ['01', '03'];
 
-/** Counts connections that clients have to a port of this machine, in the kernel's tables. Linux only. */
+/** Counts the client connections to a local port, using /proc/net/tcp. Linux only. */
 export function openConnections(port: number): number {
   const wanted = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   return ['/proc/net/tcp', '/proc/net/tcp6'].reduce((sum, path) => sum + countIn(textOf(path), wanted), 0);

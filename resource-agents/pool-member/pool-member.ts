@@ -50,12 +50,12 @@ const PARAMETERS = {
 
 type Context = AgentContext<typeof PARAMETERS>;
 
-/** A balancer that does not hear us is on its way out itself; a busy one takes its time. */
+/** Maximum wait for the load balancer to drop this server. A busy one is slow; a silent one is failing. */
 const HEARD_MS = 8000;
-/** A connection that was balanced before may still be on its way: busy kernels keep packets waiting. */
+/** Time for a connection that was already balanced to arrive, since a busy kernel queues packets. */
 const ON_THE_WAY_MS = 200;
 
-/** A server inside the cluster that is in a pool while this resource runs beside it. */
+/** Resource agent that registers this node's server in a load balancer pool while it runs. */
 export const poolMember = defineAgent({
   name: 'pool-member',
   version: '1.0',
@@ -135,7 +135,7 @@ function networkOf(text: string): { readonly local: string; readonly prefixlen: 
   return isIP(local) && /^\d*$/.test(length ?? '') && prefixlen <= longest ? { local, prefixlen } : undefined;
 }
 
-/** The fixed address of this machine in the network. Those that the cluster moves around come after it. */
+/** Returns this node's static address in the network. Virtual IPs are listed after it. */
 async function ownAddress(context: Context): Promise<string> {
   const { network } = context.parameters;
   const all = JSON.parse(

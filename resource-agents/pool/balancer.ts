@@ -3,13 +3,13 @@ import type { PoolServer } from '@holdfast/model';
 import type { PoolSettings } from './pool-settings.ts';
 import type { Share } from './share-clients.ts';
 
-/** Programs that can balance a pool. */
+/** The supported load balancer backends. */
 export const BACKENDS = ['nftables', 'haproxy', 'ipvs'] as const;
 export type Backend = (typeof BACKENDS)[number];
 
 /**
- * Choice of a server for a new connection: each in turn; the one with the fewest connections; always the same for one
- * client address; the same for one connection, whichever machine balances it.
+ * Scheduling methods for new connections. `source-hash` always picks the same server for a client address, and
+ * `flow-hash` for a connection, whichever node balances it.
  */
 export const METHODS = ['round-robin', 'least-connections', 'source-hash', 'flow-hash'] as const;
 export type Method = (typeof METHODS)[number];
@@ -20,44 +20,44 @@ export type Mode = (typeof MODES)[number];
 export const FORWARDINGS = ['nat', 'direct', 'tunnel'] as const;
 export type Forwarding = (typeof FORWARDINGS)[number];
 
-/** A service and who gets its new connections. */
+/** The desired state of a virtual service: its settings and the servers that get new connections. */
 export interface WantedService extends PoolSettings {
   readonly shares: readonly Share[];
-  /** Servers that are well but have no weight: clients that belong to them may still come. */
+  /** Healthy servers with weight 0. Clients that are already pinned to them may still connect. */
   readonly resting: readonly PoolServer[];
 }
 
-/** Where the pool is, for its agent and the process that keeps it alike. */
+/** Identifies a pool on this node. Shared by the agent and the pool's controller process. */
 export interface BalancerPlace {
   /** Name of the resource. */
   readonly pool: string;
-  /** Service address. */
+  /** The virtual IP of the service. */
   readonly address: string;
-  /** Start of the names of all files that a balancer has. They are gone after a boot. */
+  /** Path prefix of all the balancer's files, which do not survive a reboot. */
   readonly files: string;
 }
 
-/** One way to spread connections over servers. Calls come one after the other. */
+/** A load balancer backend. Its methods are never called concurrently. */
 export interface Balancer {
-  /** Time between two looks at whether it is still as it shall be. */
+  /** Interval between checks that the backend still has the applied configuration. */
   readonly lookMs: number;
-  /** Brings it from whatever it is to what is wanted. Connections that exist stay where they are. @throws Error */
+  /** Applies the desired state, whatever the current one. Existing connections are kept. @throws Error */
   apply(wanted: WantedService): Promise<void>;
-  /** Compares what is with what was applied last, and puts it right. @returns what was wrong @throws Error */
+  /** Repairs any drift from the last applied state. @returns a description of the drift @throws Error */
   mend(): Promise<string | undefined>;
-  /** Open connections of each server, by `serverKey`. Undefined: this machine cannot tell. */
+  /** Returns the open connections of each server by `serverKey`, or undefined if they cannot be counted. */
   connections(servers: readonly PoolServer[]): Promise<ReadonlyMap<string, number> | undefined>;
-  /** Takes no new connections any more, since another balancer does. Those that exist go on where they can. */
+  /** Stops accepting new connections because another backend has taken over. Keeps existing ones if possible. */
   retire(): Promise<void>;
-  /** True if anything of it is on this machine; false also where its program is not installed. */
+  /** Returns true if the backend has any state on this node; false also if it is not installed. */
   isPresent(): Promise<boolean>;
-  /** Takes away all of it, with every connection; nothing where there is none. */
+  /** Removes all of the backend's state and connections. Idempotent. */
   remove(): Promise<void>;
 }
 
 const TIMEOUT_MS = 5000;
 
-/** Runs a program with a text for its standard input. @returns what it prints @throws Error with its complaint */
+/** Runs a program with the given stdin. @returns its stdout @throws Error with its first line of stderr */
 export function runTool(command: string, args: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = execFile(command, [...args], { timeout: TIMEOUT_MS }, (error, stdout, stderr) => {

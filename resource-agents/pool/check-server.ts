@@ -6,7 +6,7 @@ import { isIP } from 'node:net';
 import { isGoodStatus } from '@holdfast/model';
 import { checkTcp } from '../service/readiness.ts';
 
-/** Letters of a command's complaint that are kept. */
+/** Maximum number of characters kept of a check command's stderr. */
 const MOST_SAID = 1000;
 
 /** Kinds of health checks. */
@@ -15,16 +15,16 @@ export const CHECK_KINDS = ['tcp', 'http', 'https', 'dns', 'command', 'none'] as
 /** One health check, the same for all servers of a pool. */
 export interface ServerCheck {
   readonly kind: (typeof CHECK_KINDS)[number];
-  /** Path and query of a page; name that a name server has to know; command for `/bin/sh -c`. */
+  /** The URL path and query (http), the name to resolve (dns), or the command for `/bin/sh -c`. */
   readonly ask: string;
-  /** Statuses of a page that are good, as in `200-299 401`. */
+  /** HTTP status codes that count as healthy, as in `200-299 401`. */
   readonly statuses: string;
-  /** Name of the site that is asked for. Absent: the address. */
+  /** Value of the HTTP Host header. Defaults to the server's address. */
   readonly host?: string;
   readonly timeoutMs: number;
 }
 
-/** Asks a server once. @returns the problem, or undefined when it serves; never throws */
+/** Runs one health check. Never throws. @returns the error, or undefined if the server is healthy */
 export async function checkServer(
   check: ServerCheck,
   { host, port }: { readonly host: string; readonly port: number },
@@ -49,7 +49,7 @@ function checkPage(check: ServerCheck, host: string, port: number): Promise<stri
       agent: false as const,
       signal: AbortSignal.timeout(timeoutMs),
     };
-    // A balancer knows its servers by their addresses, for which certificates are not made.
+    // Skip verification: servers are addressed by IP, which their certificates do not name.
     const secure = {
       rejectUnauthorized: false,
       ...(isIP(name) || name.startsWith('[') ? {} : { servername: name }),
@@ -76,7 +76,7 @@ async function checkName(host: string, port: number, check: ServerCheck): Promis
     return undefined;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // It answered that a name has no such record: that is service too.
+    // ENODATA is a valid response, so the name server is working.
     return code === 'ENODATA' ? undefined : `does not answer for ${check.ask}: ${code}`;
   }
 }
@@ -90,14 +90,14 @@ function checkCommand(
     const child = spawn('/bin/sh', ['-c', command], {
       stdio: ['ignore', 'ignore', 'pipe'],
       env: { ...process.env, ...env },
-      // A group of its own, which ends with it: else each check of a server that hangs would leave a process.
+      // Use a separate process group and kill it afterwards, or each check of a hung server would leak a process.
       detached: true,
     });
     const endAll = () => {
       try {
         process.kill(-child.pid!, 'SIGKILL');
       } catch {
-        // Nothing of it is left.
+        // The process group has already exited.
       }
     };
     let isLate = false;

@@ -3,15 +3,15 @@ import { createInterface } from 'node:readline';
 import { type PoolServer, serverKey } from '@holdfast/model';
 import { canonicalAddress } from '../vip/network.ts';
 
-/** Connections that the kernel follows; a kernel may be built without the file. */
+/** The kernel's connection tracking table. Some kernels are built without this file. */
 const TRACKED = '/proc/net/nf_conntrack';
-/** Protocol, the state that TCP has, then both directions: as clients send, and as answers come back. */
+/** Matches a conntrack entry: protocol, TCP state, then the original and the reply direction. */
 const LINE = /^ipv\d\s+\d+ (\w+)\s+\d+ \d+ (?:([A-Z_]+) )?src=\S+ dst=(\S+) sport=\d+ dport=(\d+) (.*)$/;
 const ANSWER = /\bsrc=(\S+) dst=\S+ sport=(\d+)/;
 
 /**
- * Counts open connections to a service for each server, by `serverKey`, among those that the kernel translates.
- * Undefined: this kernel does not tell.
+ * Counts a service's established connections per server (by `serverKey`) from the conntrack table. Returns undefined if
+ * the kernel does not provide it.
  */
 export async function countTracked(
   service: { readonly address: string; readonly protocol: string; readonly ports: readonly number[] },

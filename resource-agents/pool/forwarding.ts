@@ -10,21 +10,21 @@ const SWITCHES = {
   ip6: '/proc/sys/net/ipv6/conf/all/forwarding',
 } as const;
 
-/** In the mark until forwarding is switched on. */
+/** Content of the marker file until IP forwarding has been enabled. */
 const PENDING = 'pending';
 
 /**
- * Notes if this machine passes no packets on. It shall do so for pools alone then, since nobody expects it to become a
- * router between its networks.
+ * Records that IP forwarding was disabled on this node. It is then enabled for pool traffic only, so that the node does
+ * not unexpectedly become a router between its networks.
  */
 export function noteForwarding(context: Context): void {
   const mark = markOf(context);
   if (forwardingProblem(context) !== undefined) writeFileSync(mark, PENDING);
-  // A start before has failed, and somebody has made a router of this machine since.
+  // An earlier start failed, and an administrator has enabled forwarding since.
   else if (existsSync(mark) && readFileSync(mark, 'utf8') === PENDING) rmSync(mark);
 }
 
-/** Lets this machine pass packets on, once a table keeps it from doing so for others. @throws AgentError */
+/** Enables IP forwarding. The nftables table must already restrict it to pools. @throws AgentError */
 export function startForwarding(context: Context): void {
   const problem = forwardingProblem(context);
   if (problem === undefined) return;
@@ -36,12 +36,12 @@ export function startForwarding(context: Context): void {
   }
 }
 
-/** True if pools switched forwarding on. */
+/** Returns true if IP forwarding was enabled by a pool rather than by the administrator. */
 export function forwardsOnlyPools(context: Context): boolean {
   return existsSync(markOf(context));
 }
 
-/** Reason why packets to servers go nowhere. Undefined: this machine passes them on. */
+/** Returns an error message if IP forwarding is disabled, otherwise undefined. */
 export function forwardingProblem(context: Context): string | undefined {
   const path = switchOf(context);
   return readFileSync(path, 'utf8').trim() === '0'
@@ -49,14 +49,14 @@ export function forwardingProblem(context: Context): string | undefined {
     : undefined;
 }
 
-/** Switches forwarding off again with the last pool, if a pool had switched it on. */
+/** Disables IP forwarding when the last pool stops, if a pool enabled it. */
 export async function stopForwarding(context: Context): Promise<void> {
   const family = familyOf(context.parameters.ip);
   if (!forwardsOnlyPools(context)) return;
   const tables = await context.runChecked('nft', ['list', 'tables', family]);
   if (tables.includes(` ${family} holdfast_pool_`)) return;
   writeFileSync(switchOf(context), '0');
-  // Somebody may make this machine a router before the next pool starts.
+  // An administrator may enable forwarding before the next pool starts.
   rmSync(markOf(context));
 }
 
@@ -64,7 +64,7 @@ function switchOf({ parameters }: Context): string {
   return SWITCHES[familyOf(parameters.ip)];
 }
 
-/** The folder is emptied at a boot, as the switch is. */
+/** Returns the path of the marker file. Like the sysctl, it is reset at boot. */
 function markOf(context: Context): string {
   return join(context.runFolder, `pool-forwarding-${familyOf(context.parameters.ip)}`);
 }

@@ -15,22 +15,22 @@ import { askHaproxy, openSessions, presentServers, runningMark } from './haproxy
 const USER = 'haproxy';
 const START_MS = 10_000;
 const POLL_MS = 20;
-/** Each try costs a start of HAProxy, and checks of servers come many times a second. */
+/** Backoff for a rejected configuration: each attempt starts HAProxy, and health checks trigger many. */
 const REFUSED_MS = 3000;
-/** Addresses that no server has (RFC 5737, RFC 3849), by the version of IP. */
+/** Documentation addresses that no real server has (RFC 5737, RFC 3849), by IP version. */
 const NOWHERE = { 4: '192.0.2.1', 6: '[2001:db8::1]' } as const;
 
-/** Balances by an HAProxy of its own. Servers come, go and change by its control socket, without a reload. */
+/** Backend that runs a dedicated HAProxy. Servers are changed through its stats socket, without a reload. */
 export class HaproxyBalancer implements Balancer {
-  /** Asking costs less than a millisecond, and clients wait while it is gone. */
+  /** A check takes less than a millisecond, and clients wait for as long as HAProxy is down. */
   readonly lookMs = 250;
   readonly #files: string;
   readonly #process: SupervisedProcess;
   #user: Promise<Pick<HaproxyRoom, 'user'>> | undefined;
   #wanted: WantedService | undefined;
-  /** The file as it was when everything was done that is in it. */
+  /** Text of the last configuration that was fully applied. */
   #applied: string | undefined;
-  /** Configuration that was refused, by its mark, and when it may be tried again. */
+  /** Hash of the configuration that HAProxy rejected, and when it may be retried. */
   #refused: { readonly mark: string; readonly error: Error; readonly untilMs: number } | undefined;
 
   constructor({ files }: BalancerPlace) {
@@ -70,7 +70,7 @@ export class HaproxyBalancer implements Balancer {
     const found = this.#process.find();
     this.#wanted = undefined;
     this.#applied = undefined;
-    // It listens no more, and ends with its last connection. Without the socket nobody takes it for one that serves.
+    // Soft stop: HAProxy exits after its last connection. Removing the socket marks it as no longer serving.
     if (found) process.kill(found.pid, 'SIGUSR1');
     rmSync(this.#socket, { force: true });
   }
@@ -108,7 +108,7 @@ export class HaproxyBalancer implements Balancer {
   }
 
   async #start(mark: string): Promise<void> {
-    // A worker that lost its master would keep the address.
+    // Kill leftovers first, because an orphaned worker would still be bound to the address.
     await this.#process.stop({ graceMs: 0 });
     rmSync(this.#log, { force: true });
     const args = ['-W', '-db', '-f', this.#configuration];
@@ -116,7 +116,7 @@ export class HaproxyBalancer implements Balancer {
     await this.#untilItRuns(mark);
   }
 
-  /** The new process takes over the sockets of the old one, which goes on with its connections. */
+  /** Reloads HAProxy. The new worker takes over the listeners while the old one finishes its connections. */
   async #reload(pid: number, mark: string): Promise<void> {
     truncateSync(this.#log);
     process.kill(pid, 'SIGUSR2');
@@ -137,7 +137,7 @@ export class HaproxyBalancer implements Balancer {
     }
   }
 
-  /** @returns false when this HAProxy cannot do it without reading its file again, as those before 2.5 */
+  /** Updates the servers at runtime. @returns false if that needs a reload, as before HAProxy 2.5 */
   async #changeServers(wanted: WantedService): Promise<boolean> {
     truncateSync(this.#log);
     const present = new Map((await presentServers(this.#socket)).map((each) => [each.name, each]));
@@ -171,7 +171,7 @@ export class HaproxyBalancer implements Balancer {
     const names = new Set(present.map(({ name }) => name));
     if (!isRight || [...weights.keys()].some((name) => !names.has(name)))
       return 'the servers of haproxy were changed by somebody else';
-    // Refused while one still has connections, and then asked again.
+    // HAProxy refuses to delete a server that still has connections. The next check retries.
     const gone = [...names].filter((name) => !weights.has(name));
     await askHaproxy(
       this.#socket,
@@ -181,7 +181,7 @@ export class HaproxyBalancer implements Balancer {
   }
 }
 
-/** Only a change of its address gives a new server the value for its clients' cookies. */
+/** Returns the commands that add a server. It gets its dynamic cookie only when its address is changed. */
 function additionOf({ name, place, weight }: HaproxyServer): string[] {
   const [, address = '', port] = /^(.*?)(?::(\d+))?$/.exec(place) ?? [];
   const isSix = address.startsWith('[');
@@ -193,7 +193,7 @@ function additionOf({ name, place, weight }: HaproxyServer): string[] {
   ];
 }
 
-/** The first thing that it complains of, without what stands before it in each line. */
+/** Returns the first alert in HAProxy's log, without its prefix. */
 function complaintIn(log: string): string {
   const line = log.split('\n').find((each) => each.includes('[ALERT]'));
   return line?.replace(/^\[ALERT\]\s*(\(\d+\))?\s*:\s*/, '') ?? 'it does not start in time';

@@ -2,32 +2,32 @@ import { createHash } from 'node:crypto';
 import { type PoolServer, placeText, serverKey } from '@holdfast/model';
 import type { WantedService } from './balancer.ts';
 
-/** Highest weight that HAProxy takes. */
+/** Highest weight that HAProxy accepts. */
 const MOST_WEIGHT = 256;
-/** Clients whose servers are remembered. */
+/** Maximum number of clients in the stick table. */
 const MOST_STICKY = '256k';
 
-/** A server as HAProxy has it. */
+/** A server entry in HAProxy's backend. */
 export interface HaproxyServer {
-  /** Made of address and port, since people may give two servers one name. */
+  /** Derived from address and port, because configured server names need not be unique. */
   readonly name: string;
-  /** `ADDRESS:PORT`, or `ADDRESS`: the port that the client asked for. */
+  /** `ADDRESS:PORT`, or `ADDRESS` to use the port that the client connected to. */
   readonly place: string;
-  /** 0: only clients that belong to it. */
+  /** With weight 0, the server gets only the clients that are already pinned to it. */
   readonly weight: number;
 }
 
-/** Files and the user of one HAProxy. */
+/** The socket paths and user of one HAProxy process. */
 export interface HaproxyRoom {
-  /** Its control socket. */
+  /** Path of the stats socket. */
   readonly socket: string;
-  /** Socket by which it hands on what it remembers of clients when it reads its configuration again. */
+  /** Path of the peers socket, which carries the stick table over to the new process on a reload. */
   readonly peers: string;
-  /** User and group that it becomes once it listens. Absent: it stays who it is. */
+  /** User and group to switch to after binding. If absent, HAProxy keeps its privileges. */
   readonly user?: string;
 }
 
-/** Servers that shall get somebody, with weights in the range that HAProxy has. */
+/** Returns the servers that may get clients, with their weights scaled to HAProxy's range. */
 export function haproxyServers({ shares, resting }: WantedService): HaproxyServer[] {
   const scale = Math.min(1, MOST_WEIGHT / Math.max(1, ...shares.map(({ parts }) => parts)));
   const described = (server: PoolServer, weight: number) => {
@@ -39,14 +39,14 @@ export function haproxyServers({ shares, resting }: WantedService): HaproxyServe
   ];
 }
 
-/** Name of a server there. */
+/** Returns the name of a server in HAProxy. */
 export function haproxyName(server: PoolServer): string {
   return serverKey(server).replace(' ', '-');
 }
 
 /**
- * A configuration file. Its `description`, which a running HAProxy tells, stands for everything but the servers: these
- * are changed while it runs, and are in the file for when it starts anew.
+ * Builds haproxy.cfg. Its `description`, which a running HAProxy reports, is a hash of everything except the servers.
+ * Those are changed at runtime and are in the file only for the next start.
  */
 export function haproxyConfiguration(
   wanted: WantedService,
@@ -59,7 +59,7 @@ export function haproxyConfiguration(
   return { mark, text: [first, `  description ${mark}`, ...others, ...servers, ''].join('\n') };
 }
 
-/** A server as the file and the control socket take it. */
+/** Formats a server for the configuration file and for the stats socket. */
 export function serverWords({ name, place, weight }: HaproxyServer): string {
   return `${name} ${place} weight ${weight}`;
 }
@@ -70,7 +70,7 @@ function headLines({ mode }: WantedService, { socket, peers, user }: HaproxyRoom
     'global',
     `  stats socket ${socket} mode 600 level admin expose-fd listeners`,
     ...(user === undefined ? [] : [`  user ${user}`, `  group ${user}`]),
-    // A process that was replaced ends with its last connection, or then.
+    // After a reload, the old process exits with its last connection or after this time.
     '  hard-stop-after 1h',
     '  localpeer pool',
     'defaults',
@@ -81,7 +81,7 @@ function headLines({ mode }: WantedService, { socket, peers, user }: HaproxyRoom
     ...(mode === 'http'
       ? ['  timeout http-request 30s', '  timeout http-keep-alive 1m', '  option forwardfor']
       : []),
-    // A server that ends before a check has found it costs a client a moment, and no request.
+    // Retry on another server, so that no request is lost before a health check detects a failure.
     '  retries 3',
     '  option redispatch 1',
     'peers pool',
@@ -93,7 +93,7 @@ function headLines({ mode }: WantedService, { socket, peers, user }: HaproxyRoom
 function frontLines({ address, ports }: WantedService): string[] {
   return [
     'frontend service',
-    // The address may be on another machine now.
+    // `transparent` allows binding while the virtual IP is on another node.
     ...ports.map((port) => `  bind ${placeText({ address, port })} transparent`),
     '  default_backend servers',
   ];
@@ -108,7 +108,7 @@ function backLines({ pool, address, method, stickyMs, cookie }: WantedService): 
     ...(method === 'source-hash' ? ['  hash-type consistent'] : []),
     ...(cookie === undefined
       ? []
-      : // The same server has the same value on every machine, so that clients keep it when the address moves.
+      : // A server has the same cookie on every node, so persistence survives a failover of the virtual IP.
         [
           `  dynamic-cookie-key ${wordOf(pool)}`,
           `  cookie ${cookie} insert indirect nocache httponly dynamic`,
@@ -122,7 +122,7 @@ function backLines({ pool, address, method, stickyMs, cookie }: WantedService): 
   ];
 }
 
-/** A text as one word of the file. */
+/** Sanitizes a string for use as a single token in the configuration file. */
 function wordOf(text: string): string {
   return text.replace(/[^\w.-]/g, '_');
 }

@@ -1,23 +1,23 @@
 import { createConnection } from 'node:net';
 
 const TIMEOUT_MS = 2000;
-/** Commands of one connection, which have to fit into HAProxy's buffer together. */
+/** Maximum commands per connection, so that they fit into HAProxy's buffer. */
 const MOST_COMMANDS = 50;
-/** Bits of a server's `srv_admin_state` that keep clients away from it, or some of them. */
+/** The maintenance and drain bits of a server's `srv_admin_state`. */
 const HELD_BACK = 0x3f;
 const IN_MAINTENANCE = 0x01;
 
-/** State of a server as a running HAProxy tells it. */
+/** The state of a server as reported by a running HAProxy. */
 export interface PresentServer {
   readonly name: string;
   readonly weight: number;
-  /** Nobody keeps clients from it. */
+  /** Whether the server is neither in maintenance nor draining. */
   readonly isReady: boolean;
-  /** Gets nobody; what is open goes on. */
+  /** Whether the server is in maintenance: it gets no new clients, but open connections continue. */
   readonly isLeaving: boolean;
 }
 
-/** Gives commands to a running HAProxy. @returns its answers in one text @throws Error when it does not answer */
+/** Sends commands to HAProxy's stats socket. @returns the joined responses @throws Error on no response */
 export async function askHaproxy(socket: string, commands: readonly string[]): Promise<string> {
   const answers: string[] = [];
   for (let from = 0; from < commands.length; from += MOST_COMMANDS)
@@ -25,13 +25,13 @@ export async function askHaproxy(socket: string, commands: readonly string[]): P
   return answers.join('\n');
 }
 
-/** The `description` of the configuration that runs. Undefined: nobody answers. */
+/** Returns the `description` (hash) of the running configuration, or undefined if HAProxy does not respond. */
 export async function runningMark(socket: string): Promise<string | undefined> {
   const text = await askHaproxy(socket, ['show info']).catch(() => '');
   return /^description: (.*)$/m.exec(text)?.[1];
 }
 
-/** The servers that it has. */
+/** Returns the servers of the running HAProxy. */
 export async function presentServers(socket: string): Promise<PresentServer[]> {
   const rows = tableOf(await askHaproxy(socket, ['show servers state servers']), ' ');
   return rows.map((row) => {
@@ -45,13 +45,13 @@ export async function presentServers(socket: string): Promise<PresentServer[]> {
   });
 }
 
-/** Connections, or requests in HTTP mode, that each server has now, by its name there. */
+/** Returns each server's current connections, or requests in HTTP mode, by its HAProxy name. */
 export async function openSessions(socket: string): Promise<ReadonlyMap<string, number>> {
   const rows = tableOf(await askHaproxy(socket, ['show stat servers 4 -1']), ',');
   return new Map(rows.map((row) => [row.svname ?? '', Number(row.scur)]));
 }
 
-/** Rows below a line of names that begins with `# `. */
+/** Parses a table whose header line starts with `# `. */
 function tableOf(text: string, separator: string): Readonly<Record<string, string | undefined>>[] {
   const lines = text.split('\n');
   const head = lines.findIndex((line) => line.startsWith('# '));

@@ -4,10 +4,10 @@ import { type Balancer, type BalancerPlace, runTool, type WantedService } from '
 import { changes, openConnections, readTable, serverPlace, tableText, wantedTable } from './ipvs-rules.ts';
 import { IpvsSurroundings, RULES } from './ipvs-surroundings.ts';
 
-/** Balances by IPVS, the kernel's own balancer, where the kernel has it. */
+/** Backend that uses IPVS, the kernel's load balancer. */
 export class IpvsBalancer implements Balancer {
   readonly lookMs = 2000;
-  /** The services as `ipvsadm --restore` reads them: what this pool has in the kernel's table, at most. */
+  /** File in `ipvsadm --restore` format that lists every service this pool may have in the kernel. */
   readonly #rulesFile: string;
   readonly #surroundings: IpvsSurroundings;
   #wanted: WantedService | undefined;
@@ -22,7 +22,7 @@ export class IpvsBalancer implements Balancer {
     const text = tableText(wantedTable(wanted));
     if (text === this.#text) return;
     const isFirst = this.#text === undefined;
-    // Before the kernel has any of it, so that a stop finds whatever there is.
+    // Write the file before changing the kernel's table, so that a stop finds every service.
     writeFileSync(this.#rulesFile, text);
     await this.#bring(wanted);
     if (isFirst) await this.#surroundings.prepare(wanted.ipvs);
@@ -34,7 +34,7 @@ export class IpvsBalancer implements Balancer {
     if (!this.#wanted) return undefined;
     const before = readTable(await ipvsadm(['--save', '--numeric']));
     const isWhole = changes(before, wantedTable(this.#wanted), () => false).length === 0;
-    // Also where it is: servers that have left go with their last connection.
+    // Sync even without drift, to remove drained servers after their last connection.
     await this.#bring(this.#wanted);
     return isWhole ? undefined : 'the table of IPVS was changed by somebody else';
   }
@@ -51,7 +51,7 @@ export class IpvsBalancer implements Balancer {
     return new Map(servers.map((each) => [serverKey(each), countOf(each)]));
   }
 
-  /** Its connections end: a service that it still had would keep new ones from whoever follows. */
+  /** Removes the services and their connections, because they would intercept the new backend's traffic. */
   async retire(): Promise<void> {
     this.#wanted = undefined;
     this.#text = undefined;

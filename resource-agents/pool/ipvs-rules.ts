@@ -2,21 +2,21 @@ import { type PoolServer, placeText } from '@holdfast/model';
 import { canonicalAddress } from '../vip/network.ts';
 import type { WantedService } from './balancer.ts';
 
-/** A real server in a table of IPVS. */
+/** A real server in the IPVS table. */
 export interface IpvsServer {
-  /** `-m`, `-g` or `-i`. The kernel keeps none for an address of its own machine. */
+  /** `-m`, `-g` or `-i`. The kernel reports none for a local address. */
   readonly forwarding: string;
   readonly weight: number;
 }
 
-/** One service of a table of IPVS: what `ipvsadm` is told of it, and its servers by `ADDRESS:PORT`. */
+/** A virtual service in the IPVS table: its `ipvsadm` options and its real servers by `ADDRESS:PORT`. */
 export interface IpvsService {
-  /** As in `-s wrr -p 300`. */
+  /** Service options, as in `-s wrr -p 300`. */
   readonly options: string;
   readonly servers: ReadonlyMap<string, IpvsServer>;
 }
 
-/** Services by how `ipvsadm` names them, as in `-t 10.0.0.100:80`. */
+/** Virtual services by their `ipvsadm` name, as in `-t 10.0.0.100:80`. */
 export type IpvsTable = ReadonlyMap<string, IpvsService>;
 
 const SCHEDULERS = {
@@ -27,13 +27,13 @@ const SCHEDULERS = {
 } as const;
 const FORWARDINGS = { nat: '-m', direct: '-g', tunnel: '-i' } as const;
 
-/** The services of a pool, one for each port. */
+/** Builds the desired IPVS table of a pool, with one virtual service per port. */
 export function wantedTable(wanted: WantedService): IpvsTable {
   const { address, ports, protocol, method, stickyMs, ipvs, shares, resting } = wanted;
   const scheduler = ipvs.scheduler ?? SCHEDULERS[method];
   const persistence = stickyMs > 0 ? ` -p ${Math.ceil(stickyMs / 1000)}` : '';
   const flags = method === 'flow-hash' && scheduler === 'sh' ? ' -b sh-port' : '';
-  // In the order in which ipvsadm prints them, since the two are compared.
+  // Keep the order in which ipvsadm prints the options, because the strings are compared.
   const options = `-s ${scheduler}${persistence}${flags}`;
   const all = [
     ...shares.map(({ server, parts }) => ({ server, weight: parts })),
@@ -52,17 +52,17 @@ export function wantedTable(wanted: WantedService): IpvsTable {
   );
 }
 
-/** Place of a server behind a port of the service. Only translated packets can come to another port. */
+/** Returns a real server's `ADDRESS:PORT` for a service port. Only NAT can change the port. */
 export function serverPlace(server: PoolServer, port: number, { ipvs }: WantedService): string {
   return spelled(server.address, ipvs.forwarding === 'nat' ? (server.port ?? port) : port);
 }
 
-/** As `ipvsadm` prints it, however somebody has written an IPv6 address. */
+/** Formats an address and port as `ipvsadm` prints them, normalizing IPv6 addresses. */
 function spelled(address: string, port: number): string {
   return placeText({ address: canonicalAddress(address) ?? address, port });
 }
 
-/** A table as `ipvsadm --save` prints it and `ipvsadm --restore` reads it. */
+/** Formats a table as `ipvsadm --save` prints it and `ipvsadm --restore` reads it. */
 export function tableText(table: IpvsTable): string {
   return [...table]
     .flatMap(([service, { options, servers }]) => [
@@ -75,7 +75,7 @@ export function tableText(table: IpvsTable): string {
     .join('');
 }
 
-/** Reads what `ipvsadm --save --numeric` prints. */
+/** Parses the output of `ipvsadm --save --numeric`. */
 export function readTable(text: string): IpvsTable {
   const table = new Map<string, { options: string; servers: Map<string, IpvsServer> }>();
   for (const line of text.split('\n')) {
@@ -89,9 +89,8 @@ export function readTable(text: string): IpvsTable {
 }
 
 /**
- * Lines for `ipvsadm --restore` that make the services of a pool in `present` those in `wanted`. A server that is not
- * wanted any more gets no new connections; it goes once `isIdle` says so of `SERVICE SERVER`, since its connections
- * would end with it.
+ * Returns the `ipvsadm --restore` lines that turn a pool's services in `present` into those in `wanted`. Deleting a
+ * server would drop its connections, so a removed server gets weight 0 until `isIdle` is true for `SERVICE SERVER`.
  */
 export function changes(
   present: IpvsTable,
@@ -115,7 +114,7 @@ export function changes(
   });
 }
 
-/** Open connections by `SERVICE SERVER`, from what `ipvsadm --list --numeric` prints. */
+/** Parses `ipvsadm --list --numeric` into active connection counts by `SERVICE SERVER`. */
 export function openConnections(text: string): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   let service = '';

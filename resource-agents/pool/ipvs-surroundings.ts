@@ -3,16 +3,16 @@ import { basename, dirname, join } from 'node:path';
 import { runTool } from './balancer.ts';
 import type { IpvsSettings } from './pool-settings.ts';
 
-/** 1: a client that kept to a server without weight gets another one. Else a drain would never end. */
+/** If set to 1, persistent clients of a server with weight 0 are rescheduled. Otherwise a drain never ends. */
 const LEAVE_EMPTY_SERVERS = '/proc/sys/net/ipv4/vs/expire_quiescent_template';
-/** End of the name of a file that a pool has while it balances by IPVS. */
+/** Suffix of the rules file that exists while a pool uses IPVS. */
 export const RULES = 'ipvs';
 const ROLES = ['master', 'backup'] as const;
 
-/** Surroundings that all pools of a machine share that balance by IPVS: a setting, and word to other directors. */
+/** Host-wide state shared by all IPVS pools on a node: one sysctl and the connection sync daemons. */
 export class IpvsSurroundings {
   readonly #files: string;
-  /** Value of the setting before the first pool. */
+  /** File that holds the sysctl's value from before the first pool started. */
   readonly #before: string;
 
   constructor(files: string) {
@@ -24,7 +24,7 @@ export class IpvsSurroundings {
     if (!existsSync(this.#before)) writeFileSync(this.#before, readFileSync(LEAVE_EMPTY_SERVERS));
     writeFileSync(LEAVE_EMPTY_SERVERS, '1');
     if (syncInterface === undefined) return;
-    // Each director tells of its connections and hears of others', so that the address may be on either.
+    // Each director runs both sync roles, so that the virtual IP can be on any of them.
     const running = await runTool('ipvsadm', ['--list', '--daemon']);
     for (const role of ROLES.filter((each) => !running.includes(`${each} sync daemon`))) {
       const where = ['--mcast-interface', syncInterface, '--syncid', String(syncId)];
@@ -32,7 +32,7 @@ export class IpvsSurroundings {
     }
   }
 
-  /** Leaves the kernel as it was, with the last pool. */
+  /** Restores the sysctl and stops the sync daemons when the last IPVS pool stops. */
   async restore(): Promise<void> {
     const own = basename(`${this.#files}${RULES}`);
     const others = readdirSync(dirname(this.#files)).filter(

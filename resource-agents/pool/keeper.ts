@@ -1,6 +1,6 @@
-// Keeps one pool until it is ended: keeper.mjs SETTINGS_FILE READY_FILE. The ready file gets the pid once clients are
-// balanced, with what is wrong behind it where something is. With HUP the settings are read again, and then it is
-// written anew.
+// Entry point of a pool's controller process. Usage: pool-keeper.mjs SETTINGS_FILE READY_FILE. Once load balancing is
+// active, the pid is written to READY_FILE, followed by the current error if there is one. SIGHUP reloads the settings
+// and rewrites the file.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { makeBalancer } from './make-balancer.ts';
 import { PoolBoard } from './pool-board.ts';
@@ -18,7 +18,7 @@ const say = (problem: string | undefined) => {
 
 const settings = read();
 const place = { pool: settings.pool, address: settings.address, files: settingsFile.replace(/json$/, '') };
-/** Settings that are being taken over: whoever waits for that shall not hear how it was before. */
+/** Number of reloads in progress. Meanwhile the ready file is not written, so the agent sees no stale status. */
 let changes = 0;
 const keeper = new PoolKeeper(settings, {
   board: new PoolBoard(settings.pool),

@@ -5,12 +5,12 @@ import { NftBalancer } from './nft-balancer.ts';
 
 const KINDS = { nftables: NftBalancer, haproxy: HaproxyBalancer, ipvs: IpvsBalancer } as const;
 
-/** The balancer that a pool has, or had. */
+/** Creates the balancer for a backend. */
 export function makeBalancer(backend: Backend, place: BalancerPlace): Balancer {
   return new KINDS[backend](place);
 }
 
-/** One of each kind: a pool may have changed from one to another while it ran. */
+/** Creates one balancer per backend, because a pool may have switched backends while running. */
 export function everyBalancer(place: BalancerPlace): Balancer[] {
   return BACKENDS.map((each) => makeBalancer(each, place));
 }

@@ -10,7 +10,7 @@ import {
   tableScript,
 } from './nft-table.ts';
 
-/** Balances by the kernel's own address translation. */
+/** Backend that uses nftables destination NAT. */
 export class NftBalancer implements Balancer {
   readonly lookMs = 2000;
   readonly #place: BalancerPlace;
@@ -45,7 +45,7 @@ export class NftBalancer implements Balancer {
     return this.#wanted && countTracked(this.#wanted, servers);
   }
 
-  /** The table stays, since packets of its connections pass through it. */
+  /** Removes the servers but keeps the table, because existing connections still pass through it. */
   async retire(): Promise<void> {
     if (this.#wanted) await this.apply({ ...this.#wanted, shares: [], resting: [] });
   }
@@ -60,7 +60,7 @@ export class NftBalancer implements Balancer {
     await runTool('nft', ['-f', '-'], removalScript(pool, address));
   }
 
-  /** The table without counters and without what it remembers of clients. Empty: there is none. */
+  /** Lists the table without counters and set elements. Returns an empty string if it does not exist. */
   async #read(): Promise<string> {
     const { pool, address } = this.#place;
     const list = ['-j', '-s', '-t', 'list', 'table', familyOf(address), tableName(pool)];

@@ -4,7 +4,7 @@ import type { Method } from './balancer.ts';
 import type { ServerCheck } from './check-server.ts';
 import type { Share } from './share-clients.ts';
 
-/** A service address and what shall become of its new connections. */
+/** The desired nftables table: a virtual IP and how its new connections are distributed. */
 export interface WantedTable {
   /** Name of the resource. */
   readonly pool: string;
@@ -12,28 +12,28 @@ export interface WantedTable {
   readonly protocol: 'tcp' | 'udp';
   readonly ports: readonly number[];
   readonly method: Method;
-  /** Time for which a client keeps its server from its last new connection on. 0: it does not. */
+  /** How long a client stays pinned to its server after its last new connection. 0 disables persistence. */
   readonly stickyMs: number;
-  /** Servers see this machine as the client, so that their answers come back through it wherever they stand. */
+  /** Whether to masquerade clients, so that replies return through this node regardless of the servers' routes. */
   readonly masquerade: boolean;
-  /** This machine forwards only for pools, and nothing else. */
+  /** Whether this node must drop all forwarded traffic that does not belong to a pool. */
   readonly forwardsOnlyPools: boolean;
   readonly check: Pick<ServerCheck, 'kind'>;
   readonly shares: readonly Share[];
 }
 
-/** Names of what a table has that depends on its servers. */
+/** Names of the per-server chains and sets in an existing table. */
 export interface PresentParts {
   readonly chains: readonly string[];
   readonly sets: readonly string[];
 }
 
-/** Number that makes hashes the same on every machine. */
+/** Fixed seed, so that hashes are the same on every node. */
 const SEED = '0x68666673';
-/** Clients that one server remembers; beyond that the oldest have to end first. */
+/** Maximum number of pinned clients per server. Further clients must wait for entries to expire. */
 const MOST_STICKY = 262_144;
 
-/** Name of a table, from that of a resource: the kernel's tool takes letters, digits, dots and underscores. */
+/** Derives the table name from a resource name. `nft` accepts only letters, digits, dots and underscores. */
 export function tableName(pool: string): string {
   return `holdfast_pool_${identifier(pool)}`;
 }
@@ -43,8 +43,8 @@ export function familyOf(address: string): 'ip' | 'ip6' {
 }
 
 /**
- * Commands for `nft -f` that bring the table from whatever it is to what is wanted, in one step. Connections that exist
- * stay where they are; what the kernel remembers of clients stays too, for the servers that are still there.
+ * Builds an `nft -f` script that atomically brings the table to the desired state. Existing connections are kept, and
+ * so are the pinned clients of the remaining servers.
  */
 export function tableScript(wanted: WantedTable, present: PresentParts | undefined): string {
   const family = familyOf(wanted.address);
@@ -81,13 +81,13 @@ export function tableScript(wanted: WantedTable, present: PresentParts | undefin
   ].join('\n');
 }
 
-/** Commands that take the table away, whether it is there or not. */
+/** Builds an idempotent script that deletes the table. */
 export function removalScript(pool: string, address: string): string {
   const table = `${familyOf(address)} ${tableName(pool)}`;
   return `add table ${table}\ndelete table ${table}\n`;
 }
 
-/** Reads what `nft -j list table` says of a table. */
+/** Extracts the per-server chains and sets from the output of `nft -j list table`. */
 export function presentParts(json: string): PresentParts {
   const { nftables = [] } = JSON.parse(json) as {
     nftables?: readonly Readonly<Record<string, { readonly name?: string }>>[];
@@ -119,7 +119,7 @@ function serverLines(
 function choiceLines(wanted: WantedTable): string[] {
   const { method, stickyMs, address, protocol } = wanted;
   if (wanted.shares.length === 0) return [];
-  // In the same order on every machine, or hashes would mean different servers.
+  // Sort the servers, or the same hash would select different servers on different nodes.
   const shares = wanted.shares.toSorted((a, b) => (serverKey(a.server) < serverKey(b.server) ? -1 : 1));
   const family = familyOf(address);
   const remembered = shares.map(
@@ -141,15 +141,15 @@ function choiceLines(wanted: WantedTable): string[] {
 }
 
 /**
- * Keeps from clients that a server refuses them, so that their kernels ask again after a second and get another one:
- * the kernel here forgets a connection that was refused. Only on ports that are checked, since one that every server
- * refuses for ever shall be refused at once.
+ * Builds the rule that drops a server's connection refusal. Conntrack forgets the refused connection, so the client's
+ * SYN retransmission a second later goes to another server. Applies only to health-checked ports, so that a port that
+ * is closed on every server is refused at once.
  */
 function refusalRules({ address, protocol, ports, check, shares }: WantedTable): string[] {
   if (protocol === 'udp' || shares.length < 2 || !['tcp', 'http', 'https'].includes(check.kind)) return [];
   const family = familyOf(address);
   const places = shares.map(({ server }) => `${server.address} . ${checkedPort(server, ports)}`);
-  // An answer to a packet without ACK, the first one of a connection, has the number 0 (RFC 9293, 3.5.2).
+  // A reset in reply to a SYN, which has no ACK, has sequence number 0 (RFC 9293, 3.5.2).
   const refusal = 'tcp flags & (rst | ack) == (rst | ack) tcp sequence 0';
   return [
     `${refusal} ct status dnat ct original ${family} daddr ${address} ${family} saddr . tcp sport { ${places.join(', ')} } drop`,
@@ -157,8 +157,8 @@ function refusalRules({ address, protocol, ports, check, shares }: WantedTable):
 }
 
 /**
- * Packets that begin a connection. Others that the kernel meets for the first time belong to one that another machine
- * or another back end had; a server can go on with those only where it sees its clients.
+ * Builds the match for packets that open a connection. Other untracked packets belong to a connection of another node
+ * or backend, which a server can continue only if it sees the client's address.
  */
 function serviceMatch({ address, protocol, ports, method, masquerade }: WantedTable): string {
   const goesOn = protocol === 'udp' || (method === 'flow-hash' && !masquerade);
@@ -170,7 +170,7 @@ function chainOf(server: PoolServer): string {
   return `to_${identifier(serverKey(server))}`;
 }
 
-/** The time is part of the name, as that of a set cannot be changed. */
+/** Returns the name of a server's persistence set. It includes the timeout, which cannot be changed later. */
 function setOf({ stickyMs }: Pick<WantedTable, 'stickyMs'>, server: PoolServer): string {
   return `at_${Math.ceil(stickyMs / 1000)}_${identifier(serverKey(server))}`;
 }
@@ -179,7 +179,7 @@ function bracketed(address: string): string {
   return isIP(address) === 6 ? `[${address}]` : address;
 }
 
-/** Letters and digits stay, everything else becomes its code, so that different texts stay different. */
+/** Escapes a string as an nftables identifier, so that different strings remain different. */
 function identifier(text: string): string {
   return text.replace(/[^A-Za-z0-9.]/g, (char) => `_${char.codePointAt(0)!.toString(16)}_`);
 }

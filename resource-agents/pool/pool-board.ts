@@ -2,15 +2,15 @@ import { execFile } from 'node:child_process';
 import { type PoolState, poolStateFromText, poolStateName, poolStateToText } from '@holdfast/agent-sdk';
 import { type PoolServer, readServer, serverText } from '@holdfast/model';
 
-/** Runs a program and gives its output. Rejects where it fails. */
+/** Runs a program and returns its output. Rejects if the program fails. */
 export type RunProgram = (command: string, args: readonly string[]) => Promise<string>;
 
 const NOTHING_THERE = [78, 105];
 const TIMEOUT_MS = 5000;
 
 /**
- * Members of a pool and its balancer tell each other how they are by attributes of their machines, which no rule sees.
- * They end with the machine, and everybody can read them.
+ * The shared state of a pool: its members and the status of its balancer. Stored in private transient node attributes,
+ * which rules cannot see, any node can read, and which disappear with their node.
  */
 export class PoolBoard {
   readonly #members: string;
@@ -23,7 +23,7 @@ export class PoolBoard {
     this.#run = run;
   }
 
-  /** A server is there, in the pool from now on. */
+  /** Registers this node's server in the pool. */
   async join(server: PoolServer): Promise<void> {
     await this.#set(this.#members, serverText(server));
   }
@@ -32,15 +32,15 @@ export class PoolBoard {
     await this.#run('attrd_updater', ['--name', this.#members, '--delete', '--private']);
   }
 
-  /** The server of a machine, if it is in the pool. */
+  /** Returns a node's server, if it is registered in the pool. */
   async serverOf(node: string): Promise<PoolServer | undefined> {
-    // Asked for one machine the reference prints an empty value where that has none, and names it as it is called.
+    // Query all nodes: for a single node, Pacemaker prints an empty value if it has none, and echoes the name.
     const found = (await this.#all(this.#members)).find((each) => each.node === node);
     const server = found && readServer(found.value);
     return typeof server === 'object' ? server : undefined;
   }
 
-  /** Servers on machines that are members of the cluster now. */
+  /** Returns the registered servers of the nodes in this partition. */
   async members(): Promise<PoolServer[]> {
     const [values, partition] = await Promise.all([
       this.#all(this.#members),
@@ -61,7 +61,7 @@ export class PoolBoard {
     await this.#run('attrd_updater', ['--name', this.#state, '--delete', '--private']);
   }
 
-  /** The pool as its balancers tell it; none where no balancer runs. */
+  /** Returns the pool status published by each running balancer. */
   async states(): Promise<PoolState[]> {
     const values = await this.#all(this.#state);
     return values.flatMap(({ value }) => poolStateFromText(value) ?? []);

@@ -7,16 +7,16 @@ import type { PoolSettings } from './pool-settings.ts';
 import { afterCheck, type ServerHealth } from './server-health.ts';
 import { isSlowlyStarting, type Share, type ShareOptions, shareClients } from './share-clients.ts';
 
-/** A start waits no longer for first checks once a server is well: one that hangs shall not keep clients from it. */
+/** Maximum wait for the initial health checks once a server is up, so that a hung one does not delay clients. */
 const FIRST_CHECKS_MS = 3000;
-/** The same while none is well; a start has 20 seconds. */
+/** Maximum wait for the initial health checks while no server is up. The start timeout is 20 seconds. */
 const FIRST_SERVER_MS = 10_000;
 const POLL_MS = 20;
-/** Time between two looks at who is a member of the pool. */
+/** Interval between polls of the pool's membership. */
 const MEMBERS_MS = 500;
-/** Time between two counts of connections, each of which the whole cluster hears. */
+/** Interval between connection counts, each of which is published to the whole cluster. */
 const COUNT_MS = 10_000;
-/** Counting takes no more than this part of the time, however many connections there are. */
+/** Maximum fraction of time spent counting connections. */
 const COUNT_SHARE = 0.01;
 
 interface Watched {
@@ -25,16 +25,16 @@ interface Watched {
   timer: NodeJS.Timeout | undefined;
 }
 
-/** Tools that a keeper gets from outside. */
+/** The dependencies of a pool controller. */
 export interface KeeperTools {
   readonly board: PoolBoard;
   readonly balancerOf: (backend: Backend) => Balancer;
   readonly log: (text: string) => void;
-  /** Hears why clients are not balanced as they should be, and when they are again. */
+  /** Called with the error when load balancing fails, and with undefined when it recovers. */
   readonly say: (problem: string | undefined) => void;
 }
 
-/** Watches the servers of one pool and keeps its balancer as it follows from their health. */
+/** Runs the health checks of one pool's servers and updates its load balancer accordingly. */
 export class PoolKeeper {
   readonly #tools: KeeperTools;
   readonly #watched = new Map<string, Watched>();
@@ -45,7 +45,7 @@ export class PoolKeeper {
   #connections: ReadonlyMap<string, number> | undefined;
   #sorrySinceMs: number | undefined;
   #told: string | undefined;
-  /** Complaints about the cluster that are in the log, until it answers again. */
+  /** Cluster errors that have been logged and are not logged again until the request succeeds. */
   readonly #unheard = new Set<string>();
   #growth: NodeJS.Timeout | undefined;
   #ended = false;
@@ -57,12 +57,12 @@ export class PoolKeeper {
     this.#balancer = tools.balancerOf(settings.backend);
   }
 
-  /** Reason why clients are not balanced as they should be. */
+  /** The current load balancing error, if any. */
   get problem(): string | undefined {
     return this.#problem;
   }
 
-  /** Resolves when servers were checked and clients are balanced. @throws Error when they cannot be */
+  /** Runs the initial health checks and configures the load balancer. @throws Error if that fails */
   async start(): Promise<void> {
     const checks = new Map((await this.#meet()).map((each) => [each, this.#check(each)]));
     const sinceMs = performance.now();
@@ -88,7 +88,7 @@ export class PoolKeeper {
     void this.#count();
   }
 
-  /** Takes over other settings; connections stay where they are. @throws Error when another back end does not start */
+  /** Applies new settings, keeping existing connections. @throws Error if a new backend fails to start */
   async change(settings: PoolSettings): Promise<void> {
     const { backend, check, intervalMs } = this.#settings;
     this.#settings = { ...settings, backend };
@@ -98,18 +98,18 @@ export class PoolKeeper {
     await this.#renew();
   }
 
-  /** Another check tells at once who passes it; the next one of before may be a minute away. */
+  /** Restarts all health checks after their settings changed, since the next one could be a minute away. */
   #checkAnew(): void {
     for (const [key, { server, health, timer }] of this.#watched) {
       clearTimeout(timer);
-      // A check of before that is under way finds itself replaced, and ends there.
+      // Replacing the entry makes an old check that is still in flight stop rescheduling itself.
       const watched = { server, health: health?.up ? health : undefined, timer: undefined };
       this.#watched.set(key, watched);
       this.#follow(watched, 0);
     }
   }
 
-  /** The new balancer has to serve before the old one lets go. */
+  /** Switches backends. The new one must be serving before the old one is retired. */
   async #replace(settings: PoolSettings): Promise<void> {
     const replaced = this.#work.then(async () => {
       const balancer = this.#tools.balancerOf(settings.backend);
@@ -142,8 +142,8 @@ export class PoolKeeper {
   }
 
   /**
-   * Learns who is in the pool now, and gives those that are new. While the cluster cannot be asked those of before
-   * stay: checks tell who is gone.
+   * Refreshes the list of servers and returns the new ones. If the cluster is unavailable, the previous members are
+   * kept, and health checks detect those that are gone.
    */
   async #meet(): Promise<Watched[]> {
     this.#joined =
@@ -169,7 +169,7 @@ export class PoolKeeper {
     return met;
   }
 
-  /** Asks the cluster; says once that it does not answer, since a keeper outlives many a daemon. */
+  /** Runs a cluster request, logging a failure only once, since this process outlives daemon restarts. */
   async #heard<T>(complaint: string, ask: () => Promise<T>): Promise<T | undefined> {
     try {
       const answer = await ask();
@@ -182,14 +182,14 @@ export class PoolKeeper {
     }
   }
 
-  /** Checks a server again and again, for as long as it is in the pool. */
+  /** Checks a server periodically for as long as it is in the pool. */
   #follow(watched: Watched, delayMs: number): void {
     watched.timer = setTimeout(async () => {
       await this.#check(watched);
       if (this.#ended || this.#watched.get(serverKey(watched.server)) !== watched) return;
       await this.#soon();
       const { intervalMs } = this.#settings;
-      // Clients meet a server that has ended until it is certain, so doubt is settled quickly.
+      // Recheck quickly after a failure, because clients go to the server until it is marked down.
       this.#follow(watched, watched.health!.up && watched.health!.against > 0 ? intervalMs / 5 : intervalMs);
     }, delayMs);
   }
@@ -204,7 +204,7 @@ export class PoolKeeper {
     if (before !== up) this.#tools.log(`${watched.server.name} is ${up ? 'up' : `down: ${problem}`}`);
   }
 
-  /** Changes the balancer once whatever is under way has ended. */
+  /** Queues an update of the load balancer behind the work in progress. */
   #soon(): Promise<void> {
     return this.#next(async () => {
       await this.#apply();
@@ -227,11 +227,11 @@ export class PoolKeeper {
   async #apply(): Promise<void> {
     if (this.#ended) return;
     const wanted = this.#wantedService();
-    // A server that leaves meanwhile still gets clients until the next change, and waits to hear of its end.
+    // Publish this snapshot: a server that leaves meanwhile still gets clients and must not be reported as gone.
     const watched = [...this.#watched.values()].map((each) => ({ ...each }));
     await this.#balancer.apply(wanted);
     await this.#heard('the cluster does not hear how it is', () => this.#tell(wanted.shares, watched));
-    // One at a time: every check comes here, too.
+    // Keep a single timer, because every health check also runs this code.
     clearTimeout(this.#growth);
     if (isSlowlyStarting(this.#shareOptions()))
       this.#growth = setTimeout(() => void this.#soon(), this.#settings.slowStartMs / 10).unref();
@@ -239,7 +239,7 @@ export class PoolKeeper {
 
   #wantedService(): WantedService {
     const shares = shareClients(this.#shareOptions());
-    // The sorry server may be one that rests otherwise.
+    // The fallback (sorry) server may also be a regular server with weight 0.
     const serving = new Set(shares.map(({ server }) => serverKey(server)));
     const well = [...this.#watched.values()].filter(({ health }) => health?.up);
     const resting = well.flatMap(({ server }) =>
@@ -253,7 +253,7 @@ export class PoolKeeper {
     return { ...this.#settings, servers, nowMs: Date.now() };
   }
 
-  /** Puts right whatever somebody took away or added by hand. */
+  /** Reverts manual changes to the load balancer. */
   #look(): Promise<void> {
     return this.#next(async () => {
       const wrong = this.#ended ? undefined : await this.#balancer.mend();

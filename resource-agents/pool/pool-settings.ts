@@ -3,21 +3,21 @@ import type { Backend, Forwarding, Method, Mode } from './balancer.ts';
 import type { ServerCheck } from './check-server.ts';
 import type { HealthLimits } from './server-health.ts';
 
-/** Settings that IPVS alone has. */
+/** Settings specific to IPVS. */
 export interface IpvsSettings {
-  /** How packets come to a server: translated, as they are, or inside others. */
+  /** How packets reach a real server: NAT, direct routing or IP tunneling. */
   readonly forwarding: Forwarding;
-  /** Its own name of a method, such as `sed`. Absent: as `method` says. */
+  /** IPVS scheduler name, such as `sed`. If absent, it is derived from `method`. */
   readonly scheduler?: string;
-  /** Interface by which directors tell each other of their connections. Absent: they do not. */
+  /** Interface for connection synchronization between directors. If absent, there is none. */
   readonly syncInterface?: string;
-  /** Same on directors that belong together, 0 to 255. */
+  /** Sync ID, 0 to 255, shared by the directors that synchronize with each other. */
   readonly syncId: number;
 }
 
-/** Settings of one pool, as its agent gives them to the process that keeps it. */
+/** Settings of one pool, passed from the agent to the controller process. */
 export interface PoolSettings {
-  /** Name of the resource, under which members join. */
+  /** Name of the resource, under which members register. */
   readonly pool: string;
   readonly backend: Backend;
   readonly address: string;
@@ -27,9 +27,9 @@ export interface PoolSettings {
   readonly sorryServer?: PoolServer;
   readonly method: Method;
   readonly stickyMs: number;
-  /** `http`: HAProxy reads requests. */
+  /** With `http`, HAProxy balances individual requests. */
   readonly mode: Mode;
-  /** Name of the cookie by which HAProxy knows the server of a client. */
+  /** Name of the cookie that HAProxy uses for session persistence. */
   readonly cookie?: string;
   readonly ipvs: IpvsSettings;
   readonly masquerade: boolean;

@@ -27,16 +27,16 @@ type Context = AgentContext<typeof PARAMETERS>;
 
 const FLAGS = ['--max-semi-space-size=1', '--max-old-space-size=64', '--no-warnings'];
 const STOP_GRACE_MS = 1000;
-/** The keeper puts right within seconds what somebody else changed, so that a monitor need not call it a failure. */
+/** Time that a monitor gives the controller to repair outside changes before it reports a failure. */
 const MEND_MS = 3000;
-/** Each with an argument that changes nothing. */
+/** Each backend's command, with a harmless argument for testing that it works. */
 const COMMANDS: Readonly<Record<Backend, readonly [string, string]>> = {
   nftables: ['nft', '--version'],
   haproxy: ['haproxy', '-v'],
   ipvs: ['ipvsadm', '--save'],
 };
 
-/** A pool of servers behind one address, balanced by the machine that has the address. */
+/** Resource agent for a load-balanced pool of servers behind one virtual IP. */
 export const pool = defineAgent({
   name: 'pool',
   version: '1.0',
@@ -117,7 +117,7 @@ async function startKeeper(context: Context): Promise<void> {
   await untilBalanced(context, keeper.find()?.pid);
 }
 
-/** True for a keeper that has run since before an upgrade from 0.3, and does not say when it has read its settings. */
+/** Returns true for a controller still running from release 0.3, which does not confirm reloads. */
 function isOfVersion3(context: Context): boolean {
   const settings = JSON.parse(readFileSync(fileOf(context, 'json'), 'utf8')) as Partial<PoolSettings>;
   return settings.backend === undefined;
@@ -139,7 +139,7 @@ async function checkCommand(context: Context): Promise<void> {
     throw new NotInstalledError('this kernel has no IPVS: use backend=nftables');
 }
 
-/** Waits until the keeper has done what its settings say, and lets packets pass. @throws AgentError with what failed */
+/** Waits until the controller has applied its settings, then enables IP forwarding. @throws AgentError */
 async function untilBalanced(context: Context, pid: number | undefined): Promise<void> {
   const logFile = fileOf(context, 'log');
   const isReady = await context.waitUntil(() => {
@@ -153,17 +153,17 @@ async function untilBalanced(context: Context, pid: number | undefined): Promise
   checkForwarding(context);
 }
 
-/** Complaint that the keeper has now. */
+/** Returns the error that the controller currently reports in its ready file. */
 function problemSaid(context: Context): string | undefined {
   return /^\d+ (.*)$/s.exec(readText(fileOf(context, 'ready')))?.[1];
 }
 
-/** True if this machine has to pass on packets for a pool, and sees to it. */
+/** Returns true if the agent manages IP forwarding for this pool, which it does for nftables. */
 function isTranslating({ parameters }: Context): boolean {
   return parameters.backend === 'nftables';
 }
 
-/** @throws AgentError when packets to servers, or from them, go nowhere */
+/** @throws AgentError if the backend needs IP forwarding and it is disabled */
 function checkForwarding(context: Context): void {
   const { backend, forwarding } = context.parameters;
   const isNeeded = backend === 'nftables' || (backend === 'ipvs' && forwarding === 'nat');
@@ -180,11 +180,11 @@ function balancerOf(context: Context): Balancer {
 }
 
 function writeSettings(context: Context): void {
-  // A check by a command may have a password in it.
+  // Restrict the file's mode, because a check command may contain a password.
   writeFileSync(fileOf(context, 'json'), JSON.stringify(settingsOf(context)), { mode: 0o600 });
 }
 
-/** Without the number that copies of a unique clone have. */
+/** Returns the resource name without the instance number of a globally unique clone. */
 function nameOf(context: Context): string {
   return context.instance.replace(/:\d+$/, '');
 }
@@ -205,13 +205,13 @@ function readText(path: string): string {
   }
 }
 
-/** The keeper's last word, without its time. */
+/** Returns the last line of the controller's log, without its timestamp. */
 function lastLine(logFile: string): string {
   const line = readText(logFile).trim().split('\n').at(-1) ?? '';
   return line.replace(/^\S+Z /, '') || `the pool does not stand; see ${logFile}`;
 }
 
-/** Beside this file, in the build as in the sources. */
+/** Returns the path of the controller script, which is next to this file in the sources and in a build. */
 function keeperScript(): string {
   const name = import.meta.url.endsWith('.ts') ? './keeper.ts' : './pool-keeper.mjs';
   return fileURLToPath(new URL(name, import.meta.url));

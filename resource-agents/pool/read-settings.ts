@@ -5,7 +5,7 @@ import type { PoolSettings } from './pool-settings.ts';
 
 type Values = AgentContext<typeof PARAMETERS>['parameters'];
 
-/** Reads the parameters of a pool. @throws NotConfiguredError that names the one that is wrong */
+/** Converts a pool's parameters to settings. @throws NotConfiguredError naming the invalid parameter */
 export function readSettings(
   parameters: Values,
   { pool, forwardsOnlyPools }: Pick<PoolSettings, 'pool' | 'forwardsOnlyPools'>,
@@ -53,7 +53,7 @@ function modeOf({ mode, cookie }: Values): PoolSettings['mode'] {
   return mode ?? (cookie === undefined ? 'tcp' : 'http');
 }
 
-/** A server that was not refused. */
+/** Parses a server that has already been validated. */
 function serverOf(text: string): PoolServer {
   return readServer(text) as PoolServer;
 }

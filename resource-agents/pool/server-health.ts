@@ -1,25 +1,25 @@
-/** Health of one server, as its checks have found it. */
+/** The health of one server, according to its health checks. */
 export interface ServerHealth {
   readonly up: boolean;
-  /** Checks in a row that say the opposite. */
+  /** Number of consecutive checks that contradict `up`. */
   readonly against: number;
-  /** Time of the last change of `up`. Milliseconds of the clock that the caller uses throughout. */
+  /** Time of the last change of `up`, in milliseconds on the caller's clock. */
   readonly sinceMs: number;
-  /** Reason of the last failed check, while it is down or on its way there. */
+  /** Error of the last failed check, while the server is down or failing. */
   readonly problem?: string;
 }
 
-/** Numbers of checks in a row that change the state of a server. */
+/** Numbers of consecutive checks that change a server's state. */
 export interface HealthLimits {
-  /** Good ones until a server that was down gets clients again. */
+  /** Successful checks after which a server is marked up. */
   readonly rise: number;
-  /** Bad ones until it gets none any more. */
+  /** Failed checks after which a server is marked down. */
   readonly fall: number;
 }
 
 /**
- * Health after one more check. The first one counts at once: a server that does not answer when a balancer starts gets
- * nobody, and one that does has to prove nothing. `problem`: undefined if the check was good.
+ * Returns the health after one more check. The first check decides immediately, without applying `rise` or `fall`.
+ * `problem` is undefined if the check succeeded.
  */
 export function afterCheck(
   health: ServerHealth | undefined,

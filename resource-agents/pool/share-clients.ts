@@ -1,40 +1,40 @@
 import type { PoolServer } from '@holdfast/model';
 import type { ServerHealth } from './server-health.ts';
 
-/** A server and its part of the new connections. */
+/** A server and its share of the new connections. */
 export interface Share {
   readonly server: PoolServer;
-  /** Out of the sum of all parts. At least 1. */
+  /** Weight relative to the sum of all shares. At least 1. */
   readonly parts: number;
 }
 
 export interface ShareOptions {
   readonly servers: readonly { readonly server: PoolServer; readonly health: ServerHealth | undefined }[];
-  /** Serves alone while the others together have less than `leastWeight`. */
+  /** Fallback server that gets all clients while the healthy servers' total weight is below `leastWeight`. */
   readonly sorryServer?: PoolServer;
-  /** Sum of the weights of healthy servers below which the sorry server takes over; nothing without one. */
+  /** Total weight of healthy servers below which the fallback server takes over. Ignored without one. */
   readonly leastWeight: number;
-  /** Time in which a server that has come back reaches its whole share. 0: at once. */
+  /** Time over which a recovered server ramps up to its full share. 0 disables slow start. */
   readonly slowStartMs: number;
   readonly nowMs: number;
 }
 
-/** Steps in which a share grows. */
+/** Number of steps in a slow start. */
 const STEPS = 10;
 
-/** Decides who gets the new connections: healthy servers by weight, else the sorry server, else nobody. */
+/** Distributes new connections among the healthy servers by weight, or else to the fallback server. */
 export function shareClients(options: ShareOptions): readonly Share[] {
   const { servers, sorryServer, leastWeight } = options;
   const able = servers.filter(({ server, health }) => health?.up && server.weight > 0);
   const weight = able.reduce((sum, { server }) => sum + server.weight, 0);
   if (sorryServer && weight < Math.max(1, leastWeight)) return [{ server: sorryServer, parts: 1 }];
   const steps = able.map(({ server, health }) => ({ server, step: stepOf(health!, options) }));
-  // One that is alone has nobody to leave clients to.
+  // Slow start applies only if another server is at full weight and can take the remaining clients.
   const isGrowing = steps.some(({ step }) => step < STEPS) && steps.some(({ step }) => step === STEPS);
   return steps.map(({ server, step }) => ({ server, parts: server.weight * (isGrowing ? step : 1) }));
 }
 
-/** True while somebody's share still grows, so that it has to be worked out again. */
+/** Returns true while a server is in slow start, so that the shares must be recomputed. */
 export function isSlowlyStarting(options: ShareOptions): boolean {
   return options.servers.some(({ health }) => health?.up && stepOf(health, options) < STEPS);
 }

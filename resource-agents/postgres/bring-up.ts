@@ -19,35 +19,35 @@ import { answers, logOf, startServer } from './start-server.ts';
 import { endWaiting, offerStoppedPrimary } from './stopped-primary.ts';
 import { forgetSilence, type Need, tendStandby } from './tend-standby.ts';
 
-/** Between two looks at whether it can go on. */
+/** Polling interval of the bring-up loop. */
 const PAUSE_MS = 300;
-/** So long a server that has crashed lets another copy take over. */
+/** How long a crashed primary stays down so that a standby can take over. */
 const YIELD_MS = 15_000;
 /** A primary that was shut down cleanly stays down for at most this long, waiting to be promoted again. */
 const RESUME_MS = 30_000;
 /** A recovery that takes longer is reported: it may be waiting for WAL that it cannot get. */
 const LONG_RECOVERY_MS = 60_000;
-/** Attempts at something that fails, before the cluster is told. */
+/** Number of attempts before a failure is reported to the cluster. */
 const ATTEMPTS = 3;
 const RETRY_MS = 5000;
-/** For the end of a server, however long this process has run already. */
+/** Timeout for stopping the server, independent of how long this process has been running. */
 const END_MS = 120_000;
 
 /**
- * The process that makes a running standby of whatever a machine has: nothing, a crashed primary, or a copy with
- * another history than the primary's. It outlives the action that began it, since any of this may take hours.
+ * Returns the background process that turns the data directory into a running standby, whether it is empty, a crashed
+ * primary or diverged from the primary. It outlives the action that started it, since this can take hours.
  */
 export function bringUpProcess({ runFolder, instance }: Context): SupervisedProcess {
   return new SupervisedProcess({ pidFile: join(runFolder, `postgres-${instance}-bring-up.pid`) });
 }
 
-/** Reason why the last one has failed. Undefined: it has not. */
+/** Returns why the last bring-up process failed, or undefined if it did not. */
 export function failureOfBringUp(context: Context): string | undefined {
   const path = failurePath(context);
   return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 }
 
-/** Leaves the reason for the next monitor, and for the other copies. */
+/** Saves a bring-up failure for the next monitor, and reports it to the other nodes. */
 export async function noteFailure(context: Context, reason: string): Promise<void> {
   writeFileSync(failurePath(context), reason);
   context.log('error', reason);
@@ -55,21 +55,21 @@ export async function noteFailure(context: Context, reason: string): Promise<voi
   await board.report({ role: roleWhileDown(context), atMs: Date.now(), trouble: reason });
 }
 
-/** Ends it, and forgets how it went. */
+/** Stops the bring-up process and clears its state. */
 export async function endBringUp(context: Context): Promise<void> {
   await bringUpProcess(context).stop({ graceMs: 1000 });
   endWaiting(context);
   rmSync(failurePath(context), { force: true });
 }
 
-/** Begins it in the background. `need`: what a copy that runs has to go through. */
+/** Starts the bring-up process in the background. `need` is the repair that a running server requires. */
 export async function beginBringUp(context: Context, need?: Need, delayMs = 0): Promise<void> {
   const { environment, runFolder, instance } = context;
   rmSync(failurePath(context), { force: true });
   forgetSilence(context);
   endWaiting(context);
   const args = ['--no-warnings', process.argv[1] ?? '', 'bring-up', ...(need ? [need] : [])];
-  // A shell does the waiting, because the start of Node is most of the work that is put off.
+  // Wait in a shell, because starting Node is most of the load that the delay is meant to postpone.
   const delayed = ['-c', `sleep ${delayMs / 1000}; exec "$0" "$@"`, process.execPath, ...args];
   await bringUpProcess(context).start({
     ...(delayMs > 0 ? { command: '/bin/sh', args: delayed } : { command: process.execPath, args }),
@@ -78,14 +78,14 @@ export async function beginBringUp(context: Context, need?: Need, delayMs = 0): 
   });
 }
 
-/** Ends when the server runs as a standby. @throws AgentError when it cannot be brought to that */
+/** Returns once the server is running as a standby. @throws AgentError if that cannot be achieved */
 export async function bringUp(context: Context, need: Need): Promise<void> {
   const beganMs = performance.now();
   if (need) await endServer(context, END_MS);
   let left = need === 'restart' ? undefined : need;
   let wasRenewed = need === 'renew';
   for (let failures = 0; ; ) {
-    // Without an answer of the cluster nobody can say what the copy has to become.
+    // The server's role cannot be determined while the cluster is unavailable, so retry.
     const copies = await readCopies(context).catch(() => undefined);
     if (!copies) {
       await pause(PAUSE_MS);
@@ -117,8 +117,8 @@ export async function bringUp(context: Context, need: Need): Promise<void> {
 }
 
 /**
- * One step. Gives the reason to wait, `again` after one that leads on, or `renew` for a copy that does not start;
- * undefined: the server runs.
+ * Performs one bring-up step. Returns a reason to wait, `again` after making progress, `renew` if the server does not
+ * start on its data, or undefined once it is running.
  */
 async function nextStep(
   context: Context,
@@ -137,7 +137,7 @@ async function nextStep(
   if (state === 'other') throw new AgentError(`${pgdata} has something that is no database`);
   if (state !== 'database') {
     if (connection === undefined) return 'it has no data, and there is no primary to get it from';
-    // Somebody else has begun it.
+    // The agent did not start this initdb, so keep its files.
     if (state === 'unfinished' && !isBeingMade(pgdata)) setAside(pgdata);
     await copies.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });
     await createReplica(context, connection);
@@ -148,7 +148,7 @@ async function nextStep(
   const wasPrimary = !isStandby(context);
   const mayDiffer = need !== undefined || (wasPrimary && record !== undefined && record.primary !== node);
   if (mayDiffer) {
-    // Whoever started it meanwhile, it would take writes beside the primary, and nothing can be put right below it.
+    // Stop a server that was started by hand: it would be a second primary, and pg_rewind needs it stopped.
     if (postmasterPid(pgdata) !== undefined) await endServer(context, END_MS);
     if (!primary || connection === undefined) return 'another copy was promoted, and does not answer';
     await copies.board.report({ role: 'building', atMs: Date.now(), upstream: primary.node });
@@ -156,32 +156,32 @@ async function nextStep(
     return 'again';
   }
   const hasCrashed = wasPrimary && (await readControl(context)).state !== 'shut down';
-  // Others have everything as well: they are faster than a recovery.
+  // A synchronous standby has every commit, and promoting it is faster than crash recovery.
   const yields = context.parameters.on_crash === 'switch' && (record?.acknowledgement.count ?? 0) > 0;
   if (hasCrashed && yields && waitedMs < YIELD_MS) return 'its server has crashed: another copy takes over';
   return (await startStandby(context, copies)) ? undefined : 'renew';
 }
 
-/** Gives a copy the history of the primary: what it has beyond that is kept, and told. */
+/** Rewinds or rebuilds the data to follow the primary's timeline, saving and reporting any lost WAL. */
 async function joinHistory(context: Context, copies: Copies, connection: string, need: Need): Promise<void> {
-  // None of this could succeed then, and the copy would be given up for it.
+  // On a full disk the rewind would fail, and the data would be discarded needlessly.
   const lack = lackOfSpaceFor(context);
   if (lack !== undefined) throw new AgentError(lack);
   await prepareForRewind(context, connection);
   await noteLoss(context, copies);
   if (isStandby(context) && !(await hasEndedWell(context))) {
-    // Only by itself can a standby read its log to the end without adding to it.
+    // A crashed standby must be recovered as a standby, so that it replays its WAL without writing any.
     await startStandby(context, copies);
     await endServer(context, END_MS);
   }
   try {
-    // One that was renewed receives nothing although its history is the same: the primary has not kept what it needs.
+    // With `renew`, rebuild even if no rewind was needed, because the primary lacks the required WAL.
     if ((await rewindTo(context, connection)) || need !== 'renew') {
       markAsStandby(context);
       return;
     }
   } catch (error) {
-    // Nothing was changed yet: it is tried again.
+    // Nothing has been modified yet, so the rewind can be retried.
     if (!isHalfRewound(context)) throw error;
     context.log('warn', `${(error as Error).message}: the copy is made anew`);
   }
@@ -190,7 +190,10 @@ async function joinHistory(context: Context, copies: Copies, connection: string,
   markAsStandby(context);
 }
 
-/** Returns when the server answers; false: it has ended. @throws AgentError when that is not for its data */
+/**
+ * Starts the standby and waits until it responds. Returns false if it exits. @throws AgentError if the cause is not its
+ * data
+ */
 async function startStandby(context: Context, copies: Copies): Promise<boolean> {
   const { pgdata } = context.parameters;
   const log = logOf(context);
@@ -201,7 +204,7 @@ async function startStandby(context: Context, copies: Copies): Promise<boolean> 
   if (postmasterPid(pgdata) === undefined) await startServer(context);
   for (let missing = 0; missing < 10; await pause(PAUSE_MS)) {
     if (await answers(context)) return true;
-    // Its recovery may take as long as it needs, and needs what the primary has written meanwhile.
+    // There is no timeout: recovery may take long, and may need WAL that the primary has written since.
     missing = postmasterPid(pgdata) === undefined ? missing + 1 : 0;
     const now = await readCopies(context).catch(() => copies);
     followed = followWhileDown(context, now, followed);
@@ -215,7 +218,7 @@ async function startStandby(context: Context, copies: Copies): Promise<boolean> 
   return false;
 }
 
-/** Has a server that does not answer yet follow the primary. Returns the settings that it has now, as text. */
+/** Points a server that is still in recovery at the primary. Returns the current settings as JSON. */
 function followWhileDown(context: Context, copies: Copies, present: string): string {
   if (!copies.primary) return present;
   const settings = streamSettings(context, copies, copies.primary.node);
@@ -224,7 +227,7 @@ function followWhileDown(context: Context, copies: Copies, present: string): str
   return wanted;
 }
 
-/** A standby that follows nobody yet, and that can be rewound. */
+/** Configures the data directory as a standby that has no upstream yet and can be rewound. */
 function markAsStandby(context: Context): void {
   becomeStandby(context.parameters.pgdata);
   changeSettings(context, RECOVERY_SETTINGS);

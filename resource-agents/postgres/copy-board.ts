@@ -8,7 +8,7 @@ import { listeningOf, positionOf, type ServerFacts } from './server-facts.ts';
 import { memberSlotsOnDisk, slotName } from './slot-names.ts';
 import { shownPosition } from './wal-position.ts';
 
-/** Positions and lags alone are told at least this far apart. Milliseconds. */
+/** Minimum milliseconds between reports that differ only in position or lag. */
 const REPORT_MS = 10_000;
 const ESSENTIALS = [
   'role',
@@ -25,23 +25,23 @@ const ESSENTIALS = [
   'failoverSlots',
 ] as const;
 
-/** A machine that was lost ends no connection: whoever copies from it would wait for hours. Seconds. */
+/** TCP keepalives in seconds. A dead node does not close its connections, so a base backup would hang. */
 const KEEPALIVES = { keepalives_idle: '10', keepalives_interval: '5', keepalives_count: '4' } as const;
 
-/** The copies of the database as one of them sees them. */
+/** The replication record and the reports of all instances of the database, as seen from one node. */
 export interface Copies {
   readonly board: ReplicationBoard;
   readonly node: string;
   readonly record: replication.ReplicationRecord | undefined;
-  /** Its own last report. */
+  /** This node's last report. */
   readonly own: replication.CopyReport | undefined;
-  /** Those of the others. */
+  /** The reports of the other nodes. */
   readonly reports: readonly replication.CopyReport[];
-  /** Report of the copy that takes writes, if it is the one that the cluster promoted. */
+  /** The report of the primary, if it is on another node and is the one that the cluster promoted. */
   readonly primary: replication.CopyReport | undefined;
 }
 
-/** Reads what the cluster and the other copies say. @throws AgentError when the cluster cannot be asked */
+/** Reads the replication record and all reports. @throws AgentError if the cluster is unavailable */
 export async function readCopies(context: Context): Promise<Copies> {
   const board = new ReplicationBoard(context);
   const [node, record, all] = await Promise.all([ownNode(context), board.readRecord(), board.reports()]);
@@ -50,7 +50,7 @@ export async function readCopies(context: Context): Promise<Copies> {
   return { board, node, record, own: all.find((each) => each.node === node), reports, primary };
 }
 
-/** Tells the others how this copy is, if it is news: each report is on the disks of all members a moment later. */
+/** Publishes a report if it has changed or is due. Rate-limited because every node writes it to disk. */
 export async function tell(
   { board, own }: Copies,
   report: Omit<replication.CopyReport, 'node'>,
@@ -59,7 +59,7 @@ export async function tell(
   if (!isSame || report.atMs - own.atMs >= REPORT_MS) await board.report(report);
 }
 
-/** The report of a copy whose server answers. */
+/** Builds the report of a server that accepts connections. */
 export function reportOf(context: Context, facts: ServerFacts): Omit<replication.CopyReport, 'node'> {
   const position = positionOf(context, facts);
   const shown = shownPosition(position);
@@ -80,13 +80,13 @@ export function reportOf(context: Context, facts: ServerFacts): Omit<replication
   };
 }
 
-/** The part of a report that tells the other members whether this server has a slot for them. */
+/** Builds the part of a report that lists this server's replication slots for the other nodes. */
 export function slotsOf(context: Context): Pick<replication.CopyReport, 'slots'> {
   const slots = memberSlotsOnDisk(context);
   return slots.length > 0 ? { slots } : {};
 }
 
-/** The settings with which this standby streams from another node. Naming a slot that is missing would stop it. */
+/** Returns the settings for streaming from a node. A slot is named only if it exists, or streaming would fail. */
 export function streamSettings(
   context: Context,
   copies: Copies,
@@ -94,7 +94,7 @@ export function streamSettings(
 ): { readonly primary_conninfo: string; readonly primary_slot_name: string } {
   const slot = slotName(copies.node);
   const hasSlot = copies.reports.find((each) => each.node === node)?.slots?.includes(slot);
-  // The synchronization of logical slots connects to a database.
+  // Logical slot synchronization needs a database name.
   const database = Number(versionOf(context.parameters.pgdata)) >= 17 ? 'dbname=postgres ' : '';
   return {
     primary_conninfo: `${database}${connectionTo(context, copies, node)}`,
@@ -102,18 +102,18 @@ export function streamSettings(
   };
 }
 
-/** Name by which the primary knows a standby: no other one, wherever it is, may have it. */
+/** Returns a standby's `application_name`, which must be unique among the primary's standbys. */
 export function standbyName({ instance }: Context, node: string): string {
   return `${instance.replace(/:\d+$/, '')}@${node}`;
 }
 
-/** The machine behind such a name. Undefined: a standby that is not ours. */
+/** Returns the node for an `application_name`, or undefined for a standby that this resource does not manage. */
 export function nodeOfStandby(context: Context, name: string): string | undefined {
   const own = standbyName(context, '');
   return name.startsWith(own) ? name.slice(own.length) : undefined;
 }
 
-/** Connection string to another machine's server: where that says it listens, else on the same port as this one. */
+/** Builds the connection string for another node, from its reported address or else the local port. */
 export function connectionTo(context: Context, { node: own, reports }: Copies, node: string): string {
   const { replication_user: user, conninfo } = context.parameters;
   const told = reports.find((each) => each.node === node)?.address;
@@ -123,7 +123,7 @@ export function connectionTo(context: Context, { node: own, reports }: Copies, n
   return `${quoted.join(' ')} ${conninfo}`.trim();
 }
 
-/** `HOST:PORT` of a machine's server, on the port of the one that runs here. */
+/** Returns `HOST:PORT` of a node's server, assuming that it uses the same port as the local one. */
 export function addressOf(context: Context, node: string): string {
   return `${hostOf(context, node)}:${listeningOf(context).port}`;
 }

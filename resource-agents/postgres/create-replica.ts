@@ -18,16 +18,16 @@ import { claimTablespaces, clearClaimedTablespaces, keepTablespaces } from './ta
 export async function createReplica(context: Context, connection: string): Promise<void> {
   clearClaimedTablespaces(context);
   await makeDatabase(context, async (_context, folder) => {
-    // A base backup needs only the replication connection, and reports a problem with that by itself.
+    // Ignore errors: a base backup needs only a replication connection, and reports its own failures.
     claimTablespaces(context, await tablespacesOfPrimary(context, connection).catch(() => []));
     if (!(await tryCommand(context, connection, folder))) await takeBaseBackup(context, connection, folder);
-    // Before it is the data directory: a recovery without this would begin a history of its own.
+    // Create standby.signal before the files are moved into place, or they could be started as a primary.
     becomeStandby(folder);
     keepTablespaces(context);
   });
 }
 
-/** Returns false, with the folder empty, if there is no command or it did not restore this database. */
+/** Runs `create_replica_command`. Returns false, leaving the directory empty, if it is unset or fails. */
 async function tryCommand(context: Context, connection: string, folder: string): Promise<boolean> {
   const { create_replica_command: command } = context.parameters;
   if (!command) return false;
@@ -70,7 +70,7 @@ async function restore(context: Context, command: string, connection: string, fo
 async function takeBaseBackup(context: Context, connection: string, folder: string): Promise<void> {
   const args = ['-D', folder, '-d', connection, '-X', 'stream', '-c', 'fast'];
   let result = await asServer(context, 'pg_basebackup', args, COPY_MS);
-  // The server names the setting in every language.
+  // Match the setting's name, which is the same in every message locale.
   if (result.code !== 0 && result.stderr.includes('max_replication_slots')) {
     clearClaimedTablespaces(context);
     result = await asServer(context, 'pg_basebackup', [...args, '--no-slot'], COPY_MS);

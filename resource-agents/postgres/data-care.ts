@@ -6,12 +6,12 @@ import { asServer, lastLine } from '../database/server-programs.ts';
 import type { Context } from './parameters.ts';
 import { endOfLog, walBytes } from './wal-position.ts';
 
-/** A large database takes hours. Milliseconds. */
+/** Timeout in milliseconds for copying or recovering the database, which can take hours. */
 export const COPY_MS = 48 * 3_600_000;
-/** Exit code of `run()` for a program that took too long. */
+/** Exit code of `run()` for a program that timed out. */
 const ENDED_BY_SIGNAL = 128;
 
-/** Facts of a data directory whose server does not run. */
+/** The fields of `pg_controldata` that describe a stopped server. */
 export interface ControlFacts {
   /** `shut down`, `in production`, `shut down in recovery`, `in archive recovery` ... */
   readonly state: string;
@@ -21,7 +21,7 @@ export interface ControlFacts {
   readonly segment: string;
 }
 
-/** @throws AgentError when it has none */
+/** Reads the control file of a data directory. @throws AgentError if it is unreadable */
 export async function readControl(
   context: Context,
   folder = context.parameters.pgdata,
@@ -33,7 +33,7 @@ export async function readControl(
   return {
     state,
     checkpoint: value('Latest checkpoint location'),
-    // After a promotion the first checkpoint takes a while.
+    // After a promotion, the last checkpoint can still be on the old timeline for a while.
     timeline: Math.max(
       Number(value("Latest checkpoint's TimeLineID")),
       Number(value("Min recovery ending loc's timeline")),
@@ -44,8 +44,8 @@ export async function readControl(
 }
 
 /**
- * Log records of a stopped copy from a position on: where they end, and how many transactions they commit.
- * @throws AgentError when that takes too long
+ * Scans a stopped server's WAL from an LSN, and returns its end and the number of commits.
+ * @throws AgentError on timeout
  */
 export async function readLog(
   context: Context,
@@ -60,22 +60,22 @@ export async function readLog(
   ]);
   if (all.code === ENDED_BY_SIGNAL) throw new AgentError(`the log in ${path} cannot be read in time`);
   const begin = walBytes(from);
-  // Where there is no record at all after the beginning, that is the end as well.
+  // If there is no record after the start position, the WAL ends there.
   const last = endOfLog(`${all.stderr}${transactions.stderr}`, BigInt(segment)) ?? begin;
   return { end: last > begin ? last : begin, commits: transactions.stdout.split('desc: COMMIT').length - 1 };
 }
 
-/** Reason why a copy cannot work: its disk is full. Undefined: there is room. */
+/** Returns an error message if the disk of the data directory or of pg_wal is full. */
 export function lackOfSpaceFor({ parameters: { pgdata } }: Context): string | undefined {
   return lackOfSpace(pgdata, join(pgdata, 'pg_wal'));
 }
 
-/** True if a primary whose disk is full should hand over to this copy. */
+/** Returns true if this node has enough space to take over from a primary with a full disk. */
 export function hasRoomToTakeOver({ parameters: { pgdata } }: Context): boolean {
   return hasAmpleSpace(pgdata, join(pgdata, 'pg_wal'));
 }
 
-/** Copies a file, and never to where a link leads: the folders are the server's, and this process is root. */
+/** Copies a file without following a symlink at the target, since root is writing to the server's directory. */
 export function copyOver(from: string, to: string): void {
   rmSync(to, { force: true });
   copyFileSync(from, to, constants.COPYFILE_EXCL);

@@ -1,18 +1,18 @@
 import { spawn } from 'node:child_process';
 
-/** So long the others may take. Milliseconds. */
+/** Default timeout for acquiring the lock, in milliseconds. */
 const PATIENCE_MS = 8000;
 
 /**
- * Runs a task while no other process of this machine runs one with the same file. The lock ends with this process,
- * however that ends. False: the others took too long, and nothing was run.
+ * Runs a task under an exclusive flock on a file. The lock is released even if this process is killed. Returns false,
+ * without running the task, if the lock is not acquired in time.
  */
 export async function inTurn(
   file: string,
   task: () => Promise<void>,
   patienceMs = PATIENCE_MS,
 ): Promise<boolean> {
-  // It has the lock until its input ends.
+  // The child process holds the lock until its stdin closes.
   const holder = spawn('flock', [file, 'sh', '-c', 'echo; exec cat'], { stdio: ['pipe', 'pipe', 'ignore'] });
   holder.stdin.on('error', () => undefined);
   const timer = setTimeout(() => holder.kill(), patienceMs);

@@ -3,20 +3,20 @@ import { type Copies, nodeOfStandby } from './copy-board.ts';
 import type { Context } from './parameters.ts';
 import { positionOf, type ServerFacts } from './server-facts.ts';
 
-/** The loss that a failover accepts under this resource's parameters. */
+/** Returns how much data loss a failover may accept under this resource's parameters. */
 export function acceptedLoss({ parameters }: Context): replication.CopyChoice['acceptsLoss'] {
   return replication.acceptedLoss(parameters.synchronous, parameters.maximum_lag_on_failover);
 }
 
 /**
- * Records which standbys are within `maximum_lag_on_failover`. The primary decides, since a disconnected standby cannot
- * know its lag; and the record outlives the primary.
+ * Records which standbys are within `maximum_lag_on_failover`. The primary decides, because a disconnected standby
+ * cannot know its lag, and the replication record survives the primary.
  */
 export async function recordLagLimit(context: Context, copies: Copies, facts: ServerFacts): Promise<void> {
   const { board, record, reports } = copies;
   const limit = context.parameters.maximum_lag_on_failover;
   if (!record || limit === undefined || acceptedLoss(context) !== 'within-lag-limit') {
-    // A list from an earlier configuration would be trusted again if the limit came back.
+    // Delete a stale list, which would be trusted again if the limit were set again.
     if (record?.withinLagLimit) {
       const { withinLagLimit: _stale, ...rest } = record;
       await board.writeRecord(record, { ...rest, revision: record.revision + 1 });
@@ -26,7 +26,7 @@ export async function recordLagLimit(context: Context, copies: Copies, facts: Se
   const own = positionOf(context, facts);
   const isWithin = ({ node, position, role, incomplete }: replication.CopyReport) => {
     if (role !== 'replica' || incomplete) return false;
-    // A report may be ten seconds old, so a connection knows better.
+    // Also use pg_stat_replication, because a report may be ten seconds old.
     const connected = (facts.standbys ?? []).filter(({ name }) => nodeOfStandby(context, name) === node);
     const lags = connected.map(({ flushed }) => BigInt(facts.at) - BigInt(flushed));
     if (own && position) lags.push(replication.dataBeyond(own, position));

@@ -15,9 +15,9 @@ export async function maintainLogicalSlots(
 ): Promise<void> {
   await holdBackConsumers(context, facts);
   const wanted = copies.primary?.failoverSlots ?? [];
-  // Some releases of 17 shut a standby down that is to synchronize slots with a lower wal_level.
+  // Some 17.x releases shut down a standby that synchronizes slots with a lower wal_level.
   if (!facts.recovery || wanted.length === 0 || facts.slots.walLevel !== 'logical') return;
-  // A former primary still has the originals, and PostgreSQL synchronizes nothing while a name is taken.
+  // A former primary still has the original slots, and PostgreSQL cannot synchronize while a name is in use.
   const originals = facts.slots.all.filter(
     ({ name, failover, synced, active }) => failover && !synced && !active && wanted.includes(name),
   );
@@ -30,8 +30,8 @@ export async function maintainLogicalSlots(
 }
 
 /**
- * Keeps logical consumers from getting ahead of the standbys. PostgreSQL waits for every slot in the list, so only
- * those of streaming standbys are in it.
+ * Keeps logical consumers from getting ahead of the standbys. PostgreSQL waits for every slot in
+ * `synchronized_standby_slots`, so only those of streaming standbys are listed.
  */
 async function holdBackConsumers(context: Context, facts: ServerFacts): Promise<void> {
   const { recovery, slots, standbys } = facts;

@@ -9,7 +9,7 @@ if (action === 'bring-up') {
   const context = new AgentContext<typeof PARAMETERS>({
     parameters: parameter.readParameters(PARAMETERS, (name) => process.env[`OCF_RESKEY_${name}`]),
     operation: action,
-    // The action that began it has ended.
+    // Set a new timeout, because this process outlives the action that started it.
     environment: { ...process.env, OCF_RESKEY_CRM_meta_timeout: '600000' },
     log: (level, message) => writeSync(2, `${new Date().toISOString()} ${level}: ${message}\n`),
   });

@@ -10,16 +10,16 @@ import { isMemberSlot, slotName } from './slot-names.ts';
 import { walText } from './wal-position.ts';
 
 /*
- * Every server keeps a physical slot for each other member. Standbys do so too, and advance theirs as the members
- * report progress, so that after a failover the new primary still has the WAL that a lagging or absent member needs.
+ * Every server keeps a physical replication slot for each other node. Standbys advance theirs as those nodes report
+ * progress, so that after a failover the new primary still has the WAL that a lagging or offline node needs.
  */
 
 /** The slot of a node that has not run the resource for this long is dropped: the node may have been removed. */
 const ABSENCE_MS = 30 * 60_000;
-/** Slots that the members leave unused, since `pg_basebackup` needs a temporary one. */
+/** Number of slots left free, because `pg_basebackup` needs a temporary one. */
 const SPARE_SLOTS = 1;
 
-/** Creates, advances and drops the member slots of this server. It runs no query if nothing is to be done. */
+/** Creates, advances and drops this server's slots for other nodes. Runs no query if nothing changes. */
 export async function maintainMemberSlots(
   context: Context,
   copies: Copies,
@@ -37,7 +37,7 @@ export async function maintainMemberSlots(
     return true;
   });
   const kept = all.filter((slot) => !dropped.includes(slot));
-  // A member that gets no slot streams without one.
+  // If there are too few slots, the remaining nodes stream without one.
   const created = [...members.keys()]
     .filter((name) => !kept.some((slot) => slot.name === name))
     .slice(0, Math.max(0, capacity - SPARE_SLOTS - kept.filter(({ temporary }) => !temporary).length));
@@ -54,17 +54,17 @@ export async function maintainMemberSlots(
   for (const { name } of dropped) rmSync(absenceFile(context, name), { force: true });
 }
 
-/** The reason to drop an inactive slot, if there is one. */
+/** Returns the reason to drop an inactive slot, if there is one. */
 function defectOf(slot: Slot, facts: ServerFacts, limitBytes: bigint | undefined): string | undefined {
   if (slot.restart === null) return 'it was invalidated';
-  // Left from this server's time as the primary. With hot_standby_feedback it would stop vacuum on the new one.
+  // This xmin is left from when the server was primary. With hot_standby_feedback it would block vacuum.
   if (facts.recovery && slot.holdsRows) return 'it holds back vacuum';
   const restart = BigInt(slot.restart);
   const isExcessive = limitBytes !== undefined && BigInt(facts.at) - restart > limitBytes;
   return isExcessive && restart < BigInt(facts.slots.redo) ? 'it retains too much WAL' : undefined;
 }
 
-/** The position to which an unused slot can move. Undefined: that would free no WAL segment, or is not known. */
+/** Returns the LSN to advance an inactive slot to, or undefined if it is unknown or frees no WAL segment. */
 function advanceTarget(
   context: Context,
   { active, restart }: Slot,
@@ -73,7 +73,7 @@ function advanceTarget(
 ): bigint | undefined {
   const reached = member?.position?.[facts.system]?.at;
   if (active || restart === null || reached === undefined) return undefined;
-  // A former primary that is rewound replays from the last checkpoint before the failover.
+  // Do not pass the redo LSN: a rewound former primary replays from the last checkpoint before the failover.
   const redo = BigInt(facts.slots.redo);
   const target = reached < redo ? reached : redo;
   const segment = BigInt(facts.segment);
@@ -82,7 +82,7 @@ function advanceTarget(
   return relation === 'diverged' ? undefined : target;
 }
 
-/** How long this node has seen the member of a slot absent. */
+/** Returns how long a slot's node has been absent, as observed by this node. */
 function absenceMs(context: Context, slot: string, isPresent: boolean): number {
   const file = absenceFile(context, slot);
   if (isPresent) {

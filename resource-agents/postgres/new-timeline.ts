@@ -5,15 +5,15 @@ import type { Context } from './parameters.ts';
 import { readEnd } from './server-facts.ts';
 import { historyName, newestTimeline, walText } from './wal-position.ts';
 
-/** Promotions without a trace on this copy that can have been; a higher number is a mistake. */
+/** Maximum plausible number of promotions that this server has missed. Higher timeline IDs are ignored. */
 const MOST_SKIPPED = 1000;
-/** A timeline that a promotion may have begun is kept as a stream of this name in which there is nothing. */
+/** Key prefix of the empty entry in a position that reserves a timeline ID for an attempted promotion. */
 const RESERVED = 'timeline-';
 
 /**
- * Number of the timeline that the next promotion begins. PostgreSQL takes the first one that it has not heard of: two
- * copies promoted at the same position, the first one lost before the second could hear of it, would have the same
- * number and the same history, and nothing would tell one's data from the other's.
+ * Returns the timeline ID for the next promotion. PostgreSQL would pick the first ID unknown to it. If two standbys
+ * were promoted at the same LSN, and the first was lost before the second saw its history file, both would have the
+ * same timeline ID and history, and their data could not be told apart.
  */
 export function nextTimeline(
   newest: number,
@@ -28,7 +28,7 @@ export function nextTimeline(
   return Math.max(newest, ...numbers.filter((each) => each <= newest + MOST_SKIPPED)) + 1;
 }
 
-/** The beginning of the newest history that is known for certain, with a timeline that nobody else may begin. */
+/** Returns the start of the latest known timeline, with `timeline` reserved so that no other node uses it. */
 export function withReserved(
   since: replication.DataPosition | undefined,
   timeline: number,
@@ -37,13 +37,13 @@ export function withReserved(
   return { ...Object.fromEntries(begun), [`${RESERVED}${timeline}`]: { at: 0n, branches: [] } };
 }
 
-/** Has a standby begin a certain timeline when it is promoted. @throws AgentError when it takes too long */
+/** Makes a standby choose the given timeline ID when it is promoted. @throws AgentError on timeout */
 export async function prepareTimeline(context: Context, timeline: number): Promise<void> {
   const { pgdata } = context.parameters;
   const newest = newestTimeline(pgdata);
   if (timeline <= newest + 1) return;
-  // The server passes over numbers that have a history, and may take the newest of them for the one it follows: that
-  // has to begin where its own data end.
+  // The server skips IDs that have a history file, and may switch to the newest of them. The placeholder timelines must
+  // therefore start where its own WAL ends.
   let end: bigint | undefined;
   await context.waitUntil(async () => {
     end = await readEnd(context);
@@ -58,10 +58,10 @@ export async function prepareTimeline(context: Context, timeline: number): Promi
 }
 
 function writeHistory(pgdata: string, timeline: number, text: string): void {
-  // In the same folder, which is often a link to another disk.
+  // Create the temporary file in pg_wal, which is often a symlink to another disk.
   const temporary = join(pgdata, 'pg_wal', `holdfast-history-${process.pid}`);
   rmSync(temporary, { force: true });
-  // `wx` follows no link: the folder is the server's, and this process is root.
+  // `wx` does not follow symlinks, which matters because root is writing to the server's directory.
   writeFileSync(temporary, text, { mode: 0o600, flag: 'wx', flush: true });
   const { uid, gid } = statSync(pgdata);
   if (process.getuid?.() === 0) lchownSync(temporary, uid, gid);

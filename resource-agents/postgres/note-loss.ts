@@ -8,14 +8,15 @@ import type { Context } from './parameters.ts';
 import { timelineHistory, walText } from './wal-position.ts';
 
 const ATTEMPTS = 5;
-/** Asynchronous standbys may lack much. Milliseconds. */
+/** Timeout in milliseconds for scanning the lost WAL, which can be large with asynchronous replication. */
 const READ_MS = 10 * 60_000;
-/** Logs of losses that are kept; whoever wants more of them moves them elsewhere. */
+/** Maximum number of saved sets of lost WAL. To keep more, the operator must move them elsewhere. */
 const MOST_KEPT = 10;
 
 /**
- * Notes with the last promotion what this copy had committed and the primary lacks. Where commits waited for standbys
- * nobody was promised that, and it is dropped; else its log is kept, by which people see with `pg_waldump` what it was.
+ * Records, with the last promotion, the commits that this server has and the new primary lacks. With synchronous
+ * replication they were never confirmed to a client and are dropped. Otherwise their WAL is saved for inspection with
+ * `pg_waldump`.
  */
 export async function noteLoss(context: Context, { board, node, primary }: Copies): Promise<void> {
   const { pgdata } = context.parameters;
@@ -30,9 +31,9 @@ export async function noteLoss(context: Context, { board, node, primary }: Copie
     const record = await board.readRecord();
     const at = record?.promotions.findIndex(({ term }) => term === record.term) ?? -1;
     const note = record?.promotions[at];
-    // A rewind that was interrupted begins anew, and what was lost is counted once.
+    // An interrupted rewind is restarted, and the loss must be counted only once.
     if (!record || !note || note.keptIn?.split(' ').includes(`${node}:${kept}`)) return;
-    // A copy that somebody promoted by hand had no promise to keep, and still had clients.
+    // A server that was promoted by hand confirmed commits without waiting for any standby.
     const wasPromised =
       note.lost === undefined || theirs?.branches.every(({ name }) => name !== String(timeline));
     const lost = wasPromised && commits > 0 ? end - fork : 0n;
@@ -49,7 +50,7 @@ export async function noteLoss(context: Context, { board, node, primary }: Copie
   }
 }
 
-/** Position up to which two histories are the same. Undefined: one begins the other, or they share nothing. */
+/** Returns the LSN at which two timeline histories fork; undefined if they are identical or unrelated. */
 function forkOf(
   own: readonly replication.HistoryBranch[],
   others: readonly replication.HistoryBranch[],

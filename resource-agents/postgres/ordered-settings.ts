@@ -2,7 +2,7 @@ import { asServer } from '../database/server-programs.ts';
 import type { Context } from './parameters.ts';
 
 /**
- * Settings that must be at least as high on a standby as on the primary that wrote the log, with their names in
+ * Settings that must be at least as high on a standby as on the primary that wrote the WAL, with their names in
  * `pg_controldata` (PostgreSQL manual, "Hot Standby", "Administrator's Overview").
  */
 export const ORDERED_SETTINGS = {
@@ -15,7 +15,7 @@ export const ORDERED_SETTINGS = {
 
 type Values = Readonly<Record<string, number>>;
 
-/** The values that the log demands, as far as this server has replayed it, where they exceed the present ones. */
+/** Returns the settings for which the WAL replayed so far requires a higher value than the current one. */
 export async function higherValuesNeeded(context: Context, present: Values): Promise<Values> {
   const { stdout } = await asServer(context, 'pg_controldata', ['-D', context.parameters.pgdata]);
   const needed = Object.entries(ORDERED_SETTINGS).map(([name, shown]) => {
@@ -25,8 +25,8 @@ export async function higherValuesNeeded(context: Context, present: Values): Pro
 }
 
 /**
- * Arguments that start a standby with the values that its log demands. They are not written to a file: the configured
- * value takes effect with the first start after the primary has lowered its own.
+ * Returns the arguments that start a standby with the values that its WAL requires. They are not written to a file, so
+ * the configured value applies again at the first start after the primary has lowered its own.
  *
  * @param settings arguments that name the configuration file
  */

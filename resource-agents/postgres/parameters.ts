@@ -93,12 +93,12 @@ export const PARAMETERS = {
 /** Context of an action of the agent. */
 export type Context = AgentContext<typeof PARAMETERS>;
 
-/** Name of the machine the action runs on, as the cluster knows it. */
+/** Returns the cluster name of the local node. */
 export async function ownNode(context: Context): Promise<string> {
   return context.nodeName ?? (await context.runChecked('crm_node', ['--name'])).trim();
 }
 
-/** Address at which the others reach a machine. */
+/** Returns the address at which other nodes reach a node. */
 export function hostOf({ parameters }: Context, node: string): string {
   const pairs = parameters.hosts.split(/[\s,;]+/).map((pair) => /^([^=:]+)[=:](.+)$/.exec(pair));
   return pairs.find((pair) => pair?.[1] === node)?.[2] ?? node;

@@ -9,7 +9,7 @@ export interface RestartSetting {
   readonly configured: string;
   /** `pg_settings.source` of the running value. */
   readonly source: string;
-  /** PostgreSQL found that the files ask for another value, in whatever unit they give it. */
+  /** Whether PostgreSQL found a different value in the files, after converting units. */
   readonly differs: boolean;
 }
 
@@ -30,7 +30,7 @@ export const RESTART_SETTINGS = `with refused as (select coalesce(name, lower(sp
 const SECRET = /password|passphrase|secret|token|key/i;
 
 /**
- * The part of a report that says which settings wait for a restart.
+ * Builds the part of a report that lists the settings with a pending restart.
  *
  * @param options the resource's `options` parameter, which overrides the files at every start
  */
@@ -47,10 +47,10 @@ export function pendingRestartOf(
 
 function isPending(setting: RestartSetting, options: string): boolean {
   const { name, running, configured, source, differs } = setting;
-  // The agent itself passes a value on the command line to raise it to that of the primary.
+  // The agent itself sets a value on the command line to raise it to the primary's.
   if (source === 'command line')
     return isOrdered(setting) && !isInOptions(name, options) && Number(configured) !== Number(running);
-  // The server replaces "automatic" (0 or -1) and relative paths at its start, so they never equal the running value.
+  // The server resolves "automatic" (0 or -1) and relative paths at startup, so they always differ.
   if (source === 'override' && !/^[/1-9]/.test(configured)) return false;
   return differs;
 }
@@ -59,7 +59,7 @@ function isOrdered({ name }: RestartSetting): boolean {
   return Object.hasOwn(ORDERED_SETTINGS, name);
 }
 
-/** True if the resource's `options` parameter sets a setting. */
+/** Returns true if the resource's `options` parameter sets the given setting. */
 export function isInOptions(name: string, options: string): boolean {
   if (name === 'max_connections' && /(^|\s)-N/.test(options)) return true;
   return options.toLowerCase().replaceAll('-', '_').includes(`${name}=`);

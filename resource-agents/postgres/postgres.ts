@@ -21,12 +21,12 @@ import { cleanShutdownOf, shutdownName, wakeStoppedPrimary } from './stopped-pri
 import { protectSoon, tendPrimary } from './tend-primary.ts';
 import { cutStream, tendStandby } from './tend-standby.ts';
 
-/** PostgreSQL cuts off the rest of an `application_name`. */
+/** Maximum length of an `application_name`. PostgreSQL truncates longer ones. */
 const LONGEST_NAME = 63;
-/** A demoted primary leaves the cluster's daemons to the promotion for this long before it becomes a standby. */
+/** Delay before a demoted primary restarts as a standby, so that it does not slow down the promotion. */
 const PROMOTION_HEAD_START_MS = 500;
 
-/** A PostgreSQL server with standbys. */
+/** Resource agent for PostgreSQL with streaming replication. */
 export const postgres = defineAgent({
   name: 'postgres',
   version: '1.0',
@@ -53,7 +53,7 @@ export const postgres = defineAgent({
     if (!pgdata.startsWith('/'))
       throw new NotConfiguredError(`parameter pgdata: "${pgdata}" is not an absolute path`);
     const name = standbyName(context, context.nodeName ?? '');
-    // Cut off it would be that of nobody, and commits would wait for nobody, or for ever.
+    // A truncated name would match no standby, so commits would either not wait or wait forever.
     if (name.length > LONGEST_NAME)
       throw new ArgumentError(
         `the primary would know this standby as "${name}", and PostgreSQL takes ${LONGEST_NAME} letters: ` +
@@ -69,19 +69,19 @@ export const postgres = defineAgent({
     if (isBroughtUp) return 'running';
     if (postmasterPid(pgdata) === undefined) {
       if (isRecurring(context)) await giveWay(context, 'its server has ended by itself');
-      // It becomes a standby all the same.
+      // Throw so that `demote` still runs and turns the dead primary into a standby.
       if (context.operation === 'demote') throw new AgentError('its server has ended by itself');
       const failure = failureOfBringUp(context);
       if (failure !== undefined) throw new AgentError(failure);
       const left = serverProcesses(pgdata);
       if (left.length > 0)
         throw new AgentError(`the server is gone, but processes of it live: ${left.join(' ')}`);
-      // No further action need follow, and the last report of a primary would block every promotion.
+      // Withdraw now: no other action may follow, and a stale primary report would block every promotion.
       if (context.isProbe || context.operation === 'stop')
         await inCluster(context, () => new ReplicationBoard(context).withdraw());
       return 'stopped';
     }
-    // Other actions have just done something themselves, and have not the time.
+    // Skip the query when verifying another action, which has just changed the server and has little time.
     if (context.operation !== 'monitor') return isStandby(context) ? 'running' : 'promoted';
     const facts = await factsOrFailure(context);
     if (facts && isRecurring(context)) await tend(context, facts);
@@ -129,12 +129,12 @@ export const postgres = defineAgent({
   },
 });
 
-/** The node that this transition promotes, if any. */
+/** Returns the node that this transition promotes, if any. */
 function nodeToPromote(context: Context): string | undefined {
   return context.meta('notify_promote_uname')?.trim().split(/\s+/)[0] || undefined;
 }
 
-/** True if another node is about to be promoted, and has enough standbys for its commits without this one. */
+/** Returns true if another node is about to be promoted and has enough synchronous standbys without this one. */
 function isReplacedByOthers(context: Context): boolean {
   const promoted = nodeToPromote(context);
   const otherStandbys = Number(context.meta('clone_max') ?? 0) - 2;
@@ -150,8 +150,8 @@ function isRecurring(context: Context): boolean {
 }
 
 /**
- * Undefined: the server is in order, and has no place for one more connection. @throws AgentError when it does not
- * answer; another copy takes over then
+ * Queries the server. Returns undefined if it is healthy but has no free connection. @throws AgentError if it does not
+ * respond, which leads to a failover
  */
 async function factsOrFailure(context: Context): Promise<ServerFacts | undefined> {
   let problem: unknown;
@@ -162,7 +162,7 @@ async function factsOrFailure(context: Context): Promise<ServerFacts | undefined
     });
   let facts = await ask();
   if (facts || /too many clients|connection slots/.test(String(problem))) return facts;
-  // One that has lost a process recovers by itself.
+  // After a backend crash, the postmaster recovers by itself.
   if (context.parameters.on_crash === 'restart')
     await context.waitUntil(async () => {
       facts ??= await ask();
@@ -181,13 +181,13 @@ async function tend(context: Context, facts: ServerFacts): Promise<void> {
   });
 }
 
-/** True for a primary that has crashed and is to start again as the primary. */
+/** Returns true for a crashed primary that is to be restarted as the primary (`on_crash=restart`). */
 function mayReturn(context: Context): boolean {
   const { on_crash: onCrash, pgdata } = context.parameters;
   return onCrash === 'restart' && postmasterPid(pgdata) === undefined && !isStandby(context);
 }
 
-/** The server is gone: another copy is promoted, unless this one is to start again. */
+/** Reports the server as down and clears its promotion score, unless it is to be restarted as the primary. */
 async function giveWay(context: Context, trouble: string): Promise<void> {
   await inCluster(context, async () => {
     const board = new ReplicationBoard(context);
@@ -198,10 +198,10 @@ async function giveWay(context: Context, trouble: string): Promise<void> {
   });
 }
 
-/** After a clean end: how far it is, so that the next primary is known to have everything. */
+/** Reports the final LSN after a clean shutdown, so that the next primary can be shown to have everything. */
 async function tellEnd(context: Context): Promise<void> {
   const { pgdata } = context.parameters;
-  // A crash leaves the lock file. The monitor has reported that, or the next start does.
+  // A crash leaves postmaster.pid behind. The monitor has reported that crash, or the next start will.
   const hasCrashed = existsSync(join(pgdata, 'postmaster.pid'));
   const stopped = hasCrashed || isStandby(context) ? undefined : await cleanShutdownOf(context);
   if (!stopped) return;
@@ -213,12 +213,12 @@ async function tellEnd(context: Context): Promise<void> {
   };
   const present = noted && (await board.writeRecord(record, noted)) ? noted : record;
   await board.report({ ...stopped.report, cutAt: present?.revision ?? 0 });
-  // Now it is a standby, whatever ends the action that was to make it one.
+  // Mark it as a standby now, in case the rest of the demotion is interrupted.
   becomeStandby(pgdata);
   changeSettings(context, { primary_conninfo: '' });
 }
 
-/** A cluster that cannot be asked is no failure of the database. */
+/** Runs work that uses the cluster, and only logs errors: an unavailable cluster is not a database failure. */
 async function inCluster(context: Context, work: () => Promise<void>): Promise<void> {
   try {
     await work();

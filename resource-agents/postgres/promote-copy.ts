@@ -12,21 +12,21 @@ import { firstDemand } from './tend-primary.ts';
 import { chooseAmong, cutStream, type Election, mayStillTell } from './tend-standby.ts';
 import { newestStart, newestTimeline, shownPosition } from './wal-position.ts';
 
-/** Reports of the other copies are there by then, or do not come. */
+/** Time to wait for the reports of the other nodes. */
 const ANSWERS_MS = 5000;
-/** The same for copies that live: on a busy machine a refusal, with all that follows it, would take longer. */
+/** Longer wait for nodes known to be alive. On a busy node, failing the promotion would cost more time. */
 const LATE_ANSWERS_MS = 20_000;
-/** Time for what another copy has and this one lacks. */
+/** Timeout for streaming the missing WAL from a standby that is further ahead. */
 const FETCH_MS = 20_000;
-/** Time for the processes of a server that has failed to exit. */
+/** Time allowed for the processes of a failed server to exit. */
 const EXIT_MS = 5000;
 
 /**
- * Lets a standby take writes, if the copies that answer show that it has every acknowledged commit; what another one
- * has besides it gets first. @throws AgentError when it may lack something
+ * Promotes this standby if the reports show that it has every acknowledged commit, first fetching WAL from any standby
+ * that is further ahead. @throws AgentError if commits might be missing
  */
 export async function promoteCopy(context: Context): Promise<void> {
-  // A server that starts again is promoted once it is there.
+  // If the server is still being brought up, wait for it before promoting.
   const isUp = () => bringUpProcess(context).find() === undefined;
   await context.waitUntil(() => isUp() || isWaitingForPromotion(context));
   if (!isUp() && isWaitingForPromotion(context)) {
@@ -60,11 +60,11 @@ export async function promoteCopy(context: Context): Promise<void> {
   const known = [record?.since, ...election.reports.map(({ position }) => position)];
   const timeline = nextTimeline(newestTimeline(pgdata), facts.system, known);
   const since = withReserved(record?.since, timeline);
-  // Slots show that there was a primary before, and without a record nothing shows what it had.
+  // Slots show that there was an earlier primary, and without a record its position is unknown.
   const mayLose = choice.mayLose || (!record && election.reports.some(({ slots }) => slots !== undefined));
   const promotion = { node, atMs: Date.now(), since, ...(mayLose ? {} : { lost: 0n }) };
   const promoted = replication.promotedRecord(record, promotion);
-  // From here on no other copy can be promoted by what it was told before.
+  // Writing the record invalidates all earlier reports, so no other node can be promoted based on them.
   if (!(await board.writeRecord(record, promoted)))
     throw new AgentError('another copy was promoted at the same time, or the record was changed');
   const among = election.reports.map((each) => each.node).filter((each) => each !== node);
@@ -76,13 +76,13 @@ export async function promoteCopy(context: Context): Promise<void> {
       throw new AgentError('the server was not promoted in time');
   } catch (error) {
     if (record && (await diedAsStandby(context)))
-      // The timeline stays reserved: its history file may exist.
+      // The timeline stays reserved, because its history file may exist.
       await board.writeRecord(promoted, { ...record, revision: promoted.revision + 1, since });
     throw error;
   }
   const begun = newestStart(pgdata, facts.system);
   const shown = shownPosition(begun);
-  // The score is left to the next monitor: news of it would have the cluster plan anew before the address has followed.
+  // Leave the score to the next monitor: changing it would abort the transition before the virtual IP moves.
   await Promise.all([
     board.report({
       role: 'primary',
@@ -96,15 +96,15 @@ export async function promoteCopy(context: Context): Promise<void> {
 }
 
 /**
- * True if the server has exited without leaving recovery, so that the promotion never happened and can be taken back.
- * PostgreSQL removes `standby.signal` before it accepts the first write.
+ * Returns true if the server exited while still in recovery, so that the promotion never happened and can be rolled
+ * back. PostgreSQL removes `standby.signal` before it accepts the first write.
  */
 async function diedAsStandby(context: Context): Promise<boolean> {
   const isGone = () => serverProcesses(context.parameters.pgdata).length === 0;
   return (await context.waitUntil(isGone, Math.min(EXIT_MS, context.remainingMs))) && isStandby(context);
 }
 
-/** Asks until the others have answered. */
+/** Repeats the choice of a primary until enough nodes have reported or the wait times out. */
 async function elect(context: Context, board: ReplicationBoard, node: string): Promise<Election> {
   const beganMs = performance.now();
   let election = await chooseAmong(context, board, [node]);
@@ -113,7 +113,7 @@ async function elect(context: Context, board: ReplicationBoard, node: string): P
     if (choice.kind === 'chosen') return true;
     const isLate = choice.why === 'primary-lives' || mayStillTell(election);
     if (!isLate && performance.now() - beganMs > ANSWERS_MS) return true;
-    // The primary may have changed the record in its last moment, which voids what this copy has said.
+    // The old primary may have changed the record just before it stopped, which invalidates this node's report.
     const own = reports.find((each) => each.node === node);
     if (own?.cutAt !== (record?.revision ?? 0)) await cutStream(context, { board, record });
     election = await chooseAmong(context, board, [node]);
@@ -122,7 +122,7 @@ async function elect(context: Context, board: ReplicationBoard, node: string): P
   return election;
 }
 
-/** Streams from the copy that has more, until this one has the same. @throws AgentError when that takes too long */
+/** Streams from the standby that is furthest ahead until caught up. @throws AgentError on timeout */
 async function fetchFrom(context: Context, copies: Copies, { choice, reports }: Election): Promise<void> {
   if (choice.kind === 'refused') return;
   const ahead = reports.find((each) => each.node === choice.node)?.position ?? {};

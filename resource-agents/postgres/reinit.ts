@@ -6,8 +6,8 @@ import type { Context } from './parameters.ts';
 import { dropCopy } from './rewind.ts';
 
 /**
- * Sets the data aside if `holdfast db reinit` has asked for that. It reads nothing of them, since they may be damaged.
- * @throws AgentError when they cannot be moved
+ * Moves the data aside if `holdfast db reinit` requested it, without reading it, since it may be damaged.
+ * @throws AgentError if it cannot be moved
  */
 export async function honorReinitRequest(context: Context): Promise<void> {
   const isRequested = await new ReplicationBoard(context).takeReinitRequest().catch((error: Error) => {

@@ -4,7 +4,7 @@ import type { Context } from './parameters.ts';
 import type { ServerFacts } from './server-facts.ts';
 import { segmentName, walBytes } from './wal-position.ts';
 
-/* Questions to the primary, as `replication_user`. None of them needs a superuser. */
+/* Queries to the primary, run as `replication_user`. None of them needs a superuser. */
 
 /** The functions that a role without superuser rights must be able to execute (PostgreSQL manual, pg_rewind, "Notes"). */
 const REWIND_FUNCTIONS = [
@@ -15,7 +15,7 @@ const REWIND_FUNCTIONS = [
 ];
 const CHECKPOINT_MS = 5 * 60_000;
 
-/** The database identifier, timeline and flushed WAL position of the primary. @throws AgentError */
+/** Returns the primary's system identifier, timeline and flushed LSN. @throws AgentError */
 export async function identifyPrimary(
   context: Context,
   connection: string,
@@ -28,7 +28,7 @@ export async function identifyPrimary(
   return { system, timeline: Number(timeline), at: walBytes(at) };
 }
 
-/** Reason why a server lets no standby stream, nor be made from it. Undefined: it does. */
+/** Returns why a server refuses replication connections, or undefined if it accepts them. */
 export function refusalOf(context: Context, connection: string): Promise<string | undefined> {
   return identifyPrimary(context, connection).then(
     () => undefined,
@@ -37,8 +37,8 @@ export function refusalOf(context: Context, connection: string): Promise<string 
 }
 
 /**
- * True if the primary says that it has removed the log from which a standby would have to continue. Silence alone
- * proves nothing: a connection problem may have been mended a moment ago.
+ * Returns true if the primary confirms that it has removed the WAL that the standby needs next. A stalled stream alone
+ * is no evidence, because a connection problem may just have been fixed.
  */
 export async function lacksLogFrom(
   context: Context,
@@ -52,8 +52,8 @@ export async function lacksLogFrom(
 }
 
 /**
- * Returns when `pg_rewind` can use the primary. Before version 16 it takes the timeline from the last checkpoint, and
- * would find nothing to rewind. @throws AgentError, so that no data are given up for a missing privilege
+ * Waits until `pg_rewind` can use the primary. Before version 16, it reads the timeline from the last checkpoint and
+ * would find nothing to rewind. @throws AgentError, so that a missing privilege does not cause a rebuild
  */
 export async function prepareForRewind(context: Context, connection: string): Promise<void> {
   const { timeline } = await identifyPrimary(context, connection);
@@ -68,7 +68,7 @@ export async function prepareForRewind(context: Context, connection: string): Pr
       `pg_rewind needs privileges; in the database postgres, run: GRANT EXECUTE ON FUNCTION ${denied} ` +
         `TO ${context.parameters.replication_user}`,
     );
-  // If the role may not do this, the primary's monitor does: see `checkpointForRewind`.
+  // If the role may not run CHECKPOINT, the primary's monitor does; see `checkpointForRewind`.
   await ask(context, connection, 'checkpoint', 60_000);
   const hasCheckpoint = async () =>
     Number(await answerOf(context, connection, 'select timeline_id from pg_control_checkpoint()')) >=
@@ -79,7 +79,7 @@ export async function prepareForRewind(context: Context, connection: string): Pr
     );
 }
 
-/** The folders of the primary's tablespaces. @throws AgentError */
+/** Returns the directories of the primary's tablespaces. @throws AgentError */
 export async function tablespacesOfPrimary(context: Context, connection: string): Promise<string[]> {
   const statement = 'select json_agg(pg_tablespace_location(oid)) from pg_tablespace';
   const locations = JSON.parse(await answerOf(context, connection, statement)) as string[];

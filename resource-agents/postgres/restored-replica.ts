@@ -3,8 +3,8 @@ import { beside } from '../database/set-aside.ts';
 import type { Context } from './parameters.ts';
 
 /*
- * A replica that was restored from a backup may lack commits that this node acknowledged with its former data. Until it
- * has reached the position that the primary had at the restore, it proves nothing in a failover.
+ * Marks a replica as restored from a backup, so that it may lack commits that this node acknowledged earlier. It does
+ * not count as complete in a failover until it reaches the primary's LSN at the time of the restore.
  */
 
 export function markRestored(context: Context, primaryAt: bigint): void {
@@ -12,12 +12,12 @@ export function markRestored(context: Context, primaryAt: bigint): void {
   writeFileSync(markOf(context), String(primaryAt), { flag: 'wx', flush: true });
 }
 
-/** True from a restore until that replica has caught up. */
+/** Returns true from a restore until the replica has caught up. */
 export function isRestorePending(context: Context): boolean {
   return existsSync(markOf(context));
 }
 
-/** Ends that state if a server at this position has caught up. */
+/** Clears the restore marker if the server has reached the recorded LSN. */
 export function settleRestore(context: Context, at: bigint): void {
   if (isRestorePending(context) && at >= BigInt(readFileSync(markOf(context), 'utf8')))
     forgetRestore(context);

@@ -12,7 +12,7 @@ import { becomeStandby, isStandby } from './server-facts.ts';
 import { problemIn } from './server-log.ts';
 import { setTablespacesAside } from './tablespaces.ts';
 
-/** The primary has gone away, or was never reached. */
+/** Errors that mean the connection to the primary was lost or never established. */
 const DISCONNECTED = new RegExp(
   [
     ...['connection to server .*failed', 'could not connect to server', 'no connection to the server'],
@@ -20,11 +20,11 @@ const DISCONNECTED = new RegExp(
     ...['could not receive data from server', 'the database system is'],
   ].join('|'),
 );
-/** `pg_rewind --progress` says it just before it changes anything. */
+/** `pg_rewind --progress` prints this just before it modifies anything. */
 const BEGINS = /need to copy/;
-/** Settings that belong to the machine: a rewind would bring those of the other one. */
+/** Node-specific configuration files, which pg_rewind would overwrite with the primary's. */
 const OWN_FILES = ['postgresql.conf', 'postgresql.auto.conf', 'pg_hba.conf', 'pg_ident.conf'];
-/** For a recovery: all of its log is kept, a million megabytes, and what it says is short, and can be understood. */
+/** Settings for crash recovery: keep all WAL (a million megabytes), and log briefly and in English. */
 const RECOVERY_SETTINGS = [
   'wal_keep_size=1000000',
   'log_destination=stderr',
@@ -32,25 +32,25 @@ const RECOVERY_SETTINGS = [
   'lc_messages=C',
 ];
 
-/** Mark beside a data directory that is being rewound: until it is gone, nobody may start a server there. */
+/** Returns the marker file of a rewind in progress. No server may be started while it exists. */
 function rewindMark({ parameters }: Context): string {
   return beside(parameters.pgdata, 'rewinding');
 }
 
-/** True if a rewind has failed, or was ended, after it may have changed something. */
+/** Returns true if a rewind failed or was interrupted after it may have modified the data. */
 export function isHalfRewound(context: Context): boolean {
   return existsSync(rewindMark(context));
 }
 
-/** A copy that was half rewound is none any more: it is set aside. @throws AgentError */
+/** Moves a partially rewound data directory aside, since it is unusable. @throws AgentError */
 export function dropHalfRewound(context: Context): void {
   if (!isHalfRewound(context)) return;
-  // Somebody, or the action before this one, may have moved it away already.
+  // An operator or the previous action may already have moved the data.
   if (directoryState(context.parameters.pgdata) === 'empty') rmSync(rewindMark(context));
   else dropCopy(context);
 }
 
-/** Sets the data aside, in whatever state a rewind has left them. Gives their new place. @throws AgentError */
+/** Moves the data directory and its tablespaces aside, and returns the new path. @throws AgentError */
 export function dropCopy(context: Context): string {
   const place = setAside(context.parameters.pgdata);
   setTablespacesAside(context, place);
@@ -58,14 +58,14 @@ export function dropCopy(context: Context): string {
   return place;
 }
 
-/** True for a server that has ended in order: only from there on can its data be rewound. */
+/** Returns true if the server was shut down cleanly, which pg_rewind requires. */
 export async function hasEndedWell(context: Context): Promise<boolean> {
   return (await readControl(context)).state.startsWith('shut down');
 }
 
 /**
- * Has a primary that was killed read its log to the end. `pg_rewind` would do so as well, and then miss the log from
- * before the fork: the checkpoint after a recovery removes it. Whatever ends this, it can be done again.
+ * Runs crash recovery of a former primary in single-user mode. `pg_rewind` would do this itself, but the final
+ * checkpoint would then remove the WAL from before the fork, which it needs. Safe to repeat.
  * @throws AgentError
  */
 async function recover(context: Context): Promise<void> {
@@ -78,13 +78,13 @@ async function recover(context: Context): Promise<void> {
   if (result.code === 0) return;
   const problem = problemIn(result.stderr);
   if (problem !== undefined) throw new AgentError(`the server does not start: ${problem}`);
-  // It would fail again, unless somebody has ended it.
+  // Unless it was merely terminated, the recovery would fail again, so mark the data as unusable.
   if (/PANIC|FATAL/.test(result.stderr) && !/FATAL: +terminating/.test(result.stderr))
     writeFileSync(rewindMark(context), '', { flag: 'wx' });
   throw new AgentError(`the recovery failed: ${reasonOf(result)}`);
 }
 
-/** Takes back what the copy has beyond its fork from another server. False: there was nothing. @throws AgentError */
+/** Rewinds the data to where it forked from the source. Returns false if not needed. @throws AgentError */
 export async function rewindTo(context: Context, connection: string): Promise<boolean> {
   const { pgdata } = context.parameters;
   const wasPrimary = !isStandby(context);
@@ -106,16 +106,16 @@ export async function rewindTo(context: Context, connection: string): Promise<bo
   if (DISCONNECTED.test(result.stderr) && !BEGINS.test(result.stderr)) rmSync(rewindMark(context));
   if (result.code !== 0) throw new AgentError(`pg_rewind failed: ${reasonOf(result)}`);
   const said = `${result.stdout}${result.stderr}`;
-  // Each promotion begins a timeline, so that of a primary before is another one, whatever its number.
+  // Each promotion starts a timeline, so a former primary has diverged even if the IDs are equal.
   if (wasPrimary && /on the same timeline/.test(said))
     throw new AgentError('this copy and the primary have each begun a timeline of the same number');
-  // As long as the mark is there: a recovery without this would begin a history of its own.
+  // Create standby.signal before removing the marker, or the data could be started as a primary.
   becomeStandby(pgdata);
   rmSync(rewindMark(context));
   return !/no rewind required/.test(said);
 }
 
-/** The errors that a program tells; what it says after them explains nothing. */
+/** Extracts the error messages from a program's stderr, since its last line rarely gives the cause. */
 function reasonOf(result: CommandResult): string {
   const errors = [...result.stderr.matchAll(/(?:error|FATAL|PANIC): +(.+)/g)].map(([, reason]) => reason);
   return errors.length > 0 ? errors.join('; ') : lastLine(result);

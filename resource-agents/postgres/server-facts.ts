@@ -8,41 +8,41 @@ import { RESTART_SETTINGS, type RestartSetting } from './pending-restart.ts';
 import { SLOT_FACTS, type SlotFacts } from './slot-facts.ts';
 import { walPosition } from './wal-position.ts';
 
-/** A standby as the primary sees it. */
+/** A standby as listed in the primary's `pg_stat_replication`. */
 export interface ConnectedStandby {
   readonly name: string;
   /** `streaming`, `catchup`, `backup` ... */
   readonly state: string;
-  /** End of what it has on its disk. */
+  /** The standby's flush LSN, in bytes. */
   readonly flushed: string;
-  /** The replication slot that it uses. */
+  /** The replication slot that the standby uses. */
   readonly slot: string | null;
 }
 
-/** State of a server that answers. */
+/** The status of a server that accepts connections. */
 export interface ServerFacts {
   readonly recovery: boolean;
-  /** End of what it has on its disk, in bytes. */
+  /** End of the server's WAL on disk, in bytes. */
   readonly at: string;
   readonly segment: string;
-  /** Identifier of the database. */
+  /** The database system identifier. */
   readonly system: string;
-  /** False while a standby still reads what it has itself. */
+  /** False while a standby is still replaying its local WAL. */
   readonly complete: boolean;
   readonly receiving: boolean;
-  /** Replay is paused, by a DBA or because the primary has higher `ordered` settings. */
+  /** Whether replay is paused, by a DBA or because the primary has higher `ordered` settings. */
   readonly paused: boolean;
-  /** Present values of the settings that must not be lower than the primary's. */
+  /** Current values of the settings that must not be lower than the primary's. */
   readonly ordered: Readonly<Record<string, number>>;
-  /** Process that receives from the primary; 0: none. */
+  /** Pid of the WAL receiver; 0 if there is none. */
   readonly receiver: number;
-  /** Bytes that the primary had and this standby has not applied. */
+  /** Replay lag in bytes, relative to the last known end of the primary's WAL. */
   readonly lag: string;
-  /** Age of the newest applied transaction. Milliseconds. */
+  /** Age of the last replayed transaction, in milliseconds. */
   readonly ageMs: number;
   readonly conninfo: string;
   readonly names: string;
-  /** `synchronous_commit`: with `off` and `local` commits wait for no standby, whatever `names` has. */
+  /** `synchronous_commit`. With `off` and `local`, commits wait for no standby regardless of `names`. */
   readonly commits: string;
   readonly standbys: readonly ConnectedStandby[] | null;
   readonly restartSettings: readonly RestartSetting[] | null;
@@ -78,16 +78,16 @@ select json_build_object(
     'flushed', coalesce(flush_lsn, '0/0') - '0/0'::pg_lsn || '')) from pg_stat_replication)
 ) from pg_is_in_recovery() r`;
 
-/** Asks the server on this machine. @throws AgentError when it does not answer */
+/** Queries the status of the local server. @throws AgentError if it does not respond */
 export async function askServer(context: Context): Promise<ServerFacts> {
   return JSON.parse(await query(context, FACTS)) as ServerFacts;
 }
 
-/** Runs a statement on the server of this machine. @throws AgentError */
+/** Runs a statement on the local server. @throws AgentError */
 export async function query(context: Context, statement: string, timeoutMs = 10_000): Promise<string> {
   const { port, socket } = listeningOf(context);
   const where = ['-h', socket, '-p', port, '-U', context.parameters.user, '-d', 'postgres'];
-  // Limits that somebody has set for everybody would count against the cluster.
+  // Override server-wide timeouts, which would make the agent's queries fail.
   const env = { PGOPTIONS: '-c statement_timeout=0 -c lock_timeout=0', PGCONNECT_TIMEOUT: '5' };
   const result = await asServer(context, 'psql', [...where, '-XAtqc', statement], timeoutMs, { env });
   if (result.code === 0) return result.stdout.trim();
@@ -95,8 +95,8 @@ export async function query(context: Context, statement: string, timeoutMs = 10_
 }
 
 /**
- * End of what may have been acknowledged before commits waited for standbys. The checkpointer tells all others whether
- * they have to wait, and reads its settings only between its writes: while it is busy there is no such end.
+ * Returns an upper bound for the WAL that may have been committed before commits started waiting for standbys. The
+ * checkpointer propagates that setting and reloads it only between writes, so the result is undefined while it is busy.
  */
 export async function writtenWithoutWait(context: Context): Promise<bigint | undefined> {
   const isAttentive = `exists (select from pg_stat_activity where backend_type = 'checkpointer'
@@ -105,7 +105,7 @@ export async function writtenWithoutWait(context: Context): Promise<bigint | und
   return end === '' ? undefined : BigInt(end);
 }
 
-/** End of what a standby has, where a promotion would leave its history. Undefined: it still reads its log. */
+/** Returns the LSN at which a promotion would fork, or undefined while the standby is still replaying. */
 export async function readEnd(context: Context): Promise<bigint | undefined> {
   const waits = `exists (select from pg_stat_activity where backend_type = 'startup'
     and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval'))`;
@@ -113,25 +113,25 @@ export async function readEnd(context: Context): Promise<bigint | undefined> {
   return end === '' ? undefined : BigInt(end);
 }
 
-/** Port and folder of the socket of the server that runs here, from its own lock file. */
+/** Reads the local server's port and socket directory from postmaster.pid. */
 export function listeningOf({ parameters }: Context): { readonly port: string; readonly socket: string } {
   const lines = readLines(join(parameters.pgdata, 'postmaster.pid'));
   return { port: lines[3]?.trim() || '5432', socket: lines[4]?.trim() || 'localhost' };
 }
 
-/** True if the files of a copy are those of a standby, whether it runs or not. */
+/** Returns true if the data directory has standby.signal, whether or not the server is running. */
 export function isStandby({ parameters }: Context): boolean {
   return existsSync(join(parameters.pgdata, 'standby.signal'));
 }
 
-/** Makes a standby of the copy in a folder, from its next start on. */
+/** Creates standby.signal in a data directory, so that it next starts as a standby. */
 export function becomeStandby(folder: string): void {
   const signal = join(folder, 'standby.signal');
-  // Never through a link: the folder is the server's, and this process is root.
+  // `wx` does not follow symlinks, which matters because root is writing to the server's directory.
   if (!existsSync(signal)) writeFileSync(signal, '', { flag: 'wx' });
 }
 
-/** Position of the copy behind these facts. */
+/** Returns the WAL position and timeline history of the server with this status. */
 export function positionOf(context: Context, facts: ServerFacts): replication.DataPosition | undefined {
   return walPosition(context.parameters.pgdata, facts, BigInt(facts.at));
 }

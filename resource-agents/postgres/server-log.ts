@@ -1,8 +1,8 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 
-/** The end of a log has the reason; what comes before may be much. */
+/** Only this much of the end of the log is read, since the cause of a failure is there. */
 const MOST_BYTES = 64 * 1024;
-/** Reasons that have nothing to do with the data: a new copy would not start either. */
+/** Startup errors caused by the environment rather than the data, which a rebuild would not fix. */
 const SURROUNDINGS = new RegExp(
   [
     ...['TCP/IP sockets', 'Unix-domain sockets', 'lock file', 'shared memory', 'semaphores', 'No space left'],
@@ -13,32 +13,32 @@ const SURROUNDINGS = new RegExp(
       'certificate',
       'private key',
     ],
-    // The programs are those of another major version.
+    // The binaries are from another major version.
     'incompatible with server',
     ...['invalid permissions', 'wrong ownership', 'could not access file "(?!base|global|pg_(?!stat_))'],
   ].join('|'),
 );
 
-/** The receiver ends with such ones as well, and the server goes on. */
+/** Fatal errors of the WAL receiver, which do not stop the server. */
 const OF_PRIMARY = /primary server|WAL stream/;
 
-/** Length of a log; what a server says later begins there. */
+/** Returns the current size of a log file, which is the offset of later messages. */
 export function endOfServerLog(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** Reason outside of its data why a server has ended, by its log from a length on. Undefined: it tells none. */
+/** Searches the log file from an offset for a fatal error that is not caused by the data. */
 export function problemAround(path: string, from: number): string | undefined {
   return problemIn(readEnd(path, from));
 }
 
-/** The same by what the server has said. */
+/** Searches server output for a fatal error that is not caused by the data. */
 export function problemIn(log: string): string | undefined {
   const reasons = [...log.matchAll(/(?:FATAL|PANIC): +(.+)/g)].map(([, reason]) => reason);
   return reasons.find((reason = '') => SURROUNDINGS.test(reason) && !OF_PRIMARY.test(reason));
 }
 
-/** The first complaint of a server that takes no settings: it names the mistake, and the last one only says that. */
+/** Returns the first message about an invalid configuration. It names the error, unlike the last one. */
 export function mistakeIn(said: string): string {
   return /: {2}(.+)/.exec(said)?.[1] ?? said.trim();
 }

@@ -4,17 +4,17 @@ import { changeSettings } from './own-settings.ts';
 import type { Context } from './parameters.ts';
 import type { ServerFacts } from './server-facts.ts';
 
-/** Held on a standby while it changes what it follows. */
+/** Returns the lock file that a standby holds while it changes its upstream. */
 export function streamLock({ runFolder, instance }: Context): string {
   return join(runFolder, `postgres-${instance}.stream`);
 }
 
-/** Held on the primary while it changes what commits wait for. */
+/** Returns the lock file that the primary holds while it changes `synchronous_standby_names`. */
 export function demandLock({ runFolder, instance }: Context): string {
   return join(runFolder, `postgres-${instance}.demand`);
 }
 
-/** Changes other settings under the lock of the server's role, so that no concurrent change to the file is undone. */
+/** Changes settings under the lock for the server's role, so that no concurrent change is overwritten. */
 export async function changeSettingsLocked(
   context: Context,
   { recovery }: ServerFacts,

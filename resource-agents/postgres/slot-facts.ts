@@ -4,13 +4,13 @@ export interface Slot {
   readonly physical: boolean;
   readonly temporary: boolean;
   readonly active: boolean;
-  /** The oldest WAL position that it retains, in bytes. Null: it retains none, or was invalidated. */
+  /** `restart_lsn` in bytes. Null if the slot retains no WAL or was invalidated. */
   readonly restart: string | null;
-  /** It keeps vacuum from removing rows. */
+  /** Whether the slot keeps vacuum from removing rows. */
   readonly holdsRows: boolean;
-  /** A logical slot that is to be synchronized to standbys (PostgreSQL 17 and later). */
+  /** Whether this is a logical slot to be synchronized to standbys (PostgreSQL 17 and later). */
   readonly failover: boolean;
-  /** It was synchronized from a primary. */
+  /** Whether the slot was synchronized from a primary. */
   readonly synced: boolean;
 }
 
@@ -22,13 +22,13 @@ export interface SlotFacts {
   readonly walLevel: string;
   /** `primary_slot_name`. */
   readonly primarySlot: string;
-  /** Redo position of the last checkpoint or restartpoint, in bytes. WAL from there on is kept in any case. */
+  /** Redo LSN of the last checkpoint or restartpoint, in bytes. Later WAL is always kept. */
   readonly redo: string;
-  /** The value that the agent gave `max_slot_wal_keep_size`, in megabytes. Null: it is not the agent's. */
+  /** The agent's value of `max_slot_wal_keep_size`, in megabytes. Null if the agent has not set it. */
   readonly ownLimit: string | null;
-  /** The DBA has set `max_slot_wal_keep_size`, to whatever value, or a syntax error in the files may hide that. */
+  /** Whether the DBA has set `max_slot_wal_keep_size`. Also true if a syntax error may be hiding it. */
   readonly hasDbaLimit: boolean;
-  /** `sync_replication_slots` and `hot_standby_feedback` are both on. */
+  /** Whether `sync_replication_slots` and `hot_standby_feedback` are both on. */
   readonly synchronizes: boolean;
   /** `synchronized_standby_slots`. Null before PostgreSQL 17. */
   readonly awaited: string | null;
@@ -36,7 +36,7 @@ export interface SlotFacts {
   readonly worker: number;
 }
 
-/** Repeats the agent's `max_slot_wal_keep_size`, which tells it from a value that the DBA set with ALTER SYSTEM. */
+/** Duplicates the agent's `max_slot_wal_keep_size`, to distinguish it from a value set with ALTER SYSTEM. */
 export const OWN_LIMIT_SETTING = 'holdfast.max_slot_wal_keep_size';
 
 /** Selects the `SlotFacts` as JSON, given `files` (`pg_file_settings`). `to_jsonb` reads columns that are new in 17. */

@@ -11,11 +11,11 @@ import { isMemberSlot } from './slot-names.ts';
 const MEGABYTE = 1024 * 1024;
 
 /**
- * Keeps `max_slot_wal_keep_size` at about half of the space that WAL can use, and returns that limit in bytes.
- * Undefined: the DBA has set a limit, which alone applies.
+ * Keeps `max_slot_wal_keep_size` at about half of the space available to WAL, and returns that limit in bytes, or
+ * undefined if the DBA has set a limit.
  *
- * The setting would also invalidate the DBA's own slots, which cannot be undone. So while there are any, it is not set,
- * and the caller applies the limit to the member slots.
+ * The setting would also irreversibly invalidate the DBA's own slots. While any exist it is not set, and the caller
+ * applies the limit to the agent's slots.
  */
 export async function limitSlots(context: Context, facts: ServerFacts): Promise<bigint | undefined> {
   const { slots, segment } = facts;
@@ -27,7 +27,7 @@ export async function limitSlots(context: Context, facts: ServerFacts): Promise<
   const present = slots.ownLimit === null ? undefined : Number(slots.ownLimit);
   const set = (value: string | undefined) =>
     changeSettingsLocked(context, facts, { max_slot_wal_keep_size: value, [OWN_LIMIT_SETTING]: value });
-  // Each change reloads the configuration, so small ones are not followed.
+  // Ignore small differences, because each change reloads the configuration.
   const isClose = present !== undefined && present <= megabytes * 1.5 && present >= megabytes / 2;
   if (hasDbaLimit || hasOtherSlots) {
     if (present !== undefined) await set(undefined);

@@ -7,28 +7,28 @@ const PREFIX = 'holdfast_';
 /** Leaves room for the prefix and a hash within PostgreSQL's 63 characters. */
 const LONGEST_NODE = 45;
 
-/** Name of the physical replication slot of a node. PostgreSQL allows only lower-case letters, digits and `_`. */
+/** Returns a node's replication slot name. PostgreSQL allows only lower-case letters, digits and `_`. */
 export function slotName(node: string): string {
   const plain = node.toLowerCase().replace(/\W/g, '_').slice(0, LONGEST_NODE);
   if (plain === node) return `${PREFIX}${plain}`;
-  // Loaded only here: it would add a tenth to the start of every action.
+  // Loaded lazily, because it would add a tenth to the startup time of every action.
   const { createHash } = process.getBuiltinModule('node:crypto');
   return `${PREFIX}${plain}_${createHash('sha256').update(node).digest('hex').slice(0, 8)}`;
 }
 
-/** True for a name that the agent reserves for the slots of members. */
+/** Returns true for a slot name that the agent reserves for cluster nodes. */
 export function isMemberSlot(name: string): boolean {
   return name.startsWith(PREFIX);
 }
 
-/** The nodes for which one of these servers has a slot and which have not reported, as the slots spell them. */
+/** Returns the nodes that have a slot on one of these servers but no report, spelled as in the slot names. */
 export function absentMembers(reports: readonly Pick<replication.CopyReport, 'node' | 'slots'>[]): string[] {
   const present = reports.map(({ node }) => slotName(node));
   const absent = reports.flatMap(({ slots = [] }) => slots).filter((slot) => !present.includes(slot));
   return [...new Set(absent)].map((slot) => slot.slice(PREFIX.length)).sort();
 }
 
-/** The member slots in this data directory, whether or not its server runs. */
+/** Lists the agent's slots in the data directory, whether or not the server is running. */
 export function memberSlotsOnDisk({ parameters }: Context): string[] {
   const folder = join(parameters.pgdata, 'pg_replslot');
   const names = existsSync(folder) ? readdirSync(folder) : [];

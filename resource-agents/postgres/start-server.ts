@@ -8,7 +8,7 @@ import type { Context } from './parameters.ts';
 import { askServer, isStandby } from './server-facts.ts';
 import { mistakeIn } from './server-log.ts';
 
-/** Starts the server without waiting for it. @throws AgentError when its settings are wrong */
+/** Starts the server without waiting for it. @throws AgentError if its configuration is invalid */
 export async function startServer(context: Context): Promise<void> {
   const { pgdata, options } = context.parameters;
   removeStaleLocks(pgdata, pgdata, 0);
@@ -19,13 +19,13 @@ export async function startServer(context: Context): Promise<void> {
   const raised = isStandby(context) ? await raisedSettings(context, settings) : [];
   const given = [...settings, ...raised].map((each) => `'${each.replaceAll("'", `'\\''`)}'`).join(' ');
   const args = ['start', '-D', pgdata, '-l', logOf(context), '-W', '-o', `${given} ${options}`.trim()];
-  // The mark by which this process is found would have the server ended with it.
+  // Clear the inherited marker, or the server would be killed together with the bring-up process.
   const own = { ...(await allGroups(context)), env: { HOLDFAST_PID_FILE: '' } };
   const result = await asServer(context, 'pg_ctl', args, 60_000, own);
   if (result.code !== 0) throw new AgentError(`pg_ctl failed: ${lastLine(result)}; see ${logOf(context)}`);
 }
 
-/** The file to which the server writes before its own logging begins. */
+/** Returns the file to which the server writes before its own logging starts. */
 export function logOf({ parameters }: Context): string {
   return parameters.logfile ?? join(parameters.pgdata, 'startup.log');
 }

@@ -13,16 +13,16 @@ import { SCORE, SCORE_DELAY_MS, scoreWithin } from './tend-standby.ts';
 import { newestStart, shownPosition, walPosition } from './wal-position.ts';
 
 /*
- * A start as a standby empties unlogged tables, and cannot lower max_connections and its kin. So a primary that was
- * shut down cleanly stays down until it is promoted, and then starts as a primary, on the timeline that it had. That is
- * safe only for the very data that the last shutdown left, or for the only data there are: an older backup would write
- * a second history onto that timeline.
+ * Starting as a standby empties unlogged tables and cannot lower settings such as max_connections. A cleanly stopped
+ * primary therefore stays down until it is promoted, and then starts as a primary on its old timeline. That is safe
+ * only for exactly the data left by the last shutdown, or if no other node has data: an older backup would write a
+ * second history onto that timeline.
  */
 
-/** A server that has not written its lock file by then has exited. Milliseconds. */
+/** Milliseconds after which a server that has not written postmaster.pid is assumed to have exited. */
 const LOCK_MS = 3000;
 
-/** The report of a primary that was shut down cleanly; undefined for any other data directory. */
+/** Returns the control data and report of a cleanly stopped primary, or undefined in any other state. */
 export async function cleanShutdownOf(
   context: Context,
 ): Promise<
@@ -39,12 +39,12 @@ export async function cleanShutdownOf(
   return { control, report: { role: 'replica', atMs: Date.now(), ...where, ...slotsOf(context) } };
 }
 
-/** Names one shutdown of one database, for the replication record. */
+/** Returns an identifier for one shutdown of one database, for the replication record. */
 export function shutdownName({ system, timeline, checkpoint }: ControlFacts): string {
   return `${system}:${timeline}:${checkpoint}`;
 }
 
-/** `later`: not every instance has reported yet whether it has data. */
+/** Decides whether a stopped primary may resume. Returns `later` until every instance has reported. */
 function mayResume(context: Context, copies: Copies, control: ControlFacts): boolean | 'later' {
   const { record, node, reports } = copies;
   if (reports.some(({ role }) => role === 'primary')) return false;
@@ -63,19 +63,19 @@ export async function offerStoppedPrimary(context: Context, copies: Copies): Pro
   const score = scoreWithin(context, SCORE.stoppedPrimary);
   if (!stopped || verdict === false || score === undefined) return false;
   writeFileSync(waitingFile(context), '');
-  // After a demotion the cluster is in the middle of a transition, which a new score would abort.
+  // Delay the score after a demotion, because an update would abort the transition in progress.
   if (verdict === true) await board.setPromotionScore(score, record && own ? SCORE_DELAY_MS : 0);
   const cutAt = record?.revision ?? 0;
   if (own?.cutAt !== cutAt) await board.report({ ...stopped.report, cutAt });
   return true;
 }
 
-/** True while the server is kept down for a promotion. */
+/** Returns true while the server is kept stopped, waiting for a promotion. */
 export function isWaitingForPromotion(context: Context): boolean {
   return existsSync(waitingFile(context));
 }
 
-/** Another node is being promoted, and may need the last of this one's log. quick.sh writes the same file. */
+/** Makes a stopped primary start, as the node being promoted may need its WAL. quick.sh writes this file too. */
 export function wakeStoppedPrimary(context: Context): void {
   writeFileSync(wakeFile(context), '');
 }

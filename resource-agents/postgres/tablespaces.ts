@@ -13,18 +13,18 @@ import { join } from 'node:path';
 import { setAside } from '../database/set-aside.ts';
 import type { Context } from './parameters.ts';
 
-/* Tablespaces lie outside the data directory, and a new replica needs their folders empty. */
+/* Tablespaces are outside the data directory, and a new replica needs their directories to be empty. */
 
-/** In the data directory while a replica is created: the tablespace folders that were empty when that began. */
+/** File that lists, while a replica is being created, the tablespace directories that were empty before. */
 const CLAIMED = 'holdfast-tablespaces';
 
-/** Moves the tablespaces of a data directory that was set aside, and points its links to their new places. */
+/** Moves aside the tablespaces of a data directory that was moved aside, and updates its symlinks. */
 export function setTablespacesAside(context: Context, aside: string): void {
   const links = join(aside, 'pg_tblspc');
   for (const link of namesIn(links).map((name) => join(links, name))) {
     if (!lstatSync(link).isSymbolicLink()) continue;
     const location = readlinkSync(link);
-    // With a second version folder, it also belongs to another database.
+    // A location with a second version directory is shared with another database, so leave it.
     if (versionFolders(location, aside).length !== 1 || namesIn(location).length !== 1) continue;
     try {
       const place = setAside(location);
@@ -36,13 +36,13 @@ export function setTablespacesAside(context: Context, aside: string): void {
   }
 }
 
-/** Notes which of these folders are empty, so that whatever is in them later is known to be part of this attempt. */
+/** Records which of these directories are empty, so that later contents are known to be from this attempt. */
 export function claimTablespaces({ parameters }: Context, locations: readonly string[]): void {
   const empty = locations.filter((location) => namesIn(location).length === 0);
   writeFileSync(join(parameters.pgdata, CLAIMED), JSON.stringify(empty), { flag: 'wx', flush: true });
 }
 
-/** The replica is complete, so its tablespaces must never be cleared. */
+/** Removes the list of claimed tablespaces once the replica is complete, so that they are never cleared. */
 export function keepTablespaces({ parameters }: Context): void {
   rmSync(join(parameters.pgdata, CLAIMED), { force: true });
 }
@@ -50,13 +50,13 @@ export function keepTablespaces({ parameters }: Context): void {
 /** Deletes what an unfinished attempt to create a replica has left in tablespaces. */
 export function clearClaimedTablespaces({ parameters: { pgdata } }: Context): void {
   const file = join(pgdata, CLAIMED);
-  // Only a list that this agent wrote counts: the folder is the server's, and this process is root.
+  // Trust only a list that the agent wrote, because root deletes these paths and the server owns the directory.
   if (!existsSync(file) || lstatSync(file).uid !== process.getuid?.()) return;
   for (const location of JSON.parse(readFileSync(file, 'utf8') || '[]') as string[])
     for (const folder of versionFolders(location, pgdata)) rmSync(folder, { recursive: true });
 }
 
-/** The folders such as `PG_15_202209061` in a tablespace that have the owner of a data directory. */
+/** Lists a tablespace's directories such as `PG_15_202209061` that have the data directory's owner. */
 function versionFolders(location: string, pgdata: string): string[] {
   const folders = namesIn(location).filter((name) => /^PG_\d+_\d+$/.test(name));
   return folders

@@ -11,20 +11,20 @@ import { askServer, positionOf, query, type ServerFacts, writtenWithoutWait } fr
 import { demandLock } from './settings-locks.ts';
 import { SCORE_DELAY_MS } from './tend-standby.ts';
 
-/** Promotion scores; one whose disk is full stays below standbys that are safe and have room, and above all others. */
+/** Promotion scores of a primary. With a full disk it ranks only below safe standbys with enough space. */
 const SCORE = { sound: 1000, full: 10 } as const;
 const PRIMARY_ALONE: replication.Acknowledgement = { count: 0, among: [] };
-/** All processes of the server that are not busy have read their settings by then. */
+/** Time for all idle server processes to reload their configuration. */
 const RELOAD_MS = 500;
-/** Standbys that have not got by then what was written before are asked again by the next monitor. */
+/** Time that one monitor waits for standbys to catch up on the commits made before they were synchronous. */
 const SETTLE_MS = 2000;
-/** Standbys follow a new primary by then, or the next monitors see to it. */
+/** Time to wait for standbys to connect to a new primary. After that, later monitors take over. */
 const PROTECT_MS = 10_000;
 const CHECKPOINT_WAIT_MS = 200;
-/** From any demand to any other one, and a repair of the record before it. */
+/** Enough steps for any change of the synchronous standbys, plus a preceding repair of the record. */
 const MOST_STEPS = 6;
 
-/** Tells the others how far the primary is, and has commits wait for the standbys that follow. */
+/** Reports the primary's position, and makes the streaming standbys synchronous. */
 export async function tendPrimary(context: Context, facts: ServerFacts): Promise<void> {
   const copies = await readCopies(context);
   const { board, node, record } = copies;
@@ -34,35 +34,35 @@ export async function tendPrimary(context: Context, facts: ServerFacts): Promise
     : `somebody promoted it by hand: the cluster’s primary is ${record?.primary ?? 'none'}`;
   await tell(copies, { ...reportOf(context, facts), ...(trouble === undefined ? {} : { trouble }) });
   if (!isOurs) await board.setPromotionScore(undefined);
-  // Before its clients fail: without room for its log the server ends.
+  // Lower the score before clients fail: the server shuts down when it cannot write WAL.
   else if (lackOfSpaceFor(context) !== undefined) await board.setPromotionScore(SCORE.full);
   else await board.setPromotionScore(SCORE.sound, SCORE_DELAY_MS);
   if (!isOurs) return;
   await keepCommitsSafe(context, copies, facts);
   await recordLagLimit(context, copies, facts);
-  // The rest can wait for a monitor: clients may be waiting for the notification after a promotion.
+  // Leave the rest to a monitor, because clients may be waiting for the post-promote notification.
   if (context.operation !== 'monitor') return;
   forgetRestore(context);
   await maintainSlots(context, copies, facts);
   await checkpointForRewind(context, copies, facts);
 }
 
-/** Hurries the first checkpoint after a promotion if a node waits for it, whose role may not be allowed to ask. */
+/** Forces the first checkpoint after a promotion for a node that needs it but may lack the privilege. */
 async function checkpointForRewind(context: Context, { reports }: Copies, facts: ServerFacts): Promise<void> {
   if (!reports.some(({ role }) => role === 'building')) return;
   const timeline = Number(positionOf(context, facts)?.[facts.system]?.branches.at(-1)?.name);
   if (!(facts.checkpointTimeline < timeline)) return;
-  // The checkpoint goes on after the statement is canceled, and a monitor must not wait for it.
+  // The checkpoint continues after the statement is canceled, so the monitor need not wait for it.
   await query(context, `set statement_timeout = ${CHECKPOINT_WAIT_MS}; checkpoint`).catch(() => undefined);
 }
 
-/** Reason in the server's own settings why commits wait for nobody although they should. */
+/** Returns a warning if the server's `synchronous_commit` disables synchronous replication. */
 function commitTrouble({ parameters }: Context, { commits }: ServerFacts): string | undefined {
   if (parameters.synchronous === 'off' || !['off', 'local'].includes(commits)) return undefined;
   return `synchronous_commit is ${commits}, so commits wait for no standby`;
 }
 
-/** Has commits wait for standbys as soon as one follows: until then the primary is the only one that has them. */
+/** Enables synchronous replication as soon as a standby connects. Until then commits exist on one node only. */
 export async function protectSoon(context: Context): Promise<void> {
   if (context.parameters.synchronous === 'off') return;
   await context.waitUntil(async () => {
@@ -71,33 +71,33 @@ export async function protectSoon(context: Context): Promise<void> {
   }, PROTECT_MS);
 }
 
-/** `synchronous_standby_names` for a server that is about to take writes. */
+/** Returns `synchronous_standby_names` for a server that is about to become the primary. */
 export function firstDemand(context: Context, others: readonly string[]): string {
   const { synchronous, confirmations: count } = context.parameters;
   return standbyNames(context, synchronous === 'strict' ? { count, among: others } : PRIMARY_ALONE);
 }
 
-/** `synchronous_standby_names` for a demand. */
+/** Formats an acknowledgement requirement as `synchronous_standby_names`. */
 export function standbyNames(context: Context, { count, among }: replication.Acknowledgement): string {
   if (count === 0) return '';
-  // With nobody to wait for, PostgreSQL would wait for nobody.
+  // Use a dummy name so that commits block. With an empty list PostgreSQL would not wait.
   const names = among.length === 0 ? ['nobody'] : among.map((node) => standbyName(context, node));
   return `ANY ${count} (${names.map((name) => `"${name}"`).join(', ')})`;
 }
 
-/** Brings the demand of the server to the one that fits the standbys. */
+/** Adjusts the server's synchronous standbys to match those that are streaming. */
 async function keepCommitsSafe(context: Context, copies: Copies, facts: ServerFacts): Promise<void> {
   const { record } = copies;
   const between = demandsOf(context, copies, facts);
   if (!record || nextStep(record, between, false).kind === 'done') return;
-  // After a promotion a notification and monitors come here at once: one could raise the record while another one has
-  // just lowered it and is about to have the server wait for fewer.
+  // Lock, because a notify and monitors run concurrently after a promotion: one could raise the record's requirement
+  // just as another, having lowered it, makes the server wait for fewer standbys.
   await inTurn(demandLock(context), async () =>
     walk(context, await readCopies(context), await askServer(context)),
   );
 }
 
-/** Walks there in steps, the record always ahead of a loss. */
+/** Changes the synchronous standbys step by step, so that the record never promises more than the server. */
 async function walk(context: Context, copies: Copies, facts: ServerFacts): Promise<void> {
   let { record } = copies;
   let { database, wanted } = demandsOf(context, copies, facts);
@@ -111,7 +111,7 @@ async function walk(context: Context, copies: Copies, facts: ServerFacts): Promi
       const now = await askServer(context);
       database = demandOf(context, now.names);
       if (!replication.isSameAcknowledgement(database, step.to)) {
-        // With a mistake anywhere in its settings the server takes over none of them.
+        // The server ignores a reload if its configuration has an error anywhere.
         const trouble = 'its server takes over no settings: look for a mistake in postgresql.conf';
         await copies.board.report({ ...reportOf(context, now), trouble });
         return;
@@ -128,7 +128,7 @@ async function walk(context: Context, copies: Copies, facts: ServerFacts): Promi
 }
 
 interface Demands {
-  /** That of the server. */
+  /** The requirement currently in effect on the server. */
   readonly database: replication.Acknowledgement;
   readonly wanted: replication.Acknowledgement;
 }
@@ -152,7 +152,7 @@ function demandsOf(context: Context, { reports }: Copies, facts: ServerFacts): D
   };
 }
 
-/** The reverse of `standbyNames`. A demand that is not ours vouches for nothing. */
+/** Parses `synchronous_standby_names`. A value that the agent did not write guarantees nothing. */
 function demandOf(context: Context, names: string): replication.Acknowledgement {
   const [, count, list = ''] = /^ANY (\d+) \((.*)\)$/.exec(names) ?? [];
   const among = [...list.matchAll(/"([^"]*)"/g)].map(([, name = '']) => nodeOfStandby(context, name));
@@ -165,7 +165,7 @@ function followersOf(context: Context, { standbys }: ServerFacts): string[] {
   return streaming.flatMap(({ name }) => nodeOfStandby(context, name) ?? []);
 }
 
-/** True once as many standbys as demanded have everything that was written before the server waited for them. */
+/** Returns true once enough standbys have flushed all WAL written before commits started waiting for them. */
 async function isSettled(context: Context, { count, among }: replication.Acknowledgement): Promise<boolean> {
   let end: bigint | undefined;
   return context.waitUntil(async () => {

@@ -18,25 +18,25 @@ import { absentMembers } from './slot-names.ts';
 import { isOnOtherTimeline } from './wal-position.ts';
 
 /**
- * Promotion scores: a copy that has every commit, or can get it from the others; one that may lack some; one whose disk
- * is nearly full, to which no primary hands over. A primary that was shut down cleanly comes first.
+ * Promotion scores. A cleanly stopped primary ranks first. `whole` has or can fetch every commit, `behind` may lack
+ * some, and `tight` has a nearly full disk, so no primary hands over to it.
  */
 export const SCORE = { stoppedPrimary: 101, whole: 100, behind: 20, tight: 5 } as const;
-/** The cluster plans anew for what only confirms the present state when it has settled. */
+/** Dampening for score updates that only confirm the current state, so that they abort no transition. */
 export const SCORE_DELAY_MS = 5000;
-/** A standby that receives nothing for so long, although there is a primary, does not get over it by itself. */
+/** A standby that receives no WAL from a running primary for this long is considered stuck. */
 const PATIENCE_MS = 60_000;
-/** Copies that have not told anything by then have none to tell. */
+/** After the first start, nodes that have not reported within this time are assumed to have no data. */
 const FIRST_START_MS = 20_000;
 
 type Remark = Pick<replication.CopyReport, 'trouble'>;
 
-/** Treatment of a copy that cannot go on as it is. */
+/** The repair that a standby requires: pg_rewind, a rebuild (`renew`), or a restart. */
 export type Need = 'rewind' | 'renew' | 'restart' | undefined;
 
 /**
- * Has a standby follow the primary, tells the others how far it is, and lets it be promoted if it would lose nothing.
- * `promoted`: the primary, where the cluster has just said so.
+ * Makes a standby stream from the primary, reports its position, and sets its promotion score. `promoted` is the new
+ * primary when called from a notification.
  */
 export async function tendStandby(context: Context, facts: ServerFacts, promoted?: string): Promise<Need> {
   const copies = await readCopies(context);
@@ -60,7 +60,7 @@ export async function tendStandby(context: Context, facts: ServerFacts, promoted
   const knows = facts.conninfo === settings.primary_conninfo;
   if (!knows)
     await inTurn(streamLock(context), async () => {
-      // What it said while nothing could come in is void before anything does: else a promotion would count on it.
+      // Retract the final position before streaming resumes, or a promotion could rely on it.
       await copies.board.report(reportOf(context, facts));
       changeSettings(context, settings);
     });
@@ -70,17 +70,17 @@ export async function tendStandby(context: Context, facts: ServerFacts, promoted
   const own = positionOf(context, facts);
   const others = copies.primary?.position;
   const hasDiverged = own && others && isOnOtherTimeline(own, others);
-  // One that still reads what it has itself does not ask for more, however long that takes.
+  // A standby that is still replaying local WAL requests none, however long that takes.
   const mayBeSilent = follows || !knows || !facts.complete || promoted !== undefined;
   if (mayBeSilent) forgetSilence(context);
   const isStuck = !mayBeSilent && silenceMs(context) > PATIENCE_MS;
-  // A new copy would fail for the same reason, and cost the one that there is.
+  // If the primary refuses connections, a rebuild would fail too and would lose the existing data.
   const refusal = isStuck ? await refusalOf(context, connection) : undefined;
   const silence = knows
     ? `it receives nothing from ${primary}`
     : `its server has not taken over the settings by which it follows ${primary}`;
   const trouble = follows ? undefined : (refusal ?? silence);
-  // News of scores would have the cluster plan anew before the address has followed the primary.
+  // Do not update scores in a notification: that would abort the transition before the virtual IP moves.
   await tellStanding(context, { copies, facts, primary, trouble, isScored: promoted === undefined });
   if (hasDiverged) return 'rewind';
   if (promoted === undefined) await maintainSlots(context, copies, facts);
@@ -89,19 +89,19 @@ export async function tendStandby(context: Context, facts: ServerFacts, promoted
     : undefined;
 }
 
-/** True if the replay has stopped at settings of the primary that this server must be restarted with. */
+/** Returns true if replay has paused because this server needs a restart with the primary's higher settings. */
 export async function needsHigherSettings(context: Context, { ordered }: ServerFacts): Promise<boolean> {
   return Object.keys(await higherValuesNeeded(context, ordered)).length > 0;
 }
 
-/** Ends the stream from any other copy, and says what has come by it. Nothing comes until a copy is promoted. */
+/** Stops the WAL receiver and reports the final position. Streaming stays off until a node is promoted. */
 export async function cutStream(
   context: Context,
   copies: Pick<Copies, 'board' | 'record'>,
   remark: Remark = {},
 ): Promise<ServerFacts> {
   let facts: ServerFacts | undefined;
-  // A notification and a monitor may want different things at once, and what is told has to be what is.
+  // Lock, because a notify and a monitor may conflict, and the report must match the actual state.
   await inTurn(streamLock(context), async () => {
     facts = await cut(context, copies, remark);
   });
@@ -114,10 +114,10 @@ async function cut(
   { board, record }: Pick<Copies, 'board' | 'record'>,
   remark: Remark,
 ): Promise<ServerFacts> {
-  // Clients are waiting: with the setting changed first, one query usually confirms that the stream has ended.
+  // Change the setting first, so that one query usually confirms the stop while clients are waiting.
   if (hasUpstreamInFile(context)) changeSettings(context, { primary_conninfo: '' });
   let facts = await askServer(context);
-  // Without a primary a pause would keep the database down. Resuming at too low a setting would shut the server down.
+  // A paused replay would block failover. Resume it, unless a setting is too low, which would stop the server.
   if (facts.paused && !(await needsHigherSettings(context, facts))) {
     await query(context, 'select pg_wal_replay_resume()');
     facts = await askServer(context);
@@ -126,12 +126,12 @@ async function cut(
     changeSettings(context, { primary_conninfo: '' });
     facts = await askServer(context);
   }
-  // A promotion waits for this worker, which may itself be waiting for a primary that is gone.
+  // A promotion waits for the slot sync worker, which may itself be waiting for the failed primary.
   if (facts.slots.worker > 0) signalAll([facts.slots.worker], 'SIGTERM');
-  // A server that has not taken over the setting would begin to receive again.
+  // Also check the setting, because a server that has not reloaded it would start streaming again.
   const isCut = () => facts.receiver === 0 && facts.complete && facts.conninfo === '';
   await context.waitUntil(async () => {
-    // One that has much to apply would end its receiver only afterwards.
+    // A standby with a replay backlog would stop its WAL receiver only after replaying it.
     if (facts.receiver > 0) signalAll([facts.receiver], 'SIGTERM');
     if (isCut()) return true;
     facts = await askServer(context);
@@ -141,14 +141,14 @@ async function cut(
   return facts;
 }
 
-/** A choice with the record it rests on. */
+/** The choice of a primary, with the replication record and reports that it is based on. */
 export interface Election {
   readonly record: replication.ReplicationRecord | undefined;
   readonly reports: readonly replication.CopyReport[];
   readonly choice: replication.ChosenCopy;
 }
 
-/** The choice among all copies, as one of them sees it. */
+/** Chooses the node to promote from the current replication record and reports. */
 export async function chooseAmong(
   context: Context,
   board: ReplicationBoard,
@@ -160,7 +160,7 @@ export async function chooseAmong(
   const choice = replication.chooseCopy({
     record,
     reports,
-    // If the record was deleted, only the slots show that another node has a server, which may have been the primary.
+    // If the record was deleted, only the slots reveal another node's server, which may have been the primary.
     expected: [...present, ...absentMembers(reports)],
     acceptsLoss: acceptedLoss(context),
     preferred,
@@ -178,14 +178,14 @@ async function waitForPromotion(context: Context, copies: Copies): Promise<void>
   if (choice.kind === 'chosen') {
     const isStalled = election.reports.some((each) => each.node === node && each.stalled);
     const isGood = !isStalled && (choice.node === node || choice.followers.includes(node));
-    // One with much room comes first here too, or a primary without would hand over to one that soon does the same.
+    // Prefer nodes with ample disk space, or a full primary would hand over to one that soon fills up too.
     await board.setPromotionScore(scoreWithin(context, isGood ? SCORE.whole : undefined));
     return;
   }
   if (!mayStillTell(election)) await board.setPromotionScore(undefined);
 }
 
-/** Others may not know yet that the primary is gone: what they say then may let this one be promoted. */
+/** Returns true if a standby has not yet reported its final position, which may change the choice. */
 export function mayStillTell({ record, reports }: Election): boolean {
   return reports.some(({ role, cutAt }) => role === 'replica' && cutAt !== (record?.revision ?? 0));
 }
@@ -196,7 +196,7 @@ async function tellStanding(
     readonly copies: Copies;
     readonly facts: ServerFacts;
     readonly primary: string;
-    /** Undefined: it follows the primary. */
+    /** Why the standby is not streaming from the primary; undefined if it is. */
     readonly trouble: string | undefined;
     readonly isScored: boolean;
   },
@@ -219,25 +219,25 @@ async function tellStanding(
   const isAsync = isNearEnough && follows;
   const byData = waits ? SCORE.whole : isAsync ? SCORE.behind : undefined;
   const score = facts.paused ? undefined : scoreWithin(context, byData);
-  // After a promotion it has a score again in a moment, and the address is still on its way.
+  // Delay clearing the score: after a promotion it returns shortly, and the virtual IP is still moving.
   await copies.board.setPromotionScore(score, score === undefined ? SCORE_DELAY_MS : 0);
 }
 
-/** Promotion score with the room that there is on the disk, from the one by the data. */
+/** Lowers or clears a promotion score according to the free disk space. */
 export function scoreWithin(context: Context, score: number | undefined): number | undefined {
-  // Without room for its log it could not be promoted.
+  // A server without space for WAL cannot be promoted.
   if (score === undefined || lackOfSpaceFor(context) !== undefined) return undefined;
   return hasRoomToTakeOver(context) ? score : SCORE.tight;
 }
 
-/** Time for which it has received nothing although it could. */
+/** Returns how long the standby has received no WAL although a primary is available. */
 function silenceMs(context: Context): number {
   const mark = silenceMark(context);
   if (!existsSync(mark)) writeFileSync(mark, '');
   return Date.now() - statSync(mark).mtimeMs;
 }
 
-/** The time begins anew: there is nobody to receive from, or the server has just been started. */
+/** Resets the stall timer, for example when there is no primary or the server has just started. */
 export function forgetSilence(context: Context): void {
   rmSync(silenceMark(context), { force: true });
 }

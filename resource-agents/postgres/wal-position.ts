@@ -2,27 +2,27 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replication } from '@holdfast/agent-sdk';
 
-/** Facts about the log of a database. */
+/** The system identifier and WAL segment size of a database. */
 export interface LogFacts {
   readonly system: string;
-  /** Size of its files in bytes. */
+  /** WAL segment size in bytes. */
   readonly segment: string;
 }
 
-/** A position as PostgreSQL writes it, `16/B374D848`, in bytes. */
+/** Parses an LSN such as `16/B374D848` into a byte position. */
 export function walBytes(text: string): bigint {
   const [high = '0', low = '0'] = text.split('/');
   return (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
 }
 
-/** The reverse of `walBytes`. */
+/** Formats a byte position as an LSN. */
 export function walText(bytes: bigint): string {
   return `${(bytes >> 32n).toString(16)}/${(bytes & 0xffffffffn).toString(16)}`.toUpperCase();
 }
 
 /**
- * The end of a log by what `pg_waldump` says of why it reads no further: a record that is none; a page of an earlier
- * use of the file, where at least the last record is known; a file that does not exist.
+ * Derives the end of the WAL from the error at which `pg_waldump` stopped: an invalid record, a stale page in a
+ * recycled segment (which gives at least the last record), or a missing segment.
  */
 export function endOfLog(said: string, segmentBytes: bigint): bigint | undefined {
   const [, last, next] =
@@ -33,29 +33,29 @@ export function endOfLog(said: string, segmentBytes: bigint): bigint | undefined
 }
 
 /**
- * Position and history of a copy that ends at `at`, as the files of its log show them. `system` identifies the
- * database: copies of different ones have nothing in common.
+ * Returns the position and timeline history of a server whose WAL ends at `at`, from the files in pg_wal. Positions
+ * with different `system` identifiers have nothing in common.
  */
 export function walPosition(
   pgdata: string,
   { system, segment }: LogFacts,
   at: bigint,
 ): replication.DataPosition | undefined {
-  // A rewind leaves files of the timeline that it took back, without its history.
+  // A rewind leaves segments of the abandoned timeline behind, but not its history file.
   const histories = timelinesAt(pgdata, at, BigInt(segment)).map((each) => timelineHistory(pgdata, each));
   const branches = histories.find((each) => each !== undefined);
   return branches && { [system]: { at, branches } };
 }
 
-/** Timeline and position for people: `3:0/5000148`. */
+/** Formats a timeline and LSN for display, as in `3:0/5000148`. */
 export function shownPosition(position: replication.DataPosition | undefined): string | undefined {
   const [stream] = Object.values(position ?? {});
   return stream && `${stream.branches.at(-1)?.name ?? '?'}:${walText(stream.at)}`;
 }
 
 /**
- * True if a standby cannot follow a primary: their histories differ, or it has a timeline that the primary never had,
- * as after a promotion by hand.
+ * Returns true if a standby cannot follow a primary because their histories diverge, or because it is on a timeline
+ * that the primary never had, as after a manual promotion.
  */
 export function isOnOtherTimeline(
   standby: replication.DataPosition,
@@ -67,24 +67,24 @@ export function isOnOtherTimeline(
   return !others?.some(({ name, from }) => name === newest?.name && from === newest.from);
 }
 
-/** The beginning of the newest timeline of a copy: where its last promotion was. */
+/** Returns the start of the newest timeline, which is the position of the last promotion. */
 export function newestStart(pgdata: string, system: string): replication.DataPosition | undefined {
   const branches = timelineHistory(pgdata, newestTimeline(pgdata));
   return branches && { [system]: { at: branches.at(-1)?.from ?? 0n, branches } };
 }
 
-/** The highest timeline that a copy has heard of. */
+/** Returns the highest timeline ID that has a history file in pg_wal, or 1. */
 export function newestTimeline(pgdata: string): number {
   const files = readdirSync(join(pgdata, 'pg_wal')).map((name) => /^([0-9A-F]{8})\.history$/.exec(name)?.[1]);
   return Math.max(1, ...files.flatMap((name) => (name === undefined ? [] : Number.parseInt(name, 16))));
 }
 
-/** Name of the file that tells which timelines led to one. */
+/** Returns the name of a timeline's history file. */
 export function historyName(timeline: number): string {
   return `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
 }
 
-/** The name of the log file that holds a position, without its timeline. */
+/** Returns the name of the WAL segment that contains a position, without the timeline prefix. */
 export function segmentName(at: bigint, segmentBytes: bigint): string {
   const number = at / segmentBytes;
   const perFile = 0x100000000n / segmentBytes;
@@ -92,7 +92,7 @@ export function segmentName(at: bigint, segmentBytes: bigint): string {
   return `${hex(number / perFile)}${hex(number % perFile)}`;
 }
 
-/** Timelines that have files of the segment in which a copy ends, newest first. */
+/** Returns the timelines that have a file for the segment in which the WAL ends, newest first. */
 function timelinesAt(pgdata: string, at: bigint, segmentBytes: bigint): number[] {
   const segment = segmentName(at > 0n ? at - 1n : 0n, segmentBytes);
   return readdirSync(join(pgdata, 'pg_wal'))
@@ -101,7 +101,7 @@ function timelinesAt(pgdata: string, at: bigint, segmentBytes: bigint): number[]
     .sort((a, b) => b - a);
 }
 
-/** Timelines that led to one, from its history file. Undefined: the file is missing. */
+/** Parses a timeline's history file. Returns undefined if the file is missing. */
 export function timelineHistory(
   pgdata: string,
   timeline: number,

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 
-/** Longest beginning of an HTTP answer that is looked at. */
+/** Maximum number of characters of an HTTP response searched for the status line. */
 const STATUS_LINE_LENGTH = 64;
 
 /** Address that a TCP or HTTP check connects to. */
@@ -9,7 +9,7 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** Reads `host:port`, `[v6]:port`, `:port` or `port`. Undefined when the text is something else. */
+/** Parses `host:port`, `[v6]:port`, `:port` or `port`. Returns undefined for anything else. */
 export function parseEndpoint(text: string): Endpoint | undefined {
   const match = /^(?:\[([^\]]+)\]:|([^:]*):)?(\d{1,5})$/.exec(text.trim());
   const port = Number(match?.[3]);
@@ -17,17 +17,17 @@ export function parseEndpoint(text: string): Endpoint | undefined {
   return { host: match[1] || match[2] || '127.0.0.1', port };
 }
 
-/** Connects. @returns the problem, or undefined when the connection was accepted */
+/** Opens a TCP connection. @returns the error, or undefined if the connection was accepted */
 export async function checkTcp(endpoint: Endpoint, timeoutMs: number): Promise<string | undefined> {
   return converse(endpoint, timeoutMs, (socket, done) => {
     socket.once('connect', () => done(undefined));
   });
 }
 
-/** Asks for a page. @returns the problem, or undefined when the status is 200 to 399 */
+/** Sends an HTTP GET request. @returns the error, or undefined if the status is 200 to 399 */
 export async function checkHttp(url: URL, timeoutMs: number): Promise<string | undefined> {
   const endpoint = { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 80) };
-  // By hand, since loading an HTTP client would cost more than everything else a monitor does.
+  // Use a raw socket, because loading an HTTP client would cost more than the rest of a monitor.
   return converse(endpoint, timeoutMs, (socket, done) => {
     let answer = '';
     socket.setEncoding('latin1');

@@ -73,10 +73,10 @@ const PARAMETERS = {
 
 type Context = AgentContext<typeof PARAMETERS>;
 
-/** Kept back of the stop operation's time for killing and checking. */
+/** Part of the stop timeout reserved for SIGKILL and the final check. */
 const KILL_RESERVE_MS = 3000;
 
-/** Any command, kept as a process in the background and watched. */
+/** Resource agent that runs any command as a supervised background process. */
 export const service = defineAgent({
   name: 'service',
   version: '1.0',
@@ -111,7 +111,7 @@ export const service = defineAgent({
     const supervised = new SupervisedProcess(context);
     if (supervised.find() === undefined) {
       const strays = supervised.strays();
-      // A stop takes the file away.
+      // A clean stop removes the pid file, so a leftover file means that the command exited by itself.
       if (strays.length === 0 && context.operation === 'monitor' && existsSync(context.pidFile))
         throw new AgentError(`the command has ended; see ${logFileOf(context)}`, EXIT_CODE.notRunning);
       if (strays.length === 0) return 'stopped';
@@ -167,7 +167,7 @@ function logFileOf(context: Context): string {
   return context.parameters.logfile ?? join(context.runFolder, `service-${context.instance}.log`);
 }
 
-/** The command gets neither the agent's parameters nor the cluster's context, only who it is. */
+/** Builds the command's environment: the OCF variables are removed, and its resource and node names added. */
 function serviceEnvironment(context: Context): Record<string, string | undefined> {
   const inherited = Object.entries(context.environment).filter(([name]) => !/^(OCF_|HA_|PCMK_)/.test(name));
   const own = context.parameters.environment.split(/\s+/).filter((each) => each !== '');

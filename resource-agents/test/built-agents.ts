@@ -1,4 +1,4 @@
-/** The agents as they are shipped: built into a folder of their own and run by the executor. */
+/** Tests the agents as shipped: built into a temporary directory and run by the executor. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,14 +14,14 @@ export function sh(command: string): string {
 
 export const isRoot = process.getuid?.() === 0;
 
-/** Names what keeps a test from running, once per file, and returns whether anything does. */
+/** Logs the missing prerequisites of a test and returns whether there are any. */
 export function isMissing(needs: Readonly<Record<string, boolean>>, what: string): boolean {
   const missing = Object.entries(needs).filter(([, present]) => !present);
   if (missing.length > 0) console.log(`skipped: ${what} needs ${missing.map(([name]) => name).join(', ')}`);
   return missing.length > 0;
 }
 
-/** A folder with the built agents, and runners for them. */
+/** A temporary directory with the built agents, and the runners that execute them. */
 export class BuiltAgents {
   readonly folder = mkdtempSync(join(tmpdir(), 'resource-agents-'));
   readonly #agents: AgentRunner;
@@ -55,7 +55,7 @@ export class BuiltAgents {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** Makes `ocf:PROVIDER:NAME` out of ours, run behind a command such as `ip netns exec NAME`. */
+  /** Defines `ocf:PROVIDER:NAME` as a wrapper that runs a Holdfast agent under a prefix such as `ip netns exec NS`. */
   wrap(provider: string, name: string, command: string): void {
     mkdirSync(join(this.folder, 'wrapped', provider), { recursive: true });
     const script = `#!/bin/sh\nexec ${command} ${this.folder}/dist/ocf/holdfast/${name} "$@"\n`;
@@ -76,7 +76,7 @@ export class BuiltAgents {
     return result;
   }
 
-  /** Runs an operation and insists on its exit code. */
+  /** Runs an operation and asserts its exit code. */
   async expectCode(
     agent: string,
     operation: string,
@@ -91,7 +91,7 @@ export class BuiltAgents {
     return result;
   }
 
-  /** Every action in the order of an agent's life, each twice, as an idempotent agent must answer. */
+  /** Runs validate-all, start, monitor and stop, with repeats, and expects the results of an idempotent agent. */
   async lifeCycle(
     agent: string,
     attributes: Record<string, string>,

@@ -20,7 +20,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     await agents.stop();
   });
 
-  test('is made, answers queries, and keeps its data', async () => {
+  test('is initialized, serves queries and keeps its data across restarts', async () => {
     await agents.lifeCycle('database', parameters, () => {
       query('create table t (v text)');
       query("insert into t values ('kept')");
@@ -35,7 +35,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     await agents.expectCode('database', 'start', parameters, 0);
     query("insert into t values ('before the crash')");
     sh(`kill -9 $(head -1 ${pgdata}/postmaster.pid)`);
-    // Processes of it may live on for a moment, and would keep a new one from starting: a failure to recover from.
+    // Surviving backends would block a new server, so the monitor may report a failure instead of "not running".
     expect([1, 7]).toContain((await agents.run('database', 'monitor', parameters)).rcCode);
     await agents.expectCode('database', 'stop', parameters, 0);
     await agents.expectCode('database', 'monitor', parameters, 7);
@@ -44,7 +44,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     await agents.expectCode('database', 'stop', parameters, 0);
   }, 90_000);
 
-  test('whose data directory is gone has failed, and its stop ends it', async () => {
+  test('whose data directory is missing fails its monitor and can be stopped', async () => {
     await agents.expectCode('database', 'start', parameters, 0);
     sh(`mv ${pgdata} ${pgdata}.gone`);
     await agents.expectCode('database', 'monitor', parameters, 1);
@@ -54,7 +54,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     await agents.expectCode('database', 'monitor', parameters, 7);
   }, 90_000);
 
-  test('that hangs is failed, and its stop ends it', async () => {
+  test('that hangs fails its monitor and can be stopped', async () => {
     await agents.expectCode('database', 'start', parameters, 0);
     sh(`kill -STOP $(head -1 ${pgdata}/postmaster.pid)`);
     const result = await agents.expectCode('database', 'monitor', parameters, 1);
@@ -63,7 +63,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     await agents.expectCode('database', 'monitor', parameters, 7);
   }, 90_000);
 
-  test('whose making was interrupted is made again, and never where there is data', async () => {
+  test('whose initdb was interrupted is initialized again, but never if it contains data', async () => {
     const half = { ...parameters, pgdata: join(agents.folder, 'half') };
     sh(`install -d -o postgres ${half.pgdata} ${half.pgdata}/lost+found`);
     const cut = await agents.run('database', 'start', half, { timeoutMs: 700 });
@@ -72,7 +72,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     expect(unset.exitReason).toMatch(/was interrupted|is not a PostgreSQL data directory/);
     await agents.expectCode('database', 'start', half, 0);
     await agents.expectCode('database', 'stop', half, 0);
-    // As an initdb by hand leaves it that was killed early.
+    // Simulate a manual initdb that was killed early.
     sh(`rm -r ${half.pgdata}/base/[2-9]* ${half.pgdata}/global/pg_control`);
     await agents.expectCode('database', 'start', half, 0);
     await agents.expectCode('database', 'stop', half, 0);
@@ -81,7 +81,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     expect(existsSync(join(half.pgdata, 'base/16384'))).toBe(true);
   }, 90_000);
 
-  test('finds its configuration where Debian keeps it, and makes the folder of its socket', async () => {
+  test("finds its configuration in Debian's location and creates its socket directory", async () => {
     const name = `hf${process.pid}`;
     const folder = `/etc/postgresql/15/${name}`;
     const socket = join(agents.folder, 'run/socket');
@@ -103,7 +103,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     }
   }, 90_000);
 
-  test('on a data directory that is not there is refused, not made', async () => {
+  test('with a missing data directory fails to start instead of creating it', async () => {
     const missing = { ...parameters, initdb: 'no', pgdata: join(agents.folder, 'not-mounted') };
     const result = await agents.expectCode('database', 'start', missing, 2);
     expect(result.exitReason).toContain('is not a PostgreSQL data directory');

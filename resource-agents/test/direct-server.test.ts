@@ -14,7 +14,7 @@ const agents = new BuiltAgents();
 const [server, client] = [`hfdr${process.pid}s`, `hfdr${process.pid}c`];
 const inside = (name: string, command: string) => sh(`ip netns exec ${name} ${command}`);
 
-describe.skipIf(skipped)('a server behind a balancer with direct routing', () => {
+describe.skipIf(skipped)('a real server behind a direct-routing load balancer', () => {
   beforeAll(async () => {
     await agents.start();
     sh(`ip netns add ${server}; ip netns add ${client}`);
@@ -42,11 +42,11 @@ describe.skipIf(skipped)('a server behind a balancer with direct routing', () =>
     }
   };
 
-  test('takes packets for the address, answers nobody who looks for it, and restores what it changed', async () => {
+  test('accepts packets for the virtual IP, ignores ARP requests for it, and restores the settings on stop', async () => {
     const before = ignore();
     await agents.lifeCycle(`${server}:direct-server`, { ip: '10.9.1.100' }, () => {
       expect(isAnswered()).toBe(false);
-      // As a balancer does: to the server's hardware address, whatever its addresses are.
+      // Send directly to the server's MAC address, as a direct-routing load balancer does.
       const [{ address }] = JSON.parse(inside(server, 'ip -j link show eth0')) as [{ address: string }];
       inside(client, `ip neigh replace 10.9.1.100 lladdr ${address} dev eth0`);
       inside(client, 'ping -c 1 -W 2 10.9.1.100');
@@ -55,7 +55,7 @@ describe.skipIf(skipped)('a server behind a balancer with direct routing', () =>
     expect(ignore()).toBe(before);
   });
 
-  test('fails when somebody has changed the settings, since it may answer in the place of the balancer', async () => {
+  test('fails its monitor if the ARP settings were changed, since it may then reply in place of the load balancer', async () => {
     const run = (operation: string, code: number) =>
       agents.expectCode(`${server}:direct-server`, operation, { ip: '10.9.1.100' }, code);
     await run('start', 0);
@@ -64,7 +64,7 @@ describe.skipIf(skipped)('a server behind a balancer with direct routing', () =>
     expect((await run('monitor', 1)).exitReason).toContain('net.ipv4.conf.all.arp_ignore is 0, not 1');
     await run('stop', 0);
   });
-  test('restores what it changed also where somebody has taken the address away', async () => {
+  test('restores the settings even if the virtual IP was removed externally', async () => {
     const before = ignore();
     const run = (operation: string, code: number) =>
       agents.expectCode(`${server}:direct-server`, operation, { ip: '10.9.1.100' }, code);

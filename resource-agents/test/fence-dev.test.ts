@@ -22,7 +22,7 @@ async function pidFrom(path: string): Promise<number> {
   return Number.parseInt(readFileSync(path, 'utf8'), 10);
 }
 
-/** A stand-in for a daemon: marked, with children in sessions of their own that ignore TERM or fork on and on. */
+/** Starts a fake daemon with a node marker. Its children have their own sessions and ignore SIGTERM or keep forking. */
 async function boot(node: string): Promise<{ daemon: number; children: number[] }> {
   const folder = join(directory, node);
   mkdirSync(join(folder, 'state/agents'), { recursive: true });
@@ -45,7 +45,7 @@ async function boot(node: string): Promise<{ daemon: number; children: number[] 
 }
 
 describe('fence_dev', () => {
-  test('describes itself', async () => {
+  test('returns its metadata', async () => {
     const parsed = parseAgentMetadata((await fence('metadata')).output);
     expect(parsed).toMatchObject({ ok: true, metadata: { name: 'fence_dev' } });
     expect(parsed.ok && parsed.metadata.actions.map((each) => each.name)).toEqual(
@@ -53,7 +53,7 @@ describe('fence_dev', () => {
     );
   });
 
-  test('kills a daemon and all it started, and nothing of another node', async () => {
+  test('kills a daemon and all its descendants, but no process of another node', async () => {
     const first = await boot('n1');
     const second = await boot('n2');
     expect(await fence('monitor')).toMatchObject({ rcCode: 0 });
@@ -72,7 +72,7 @@ describe('fence_dev', () => {
     expect(readFileSync(join(directory, 'n2/power'), 'utf8')).toBe('on\n');
   });
 
-  test('follows PID files of agents, but not to a process that got the pid meanwhile', async () => {
+  test("kills the processes in agents' pid files, but not a process that reused a pid", async () => {
     mkdirSync(join(directory, 'n3/state/agents'), { recursive: true });
     const stray = spawn('sleep', ['60'], { detached: true, stdio: 'ignore' });
     const other = spawn('sleep', ['60'], { detached: true, stdio: 'ignore' });
@@ -89,7 +89,7 @@ describe('fence_dev', () => {
     other.kill('SIGKILL');
   });
 
-  test('does not take an unknown node for one that is off, nor fences itself', async () => {
+  test('does not report an unknown node as off, and refuses to fence its own node', async () => {
     expect(await fence('off', 'n8')).toMatchObject({
       rcCode: 1,
       reason: expect.stringContaining('there is no node n8'),
@@ -103,7 +103,7 @@ describe('fence_dev', () => {
     });
   });
 
-  test('orders machines from their switchboard, and takes no other answer for a yes', async () => {
+  test('powers containers through the switchboard socket and treats any unexpected reply as a failure', async () => {
     const orders: string[] = [];
     const switchboard = createServer((socket) => {
       socket.once('data', (data) => {

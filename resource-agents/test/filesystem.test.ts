@@ -4,7 +4,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { listMounts } from '../filesystem/mounts.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
-test('mounts are read with escaped characters', () => {
+test('parses mountinfo lines with escaped characters', () => {
   const line = '36 35 98:0 / /mnt/a\\040b rw,noatime shared:1 - ext4 /dev/sda1 ro,errors=continue\n';
   expect(listMounts(line)).toEqual([
     {
@@ -33,7 +33,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     await agents.start();
   });
 
-  // A new image each time: a namespace that another test made meanwhile may still hold the last one's loop device.
+  // Use a new image for each test, because another test's mount namespace may still hold the previous loop device.
   beforeEach(() => {
     sh(`umount "${directory}" 2>/dev/null || true`);
     image = join(agents.folder, `image file ${++images}`);
@@ -46,13 +46,13 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     await agents.stop();
   });
 
-  test('is mounted from an image, kept over restarts, and its users are ended at the stop', async () => {
+  test('is mounted from an image, keeps its data across restarts, and has its users killed on stop', async () => {
     await agents.lifeCycle('filesystem', parameters, () => {
       writeFileSync(join(directory, 'data'), 'kept');
       sh(`cd "${directory}" && (trap "" TERM; sleep 60 >/dev/null 2>&1 &)`);
     });
     expect(listMounts().map((mount) => mount.directory)).not.toContain(directory);
-    // A mount namespace that another test created meanwhile may hold the loop device. The kernel frees it afterwards.
+    // A mount namespace created by another test may still hold the loop device. The kernel frees it later.
     expect(sh(`losetup --list --noheadings --output AUTOCLEAR --associated "${image}"`).trim()).toMatch(
       /^1?$/,
     );
@@ -61,7 +61,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     await agents.expectCode('filesystem', 'stop', parameters, 0);
   }, 60_000);
 
-  test('that is busy fails its stop when its users must not be ended', async () => {
+  test('that is busy fails to stop with force_unmount=no', async () => {
     const gentle = { ...parameters, force_unmount: 'no' };
     await agents.expectCode('filesystem', 'start', gentle, 0);
     const pid = sh(`cd "${directory}" && { sleep 60 >/dev/null 2>&1 & echo $!; }`).trim();
@@ -72,7 +72,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     await agents.expectCode('filesystem', 'stop', gentle, 0);
   });
 
-  test('that became read-only has failed', async () => {
+  test('that became read-only fails its monitor', async () => {
     await agents.expectCode('filesystem', 'start', parameters, 0);
     sh(`mount -o remount,ro "${directory}"`);
     const result = await agents.expectCode('filesystem', 'monitor', parameters, 1);
@@ -80,7 +80,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     await agents.expectCode('filesystem', 'stop', parameters, 0);
   });
 
-  test('that ext4 itself writes to no more has failed, whatever the mount says', async () => {
+  test('that ext4 made read-only after an error fails its monitor, whatever the mount options show', async () => {
     await agents.expectCode('filesystem', 'start', { ...parameters, options: 'errors=remount-ro' }, 0);
     const device = listMounts()
       .find((mount) => mount.directory === directory)
@@ -91,14 +91,14 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     await agents.expectCode('filesystem', 'stop', parameters, 0);
   });
 
-  test('is written to by a thorough monitor', async () => {
+  test('is written to by a monitor at check level 20', async () => {
     await agents.expectCode('filesystem', 'start', parameters, 0);
     await agents.expectCode('filesystem', 'monitor', { ...parameters, OCF_CHECK_LEVEL: '20' }, 0);
     expect(existsSync(join(directory, '.holdfast-status'))).toBe(true);
     await agents.expectCode('filesystem', 'stop', parameters, 0);
   });
 
-  test('of another device on the same directory is not ours, and is not unmounted', async () => {
+  test('of another device on the same directory counts as stopped and is not unmounted', async () => {
     sh(`mount -t tmpfs other "${directory}"`);
     await agents.expectCode('filesystem', 'monitor', parameters, 7);
     await agents.expectCode('filesystem', 'stop', parameters, 0);
@@ -106,7 +106,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     sh(`umount "${directory}"`);
   });
 
-  test('whose device is gone while it is mounted has failed, and can be stopped', async () => {
+  test('whose device disappears while mounted fails its monitor and can be stopped', async () => {
     await agents.expectCode('filesystem', 'start', parameters, 0);
     sh(`mv "${image}" "${image}.gone"`);
     const result = await agents.expectCode('filesystem', 'monitor', parameters, 1);
@@ -116,7 +116,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     await agents.expectCode('filesystem', 'monitor', parameters, 7);
   });
 
-  test('that another one covers has failed', async () => {
+  test('that is hidden by another mount fails its monitor', async () => {
     await agents.expectCode('filesystem', 'start', parameters, 0);
     sh(`mount -t tmpfs other "${directory}"`);
     const result = await agents.expectCode('filesystem', 'monitor', parameters, 1);
@@ -125,7 +125,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     expect(listMounts().map((mount) => mount.directory)).not.toContain(directory);
   });
 
-  test('may be a directory that is mounted a second time', async () => {
+  test('can be a bind mount', async () => {
     const bound = { ...parameters, device: agents.folder, fstype: 'none', options: 'bind' };
     await agents.expectCode('filesystem', 'start', bound, 0);
     await agents.expectCode('filesystem', 'monitor', bound, 0);
@@ -133,7 +133,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     await agents.expectCode('filesystem', 'monitor', bound, 7);
   });
 
-  test('that does not exist on this host says so', async () => {
+  test('whose device does not exist on this host fails to start with that reason', async () => {
     const result = await agents.run('filesystem', 'start', { ...parameters, device: '/dev/no-such-disk' });
     expect(result.rcCode).toBe(2);
     expect(result.exitReason).toContain('does not exist');

@@ -21,7 +21,7 @@ const skipped = isMissing(
   { haproxy: existsSync('/usr/sbin/haproxy') },
   'a look at configurations by HAProxy',
 );
-describe.skipIf(skipped)('HAProxy understands what it is given', () => {
+describe.skipIf(skipped)('HAProxy accepts the generated configuration', () => {
   test.each<[string, Partial<WantedService>]>([
     ['connections in turn', {}],
     ['fewest connections on several ports', { method: 'least-connections', ports: [80, 443] }],
@@ -38,7 +38,7 @@ describe.skipIf(skipped)('HAProxy understands what it is given', () => {
   });
 });
 
-test('weights are brought into the range of HAProxy, and nobody with a share gets none', () => {
+test("weights are scaled to HAProxy's range, and a nonzero share never becomes zero", () => {
   const shares = [1000, 10, 1].map((parts, at) => ({
     server: readServer(`10.0.0.${at}`) as PoolServer,
     parts,

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The directory of mongod: `HOLDFAST_MONGODB`, or one in PATH. Undefined: it is not installed. */
+/** The directory of mongod, from `HOLDFAST_MONGODB` or PATH. Undefined if it is not installed. */
 export const MONGODB_DIRECTORY = [
   process.env.HOLDFAST_MONGODB ?? '',
   ...(process.env.PATH ?? '').split(':'),

@@ -7,7 +7,7 @@ import { wantedService as wanted } from './wanted-service.ts';
 const server = (place: string) => readServer(place) as PoolServer;
 const text = (more?: Partial<WantedService>) => tableText(wantedTable(wanted(more)));
 
-describe('the table that ipvsadm gets', () => {
+describe('the generated ipvsadm table', () => {
   test('has a service for each port, and each server with its weight', () => {
     expect(text({ ports: [80, 443] })).toBe(
       [
@@ -29,14 +29,14 @@ describe('the table that ipvsadm gets', () => {
     [{ method: 'source-hash', ipvs: { forwarding: 'direct', syncId: 1 } }, '-s sh', '10.0.0.2:80 -g'],
     [{ method: 'flow-hash', stickyMs: 60_000 }, '-s sh -p 60 -b sh-port', '10.0.0.2:8000 -m'],
     [{ ipvs: { forwarding: 'tunnel', scheduler: 'lc', syncId: 1 } }, '-s lc', '10.0.0.2:80 -i'],
-  ])('says %o', (more, options, first) => {
+  ])('reflects the options %o', (more, options, first) => {
     const [service, line] = text(more).split('\n');
     expect(service).toBe(`-A -t 10.0.0.100:80 ${options}`);
     expect(line).toContain(` -r ${first} -w 3`);
   });
 });
 
-test('addresses are spelled as ipvsadm prints them', () => {
+test('addresses are normalized to the form that ipvsadm prints', () => {
   const six = {
     address: 'FD00:0::100',
     shares: [{ server: server('[fd00:0:0::1]:80'), parts: 1 }],
@@ -45,8 +45,8 @@ test('addresses are spelled as ipvsadm prints them', () => {
   expect(text(six)).toBe('-A -t [fd00::100]:80 -s wrr\n-a -t [fd00::100]:80 -r [fd00::1]:80 -m -w 1\n');
 });
 
-describe('a table that is there', () => {
-  /** As the kernel prints it: a server on the director's own address has no way of forwarding. */
+describe('an existing IPVS table', () => {
+  /** The kernel prints no forwarding method for a server on the director's own address. */
   const present = readTable(`-A -t 10.0.0.100:80 -s wrr
 -a -t 10.0.0.100:80 -r 10.0.0.2:8000 -m -w 3
 -a -t 10.0.0.100:80 -r 10.0.0.3:80  -w 2
@@ -54,7 +54,7 @@ describe('a table that is there', () => {
 -A -t 10.0.0.200:80 -s rr
 `);
 
-  test('is changed only where it differs, and what is of others stays', () => {
+  test('is changed only where it differs, and unrelated services are kept', () => {
     expect(changes(present, wantedTable(wanted()), () => false)).toEqual([
       '-e -t 10.0.0.100:80 -r 10.0.0.3:80 -m -w 1',
       '-a -t 10.0.0.100:80 -r 10.0.0.4:80 -m -w 0',
@@ -62,7 +62,7 @@ describe('a table that is there', () => {
     ]);
   });
 
-  test('keeps a server that left until its last connection has ended', () => {
+  test('keeps a removed server until its last connection has closed', () => {
     const list = (active: number) =>
       openConnections(`IP Virtual Server version 1.2.1 (size=4096)
 Prot LocalAddress:Port Scheduler Flags

@@ -14,7 +14,7 @@ import type { Context } from '../mariadb/parameters.ts';
 
 const REQUEST = { address: '127.0.0.1', token: 'token' };
 
-/** A replica that listens on a free port, and a way to connect to it. */
+/** Starts a replica that listens on a free port, and returns a function that connects to it. */
 async function listen() {
   const probe = createServer().listen(0, REQUEST.address);
   await once(probe, 'listening');
@@ -35,7 +35,7 @@ async function listen() {
 }
 
 describe('the connection for a MariaDB backup', () => {
-  test('needs the password and the token, and is accepted once', async () => {
+  test('requires the password and the token, and is accepted only once', async () => {
     const { accepted, connect } = await listen();
     await expect(connect('wrong')).rejects.toThrow();
     await expect(connect('secret', 'wrong')).rejects.toThrow();
@@ -49,7 +49,7 @@ describe('the connection for a MariaDB backup', () => {
     expect(String(target.read())).toBe('pages');
   });
 
-  test('does not take its end for the end of the backup', async () => {
+  test('does not mistake a closed connection for a complete backup', async () => {
     const { accepted, connect } = await listen();
     const primary = await connect();
     await sendFrame(primary, FRAME.data, Buffer.from('pages'));

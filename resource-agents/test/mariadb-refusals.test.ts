@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { installationProblem } from '../mariadb/data-directory.ts';
 import { mariadb } from '../mariadb/mariadb.ts';
 
-/** Some of what MySQL 8.4.2 and 9.6.0 have in a new data directory. */
+/** Some of the files in a new data directory of MySQL 8.4.2 and 9.6.0. */
 const FILES_OF_MYSQL = ['auto.cnf', 'ibdata1', 'mysql.ibd', 'undo_001', 'undo_002'];
 const PROGRAMS = ['mariadbd', 'mariadb-install-db', 'mariadb', 'mariadb-dump'];
 
@@ -16,7 +16,7 @@ const datadir = join(folder, 'data');
 beforeAll(() => {
   for (const each of ['of-mariadb', 'of-mysql', 'data/mysql'])
     mkdirSync(join(folder, each), { recursive: true });
-  // Whatever would run one of them fails.
+  // The programs are empty files, so any step that depends on running them fails.
   for (const name of PROGRAMS) writeFileSync(join(folder, 'of-mariadb', name), '', { mode: 0o755 });
   writeFileSync(join(folder, 'of-mysql/mysqld'), '', { mode: 0o755 });
   for (const name of FILES_OF_MYSQL) writeFileSync(join(datadir, name), '');
@@ -35,7 +35,7 @@ function start(bindir: string): ReturnType<typeof executeAction> {
   return executeAction(mariadb, { action: 'start', environment, log: () => undefined });
 }
 
-test('a start leaves a database of MySQL as it is', async () => {
+test('start leaves a MySQL data directory untouched', async () => {
   const before = readdirSync(folder, { recursive: true });
   const { code, reason } = await start('of-mariadb');
   expect(reason).toContain(`${datadir} has a database of MySQL, which MariaDB cannot read`);
@@ -43,12 +43,12 @@ test('a start leaves a database of MySQL as it is', async () => {
   expect(readdirSync(folder, { recursive: true })).toEqual(before);
 });
 
-test('a start says that the server is that of MySQL', async () => {
+test('start reports that the server binary is MySQL, not MariaDB', async () => {
   const reason = `${join(folder, 'of-mysql/mysqld')} is the server of MySQL, and this agent runs MariaDB only`;
   expect(await start('of-mysql')).toEqual({ code: 5, reason });
 });
 
-test('a database that cannot be made is explained by the server, else by the program that makes it', () => {
+test("a failed initialization is explained by the server's error, or else by the installer's", () => {
   const own = 'FATAL ERROR: Could not find /usr/share/mariadb/fill_help_tables.sql';
   expect(installationProblem(`\n${own}\n\nIf you compiled from source`)).toBe(own.slice(13));
   const server =

@@ -24,7 +24,7 @@ import { isMissing, isRoot, sh } from './built-agents.ts';
 
 const { compareData } = replication;
 
-test('a copy that only lacks something is behind, one that wrote on after a promotion elsewhere has diverged', () => {
+test('a replica that only lacks transactions is behind, and one that wrote after a promotion elsewhere has diverged', () => {
   const first = positionOf('0-1-100', '0-1-100');
   const behind = positionOf('0-1-98', '0-1-98');
   const promoted = positionOf('0-1-100,0-2-130', '0-2-130');
@@ -34,7 +34,7 @@ test('a copy that only lacks something is behind, one that wrote on after a prom
   expect(compareData(positionOf('0-1-102', '0-1-102'), promoted)).toBe('diverged');
 });
 
-test('the position that a promotion begins at shows who diverged before anything is written', () => {
+test('the starting position of a promotion identifies diverged replicas before the first write', () => {
   const since = positionAfterPromotion(positionOf('0-1-100', '0-1-100'), 2);
   expect(compareData(positionOf('0-1-100,0-2-101', '0-2-101'), since)).toBe('same');
   expect(compareData(positionOf('0-1-102', '0-1-102'), since)).toBe('diverged');
@@ -43,12 +43,12 @@ test('the position that a promotion begins at shows who diverged before anything
   );
 });
 
-test('a server that was promoted has its newest transactions in its binary log, a replica where it applied them', () => {
+test('the newest GTID of each domain comes from the binary log or the applied position, whichever is later', () => {
   expect(newestOf('0-3-120', '0-2-100')).toBe('0-3-120');
   expect(newestOf('0-1-90,1-1-4', '0-2-100')).toBe('0-2-100,1-1-4');
 });
 
-test('a replica has lost its position in a purged or damaged log, but not for a passing problem', () => {
+test('a replica has lost its position if the binary log is purged or damaged, but not on a transient error', () => {
   const read = 'Got fatal error 1236 from master when reading data from binary log:';
   const isLost = (problem: string) => hasLostItsPlace({ error: 1236, problem: `${read} '${problem}'` });
   expect(isLost('Could not find GTID state requested by slave in any binlog files.')).toBe(true);
@@ -56,13 +56,13 @@ test('a replica has lost its position in a purged or damaged log, but not for a 
   expect(isLost('memory allocation failed reading log event')).toBe(false);
 });
 
-test('a new copy knows the history before the position it was made at', () => {
+test('a new replica inherits the history up to the position at which it was seeded', () => {
   const state = '0-1-100,0-2-130,0-3-190,1-1-7';
   expect(stateOfCopy(state, '0-3-170,1-1-6')).toBe('0-1-100,0-2-130,0-3-170,1-1-6');
   expect(stateOfCopy(state, '0-2-120')).toBe('0-1-100,0-2-120');
 });
 
-describe('the first copy to be promoted', () => {
+describe('the first replica to be promoted', () => {
   const parameters = { synchronous: 'on' } as Context['parameters'];
   const environment = { OCF_RESKEY_CRM_meta_clone_max: '3', OCF_RESKEY_CRM_meta_on_node: 'n2' };
   const context: Context = new AgentContext({
@@ -82,31 +82,31 @@ describe('the first copy to be promoted', () => {
     return choice.kind === 'chosen' ? choice.node : choice.why;
   };
 
-  test('is the one with data, once all have answered', () => {
+  test('is the one with the most data, once all have reported', () => {
     expect(chosen(empty('n1'), withData('n3', ''))).toBe('too-few');
     expect(chosen(empty('n1'), empty('n2'), withData('n3', ''))).toBe('n3');
     expect(chosen(withData('n1', '0-1-5'), empty('n2'), withData('n3', '0-1-7'))).toBe('n3');
   });
 
-  test('is any of them where there are no data at all', () => {
+  test('is any of them if none has data', () => {
     expect(chosen(empty('n3'), empty('n1'))).toBe('no-data');
     expect(chosen(empty('n3'), empty('n1'), empty('n2'))).toBe('n1');
   });
 
-  test('is the same again where it was recorded and ended before its first write', () => {
+  test('is chosen again if it was recorded as primary but stopped before its first write', () => {
     const since = positionAfterPromotion(positionOf('', ''), 1_000_001);
     const record = replication.promotedRecord(undefined, { node: 'n2', atMs: 0, since });
     const reports = [empty('n1'), withData('n2', ''), empty('n3')].map((each) => ({ ...each, cutAt: 1 }));
     expect(choose(context, record, reports)).toMatchObject({ kind: 'chosen', node: 'n2' });
   });
 
-  test('is none of two whose data may have nothing in common', () => {
+  test('is neither of two replicas whose data may be unrelated', () => {
     expect(chosen(withData('n1', ''), empty('n2'), withData('n3', ''))).toBe('diverged');
     expect(chosen(withData('n1', '0-1-5'), empty('n2'), withData('n3', '0-2-7'))).toBe('diverged');
   });
 });
 
-test('programs are those of the folder that is named, or beside it; others are nobody’s server', () => {
+test('programs are looked up in bindir and its sibling directories, and only clients also in PATH', () => {
   const folder = mkdtempSync(join(tmpdir(), 'mariadb-'));
   const place = (name: string) => {
     mkdirSync(join(folder, name, '..'), { recursive: true });
@@ -129,7 +129,7 @@ test('programs are those of the folder that is named, or beside it; others are n
 
 const needs = { root: isRoot, MariaDB: existsSync('/usr/sbin/mariadbd') };
 
-describe.skipIf(isMissing(needs, 'a server of MariaDB'))('statements for a server', () => {
+describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a MariaDB server', () => {
   const folder = mkdtempSync(join(tmpdir(), 'mariadb-'));
   const socket = join(folder, 'sock');
   let server: ChildProcess;
@@ -151,7 +151,7 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('statements for a serve
     rmSync(folder, { recursive: true });
   });
 
-  test('are no arguments, which every user of the machine sees', async () => {
+  test('are not passed as command-line arguments, which every local user can see', async () => {
     const seen = join(folder, 'arguments');
     const client = sh('command -v mariadb').trim();
     writeFileSync(join(folder, 'mariadb'), `#!/bin/sh\necho "$*" > ${seen}\nexec ${client} "$@"\n`, {
@@ -169,7 +169,7 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('statements for a serve
     await expect(new Sql(context).ask('select 1; nonsense; select 3')).rejects.toThrow('syntax');
   });
 
-  test('reach another machine whose server has no certificate', async () => {
+  test('reach a remote server that has no certificate', async () => {
     const elsewhere = createServer((connection) => connection.end()).listen(0, '127.0.0.1');
     await once(elsewhere, 'listening');
     const { port } = elsewhere.address() as AddressInfo;
@@ -178,17 +178,17 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('statements for a serve
     const context = new AgentContext({ parameters, operation: 'monitor', environment, log: () => undefined });
     const sql = new Sql(context as Context, '127.0.0.1');
     expect(sql.connection.args).toContain('--skip-ssl-verify-server-cert');
-    // The client knows the option, and has begun to talk.
+    // This error shows that the client accepted the option and opened the connection.
     await expect(sql.ask('select 1')).rejects.toThrow('Lost connection');
     elsewhere.close();
   });
 
-  test('go to a server that the cluster has not started itself, which keeps its data', () => {
+  test('can address a server that the cluster did not start, found by its data directory', () => {
     expect(serverOn(`${folder}/data/`)).toBe(server.pid);
     expect(serverOn(folder)).toBeUndefined();
   });
 
-  test('close the connections that there are, also while others come all the time', async () => {
+  test('close the existing client connections, even while new ones keep arriving', async () => {
     const client = `mariadb --no-defaults -S ${socket} -uroot -e`;
     const datadir = join(folder, 'data');
     const parameters = { socket, datadir, admin_user: 'root', admin_password: '' } as Context['parameters'];
@@ -214,15 +214,15 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('statements for a serve
   }, 50_000);
 });
 
-describe('the proof that a replica has kept its relay log', () => {
+describe('the evidence that a replica has kept its relay log', () => {
   const withThreads = (threads: CopyState['threads']) => ({ threads }) as CopyState;
 
-  test('holds while one of its replication threads still runs', () => {
+  test('holds while one of its replication threads is still running', () => {
     for (const threads of [{ io: '7', sql: '8' }, { sql: '8' }, { io: '7', sql: '21' }])
       expect(holdsFor('7,8', withThreads(threads))).toBe(true);
   });
 
-  test('is void once both were stopped, and for a report without one', () => {
+  test('is void once both threads have stopped, or if the report has none', () => {
     for (const threads of [{}, { io: '20', sql: '21' }])
       expect(holdsFor('7,8', withThreads(threads))).toBe(false);
     expect(holdsFor('idle', withThreads({ io: '7', sql: '8' }))).toBe(false);
@@ -238,6 +238,6 @@ test('a primary never gets a server ID that was used before, even without the re
   const first = primaryServerId(undefined, [used], 0.25);
   expect(first).toBeGreaterThan(1_500_000);
   expect(primaryServerId(undefined, [used], 0.75)).not.toBe(first);
-  // The new record begins again with term 1.
+  // The new replication record starts again at term 1.
   expect(primaryServerId({ term: 1, since: positionAfterPromotion(used, first) }, [used], 0)).toBe(first + 1);
 });

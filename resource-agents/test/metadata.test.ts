@@ -24,7 +24,7 @@ const NAMES = [
   'vip',
 ];
 
-test('every agent has a launcher, meta-data that can be read, and a README', async () => {
+test('every agent has a launcher, parsable metadata and a README', async () => {
   expect(readdirSync(join(agents.folder, 'dist/ocf/holdfast')).sort()).toEqual(NAMES);
   for (const name of NAMES) {
     const { output = '' } = await agents.run(name, 'meta-data', {});
@@ -41,14 +41,14 @@ test('every agent has a launcher, meta-data that can be read, and a README', asy
   }
 });
 
-test('what parameters cannot have started is stopped already', async () => {
+test('stop succeeds with missing parameters, since nothing can have been started', async () => {
   for (const name of NAMES) {
     if (name === 'database' || name === 'postgres') continue;
     expect(await agents.run(name, 'stop', {}), name).toMatchObject({ rcCode: 0, opStatus: 0 });
   }
 });
 
-test('a missing parameter is a wrong configuration, and says which', async () => {
+test('a missing parameter returns "not configured" and names the parameter', async () => {
   const result = await agents.run('vip', 'start', {});
   expect(result).toMatchObject({ rcCode: 6, exitReason: 'parameter ip is required' });
 });

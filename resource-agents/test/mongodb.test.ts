@@ -17,7 +17,7 @@ const file = (name: string, text: string, mode = 0o600) => {
   return join(directory, name);
 };
 const dbpath = join(directory, 'data');
-// No cluster runs here: this command only keeps the last report, and the others are missing.
+// There is no cluster here. This stub saves the last report, and the other cluster commands are absent.
 file('attrd_updater', `#!/bin/sh\n[ "$3" != --update ] || echo "$4" > ${directory}/report\n`, 0o755);
 const report = () => copyReportFromText('n1', readFileSync(join(directory, 'report'), 'utf8').trim());
 
@@ -58,7 +58,7 @@ test.each([
   [{ keyfile: 'key' }, 'is not an absolute path'],
   [{ tls_ca: '/ca.pem' }, 'must be set together'],
   [{ replica_set: 'rs0/other' }, 'may contain only'],
-])('the parameters %j are refused', async (parameters, reason) => {
+])('rejects the parameters %j', async (parameters, reason) => {
   expect(await act('start', parameters)).toEqual({ code: 6, reason: expect.stringContaining(reason) });
 });
 
@@ -78,17 +78,17 @@ describe.skipIf(isMissing({ mongod: MONGODB_DIRECTORY !== undefined }, 'the Mong
       [{}, 'net: { tls: { mode: requireTLS } }', 'TLS needs the parameters'],
       [{}, 'sharding: { clusterRole: shardsvr }', 'not supported'],
       [{}, 'nonsense: 1', 'Unrecognized option: nonsense'],
-    ])('a start with %j and the settings %j is refused', async (parameters, settings, reason) => {
+    ])('rejects a start with %j and the settings %j', async (parameters, settings, reason) => {
       const result = await act('start', { ...parameters, config: file('mongod.conf', settings) });
       expect(result).toEqual({ code: 2, reason: expect.stringContaining(reason) });
     });
 
-    test('a start that fails gives the reason from the log', async () => {
+    test('a failed start reports the reason from the server log', async () => {
       const { reason } = await act('start', { keyfile: file('key', 'abcdefgh', 0o644) });
       expect(reason).toContain('are too open');
     });
 
-    test('a server that rejects the key is a warning and not a failure, and is not started twice', async () => {
+    test('a server that rejects the key causes a warning, not a failure, and is not started twice', async () => {
       const keyfile = file('key', '# Rotation\n- "abcd efgh"\n- ijklmnop\n');
       expect(await act('start', { keyfile })).toEqual({ code: 0 });
       expect(report()).toMatchObject({ role: 'empty', replicaSet: { state: 'uninitiated' } });
@@ -98,7 +98,7 @@ describe.skipIf(isMissing({ mongod: MONGODB_DIRECTORY !== undefined }, 'the Mong
       expect(report()?.trouble).toContain('Authentication failed');
     });
 
-    test('the data of a standalone server do not count as empty', async () => {
+    test('the data directory of a standalone server does not count as empty', async () => {
       mkdirSync(dbpath);
       const args = [`--dbpath=${dbpath}`, `--port=${OWN_PORT}`, '--nounixsocket'];
       await server.start({ command: `${MONGODB_DIRECTORY}/mongod`, args, env: {}, logFile: `${dbpath}.log` });

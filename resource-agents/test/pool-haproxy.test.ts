@@ -14,11 +14,11 @@ const SOON = { timeout: 30_000 };
 const provider = `${network.director}:pool`;
 const folder = join(agents.folder, 'run');
 
-/** The process that was started; its child serves, another one after each reload. */
+/** Returns the pid of the HAProxy master. Its worker child serves clients and is replaced on each reload. */
 const master = () => Number.parseInt(readFileSync(join(folder, 'pool-test.haproxy.pid'), 'utf8'), 10);
 const worker = () => listProcesses().find(({ parentPid }) => parentPid === master())?.pid;
 
-describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
+describe.skipIf(skipped)('a pool with the HAProxy backend', () => {
   const parameters = {
     ip: SERVICE,
     port: '80',
@@ -40,7 +40,7 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
     await agents.stop();
   });
 
-  test('spreads connections by weight, leaves out who does not answer, and leaves nothing behind', async () => {
+  test('distributes connections by weight, skips unresponsive servers and cleans up on stop', async () => {
     await agents.lifeCycle(provider, parameters, async () => {
       expect(answers(8)).toBe('aaaaaabb');
       await network.kill('a');
@@ -51,7 +51,7 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
     expect(readdirSync(folder).filter((name) => name.includes('haproxy'))).toEqual([]);
   });
 
-  test('takes over other servers and weights without a reload, and connections go on', async () => {
+  test('applies new servers and weights without a reload and keeps open connections', async () => {
     await run('start', { servers: 'a=10.9.0.2:8000' });
     const before = worker();
     const open = network.connect();
@@ -66,10 +66,10 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
     expect(worker()).toBe(before);
   });
 
-  test('starts again when it is killed, and puts right what somebody else changed', async () => {
+  test('restarts HAProxy when it is killed, and reverts external changes', async () => {
     const killed = master();
     process.kill(killed, 'SIGKILL');
-    // The worker of the killed process may still answer for a moment.
+    // The worker of the killed master may still respond for a moment.
     await expect.poll(() => master() !== killed && worker() !== undefined, SOON).toBe(true);
     await expect.poll(() => answers(4), SOON).toBe('aaab');
     await run('monitor');
@@ -80,7 +80,7 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
     await expect.poll(() => answers(4), SOON).toBe('aaab');
   });
 
-  test('keeps the clients of a cookie at their server, also while that gets no others', async () => {
+  test('supports session persistence by cookie and by source address', async () => {
     await run('reload-agent', { cookie: 'SERVER' });
     expect(network.ask(5, 'cookie')).toMatch(/^(aaaaa|bbbbb)$/);
     expect(answers(4)).toBe('aaab');
@@ -88,8 +88,8 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
     expect(network.ask(5)).toMatch(/^(aaaaa|bbbbb)$/);
   });
 
-  test('fails while HAProxy refuses what it shall do, and goes on with what it did', async () => {
-    // HAProxy counts milliseconds in 31 bits.
+  test('fails while HAProxy rejects the new configuration, and keeps serving the old one', async () => {
+    // HAProxy stores milliseconds in 31 bits, so it rejects 30 days.
     expect((await run('reload-agent', { sticky: '30d' }, 1)).exitReason).toContain('haproxy: ');
     await run('monitor', { sticky: '30d' }, 1);
     expect(network.ask(2)).toMatch(/^[ab]{2}$/);
@@ -97,13 +97,13 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
     await run('monitor');
   });
 
-  test('serves by a sorry server that is in the pool without a weight', async () => {
+  test('uses a sorry server that is also a pool server with weight 0', async () => {
     await run('reload-agent', { servers: 'a=10.9.0.2:8000*0', sorry_server: '10.9.0.2:8000' });
     expect(network.ask(2)).toBe('aa');
     await run('reload-agent');
   });
 
-  test('gives way to another back end and comes back, and connections go on', async () => {
+  test('switches to another backend and back and keeps open connections', async () => {
     const first = network.connect();
     await expect.poll(first.answers, SOON).toMatch(/^[ab]$/);
     await run('reload-agent', { backend: 'nftables' });
@@ -122,7 +122,7 @@ describe.skipIf(skipped)('a pool whose back end is HAProxy', () => {
     expect(network.onDirector('nft list ruleset')).toBe('');
   });
 
-  test('says what keeps it from serving', async () => {
+  test('reports why it cannot start', async () => {
     const other = spawn('ip', ['netns', 'exec', network.director, 'python3', '-m', 'http.server', '80']);
     await expect
       .poll(() => network.onDirector('cat /proc/net/tcp'), SOON)

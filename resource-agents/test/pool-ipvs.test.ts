@@ -22,7 +22,7 @@ const run = (operation: string, more: Record<string, string> = {}, code = 0) =>
 const table = () => network.onDirector('ipvsadm --save --numeric');
 
 const noProgram = isMissing({ ...poolNeeds, ipvsadm: hasProgram }, 'a pool with IPVS');
-describe.skipIf(noProgram)('a pool whose back end is IPVS', () => {
+describe.skipIf(noProgram)('a pool with the IPVS backend', () => {
   beforeAll(async () => {
     await agents.start();
     await network.open();
@@ -33,25 +33,28 @@ describe.skipIf(noProgram)('a pool whose back end is IPVS', () => {
     await agents.stop();
   });
 
-  test.skipIf(hasIpvs)('says that this kernel has none, and what to do, and can be stopped', async () => {
-    expect((await run('start', {}, 5)).exitReason).toBe('this kernel has no IPVS: use backend=nftables');
-    await run('stop');
-    await run('monitor', {}, 7);
-  });
+  test.skipIf(hasIpvs)(
+    'reports a kernel without IPVS, suggests an alternative and can be stopped',
+    async () => {
+      expect((await run('start', {}, 5)).exitReason).toBe('this kernel has no IPVS: use backend=nftables');
+      await run('stop');
+      await run('monitor', {}, 7);
+    },
+  );
 
   describe.skipIf(isMissing({ 'a kernel with IPVS': hasIpvs }, 'a pool with IPVS'))(
-    'on a kernel with it',
+    'on a kernel with IPVS',
     () => {
       const answers = (times: number) => [...network.ask(times)].sort().join('');
 
       beforeAll(() => {
         network.onDirector("sh -c 'echo 1 > /proc/sys/net/ipv4/ip_forward'");
-        // Translated answers have to come back through the director.
+        // With NAT, responses must be routed back through the director.
         for (const name of ['a', 'b'] as const)
           network.onServer(name, 'ip route add 10.9.0.4/32 via 10.9.0.1');
       });
 
-      test('spreads connections by weight, leaves out who does not answer, and leaves nothing behind', async () => {
+      test('distributes connections by weight, skips unresponsive servers and cleans up on stop', async () => {
         await agents.lifeCycle(provider, { ...parameters, sync_interface: 'eth0' }, async () => {
           expect(answers(8)).toBe('aaaaaabb');
           expect(network.onDirector('ipvsadm --list --daemon')).toMatch(/master.*eth0.*backup.*eth0/s);
@@ -64,7 +67,7 @@ describe.skipIf(noProgram)('a pool whose back end is IPVS', () => {
         expect(network.onDirector('ipvsadm --list --daemon')).toBe('');
       });
 
-      test('keeps a server that left until its clients have gone, and puts right what others change', async () => {
+      test('drains a removed server until its clients disconnect, and reverts external changes', async () => {
         await run('start');
         const open = network.connect();
         await expect.poll(open.answers, SOON).toMatch(/^[ab]$/);
@@ -84,11 +87,11 @@ describe.skipIf(noProgram)('a pool whose back end is IPVS', () => {
         expect(table()).toBe('');
       });
 
-      test('sends packets as they are to servers that have the address', async () => {
+      test('with direct routing forwards packets unchanged to servers that have the virtual IP', async () => {
         for (const name of ['a', 'b'] as const) {
           network.onServer(name, "sh -c 'echo 1 > /proc/sys/net/ipv4/conf/all/arp_ignore'");
           network.onServer(name, `ip addr add ${SERVICE}/32 dev lo`);
-          // They answer clients themselves.
+          // With direct routing, the servers respond to clients directly.
           network.onServer(name, 'ip route del 10.9.0.4/32');
         }
         const direct = { port: '8000', forwarding: 'direct' };

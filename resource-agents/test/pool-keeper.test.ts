@@ -8,7 +8,7 @@ import { wantedService } from './wanted-service.ts';
 const servers = ['10.0.0.2', '10.0.0.3'].map((each) => readServer(each) as PoolServer);
 const command = (ask: string) => ({ kind: 'command' as const, ask, statuses: '', timeoutMs: 60_000 });
 
-/** A keeper whose balancer only notes who gets clients. */
+/** Creates a pool controller whose fake balancer only records which servers get clients. */
 function keeperOf(settings: WantedService, run: RunProgram = async () => '') {
   const served: string[] = [];
   const said: string[] = [];
@@ -28,7 +28,7 @@ function keeperOf(settings: WantedService, run: RunProgram = async () => '') {
   return { keeper, served, said };
 }
 
-test('a keeper without its cluster goes on, and says so once', async () => {
+test('the controller keeps running when the cluster is unavailable, and does not repeat the error', async () => {
   const asked = vi.fn((_command: string) => Promise.reject(new Error('no daemon')));
   const check = { kind: 'none' as const, ask: '', statuses: '', timeoutMs: 1 };
   const { keeper, served, said } = keeperOf(wantedService({ servers, intervalMs: 20, check }), asked);
@@ -40,7 +40,7 @@ test('a keeper without its cluster goes on, and says so once', async () => {
   expect(said.filter((line) => line.includes('no daemon'))).toHaveLength(2);
 });
 
-test('a server whose check hangs does not keep the others from their clients', async () => {
+test('a server whose health check hangs does not keep the others from getting clients', async () => {
   const check = command('test $POOL_SERVER = 10.0.0.3 || exec sleep 10');
   const told = vi.fn(async (_command: string, _args: readonly string[]) => '');
   const { keeper, served } = keeperOf(wantedService({ servers, check }), told);
@@ -51,7 +51,7 @@ test('a server whose check hangs does not keep the others from their clients', a
   keeper.stop();
 }, 20_000);
 
-test('another check counts at once, however rare checks are', async () => {
+test('a changed health check takes effect immediately, however long the interval is', async () => {
   const settings = wantedService({ servers, intervalMs: 3_600_000, check: command('false') });
   const { keeper, served } = keeperOf(settings);
   await keeper.start();

@@ -3,16 +3,16 @@ import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { type BuiltAgents, sh } from './built-agents.ts';
 
-/** Service address of pools in this network, on the director from the start. */
+/** The virtual IP of the pools in this network. It is configured on the director from the start. */
 export const SERVICE = '10.9.0.100';
 
-/** Needs of every pool, by the names of programs. */
+/** The prerequisites of every pool test, by name. */
 export const poolNeeds = {
   root: process.getuid?.() === 0,
   ip: existsSync('/usr/sbin/ip') || existsSync('/sbin/ip'),
 };
 
-/** Answers every request with a name, on port 8000; a connection that asks nothing stays open until the client goes. */
+/** An HTTP server on port 8000 that responds with its own name and keeps idle connections open. */
 const SERVER = `
 import socketserver, sys
 class Answer(socketserver.BaseRequestHandler):
@@ -25,7 +25,9 @@ server = Server(('0.0.0.0', 8000), Answer)
 print('listening', flush=True)
 server.serve_forever()
 `;
-/** Asks so many times and prints who answered: by a connection each, with "keep" by one, with "cookie" as a browser. */
+/**
+ * Sends N requests and prints the responding servers. Mode "keep" reuses one connection, and "cookie" returns cookies.
+ */
 const CLIENT = `
 import http.client, socket, sys
 cookie = connection = None
@@ -42,7 +44,7 @@ for _ in range(int(sys.argv[1])):
     if sys.argv[2] == 'keep' and sys.stdin.readline() == '': break
 `;
 
-/** Client, director and the servers `a` (10.9.0.2) and `b` (10.9.0.3), each in a network namespace of its own. */
+/** A client, a director and the servers `a` (10.9.0.2) and `b` (10.9.0.3), each in its own network namespace. */
 export class PoolNetwork {
   readonly director: string;
   readonly #agents: BuiltAgents;
@@ -59,7 +61,7 @@ export class PoolNetwork {
     this.#places = { a: `${this.#id}1`, b: `${this.#id}2` };
   }
 
-  /** Agents have to be built. `ocf:DIRECTOR:pool` is the pool on the director then. */
+  /** Creates the network and defines `ocf:DIRECTOR:pool` to run on the director. The agents must be built first. */
   async open(): Promise<void> {
     const bridge = `${this.#id}sw`;
     writeFileSync(`${this.#agents.folder}/client.py`, CLIENT);
@@ -82,7 +84,7 @@ export class PoolNetwork {
     for (const name of [...this.#namespaces(), `${this.#id}sw`]) sh(`ip netns del ${name}`);
   }
 
-  /** Starts a server, and waits until it listens. */
+  /** Starts a server and waits until it listens. */
   async serve(name: 'a' | 'b'): Promise<void> {
     const args = ['netns', 'exec', this.#places[name], 'python3', '-c', SERVER, name];
     const child = spawn('ip', args, { stdio: ['ignore', 'pipe', 'ignore'] });
@@ -90,7 +92,7 @@ export class PoolNetwork {
     await once(child.stdout, 'data');
   }
 
-  /** Kills a server, and waits until its port is closed. */
+  /** Kills a server and waits until its port is closed. */
   async kill(name: 'a' | 'b'): Promise<void> {
     const child = this.#servers.get(name);
     if (child?.kill('SIGKILL')) await once(child, 'exit');
@@ -106,14 +108,14 @@ export class PoolNetwork {
     return sh(`ip netns exec ${this.#places[name]} ${command}`);
   }
 
-  /** Names of those who answered, one letter each; `-` for a failed connection, `?` for no answer in time. */
+  /** Sends requests and returns one character each: the server's name, `-` for a failure or `?` for a timeout. */
   ask(times: number, how: 'anew' | 'cookie' = 'anew', port = 80): string {
     return sh(
       `ip netns exec ${this.#client} python3 ${this.#agents.folder}/client.py ${times} ${how} ${port}`,
     );
   }
 
-  /** A client that asks by one connection, once at first and then whenever `ask` is called. */
+  /** Opens a persistent connection that sends one request immediately and another on each call of `ask`. */
   connect(): { readonly ask: () => void; readonly answers: () => string; readonly end: () => void } {
     const args = ['netns', 'exec', this.#client, 'python3', `${this.#agents.folder}/client.py`, '99', 'keep'];
     const child = spawn('ip', args, { stdio: ['pipe', 'pipe', 'ignore'] });

@@ -14,27 +14,27 @@ const server = (text: string) => {
 const up = (sinceMs = 0): ServerHealth => ({ up: true, against: 0, sinceMs });
 const down: ServerHealth = { up: false, against: 0, sinceMs: 0 };
 
-describe('a server', () => {
+describe('a pool server', () => {
   test.each([
     ['10.0.0.1', { name: '10.0.0.1', address: '10.0.0.1', weight: 1 }],
     ['10.0.0.1:8000', { name: '10.0.0.1:8000', address: '10.0.0.1', port: 8000, weight: 1 }],
     ['web1=10.0.0.1:8000*0', { name: 'web1', address: '10.0.0.1', port: 8000, weight: 0 }],
     ['fd00::1', { name: 'fd00::1', address: 'fd00::1', weight: 1 }],
     ['a=[fd00::1]:80*3', { name: 'a', address: 'fd00::1', port: 80, weight: 3 }],
-  ])('is written as %s', (text, expected) => {
+  ])('is parsed from %s', (text, expected) => {
     expect(readServer(text)).toEqual(expected);
     expect(readServer(serverText(server(text)))).toEqual(expected);
   });
 
   test.each(['web1', 'web1:80', '10.0.0.1:0', '10.0.0.1:99999', '10.0.0.1*2000', ''])(
-    'is not "%s"',
+    'is rejected for "%s"',
     (text) => {
       expect(readServer(text)).toBeTypeOf('string');
     },
   );
 });
 
-test('a pool takes as many servers as the cluster can be told of, and says how many these are', () => {
+test('a pool accepts as many servers as fit into its reported state, and the error gives that limit', () => {
   const read = (count: number, name: string) => {
     const servers = Array.from({ length: count }, (_, at) => `${name}${at}=10.0.${at >> 8}.${at % 256}:8000`);
     const parameters = { ip: '10.1.0.1', port: '80', protocol: 'tcp', backend: 'nftables' };
@@ -47,7 +47,7 @@ test('a pool takes as many servers as the cluster can be told of, and says how m
   );
 });
 
-test('a server changes its state after so many checks in a row, and the first one counts at once', () => {
+test('a server changes state after rise or fall consecutive checks, and the first check counts immediately', () => {
   const limits = { rise: 2, fall: 3 };
   const states = (checks: string) => {
     let health: ServerHealth | undefined;
@@ -73,37 +73,37 @@ describe('new connections', () => {
 
   test('go to healthy servers by weight', () => expect(parts(base)).toEqual(['a3', 'b1']));
 
-  test('go to the sorry server while too little is left, and to whoever is left without one', () => {
+  test('go to the sorry server below the minimum weight, or to the remaining servers if there is none', () => {
     const sorryServer = server('sorry=10.0.0.9');
     expect(parts({ ...base, leastWeight: 5, sorryServer })).toEqual(['sorry1']);
-    // Few servers are better than none.
+    // Too few servers are better than none.
     expect(parts({ ...base, leastWeight: 5 })).toEqual(['a3', 'b1']);
     expect(parts({ ...base, leastWeight: 4, sorryServer })).toEqual(['a3', 'b1']);
   });
 
-  test('come slowly to a server that is back, unless nobody else is there', () => {
+  test('ramp up slowly on a recovered server, unless it is the only one', () => {
     expect(parts({ ...base, slowStartMs: 1000 })).toEqual(['a30', 'b2']);
     expect(parts({ ...base, slowStartMs: 1000, servers: servers.slice(1) })).toEqual(['b1']);
   });
 });
 
-test('statuses are given as numbers and ranges', () => {
+test('accepted HTTP statuses are given as numbers and ranges', () => {
   const good = [200, 204, 299, 401, 301, 500].filter((status) => isGoodStatus('200-299, 401', status));
   expect(good).toEqual([200, 204, 299, 401]);
   expect(isGoodStatus('', 200)).toBe(false);
 });
 
-describe('a check by a command', () => {
+describe('a command health check', () => {
   const check = (ask: string, timeoutMs = 5000) =>
     checkServer({ kind: 'command', ask, statuses: '', timeoutMs }, { host: '10.9.9.9', port: 80 });
 
-  test('is told what to ask, and says what it was not content with', async () => {
+  test("receives the server's address and port, and reports why it failed", async () => {
     expect(await check('test "$POOL_SERVER:$POOL_PORT" = 10.9.9.9:80')).toBeUndefined();
     expect(await check('echo first >&2; echo no answer >&2; exit 2')).toBe('no answer');
     expect(await check('exit 2')).toBe('the check ended with 2');
   });
 
-  test('leaves no process behind, whether it takes too long or not', async () => {
+  test('leaves no process behind, whether or not it times out', async () => {
     const mark = `${process.pid}`;
     expect(await check(`export HF_CHECK=${mark}; sleep 60 & sleep 60; true`, 200)).toContain(
       'longer than 200 ms',

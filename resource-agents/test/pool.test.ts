@@ -29,7 +29,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     await agents.stop();
   });
 
-  test('spreads connections by weight, leaves out who does not answer, and leaves nothing behind', async () => {
+  test('distributes connections by weight, skips unresponsive servers and cleans up on stop', async () => {
     const forwarding = () => network.onDirector('cat /proc/sys/net/ipv4/ip_forward').trim();
     const before = forwarding();
     await agents.lifeCycle(provider, parameters, async () => {
@@ -43,7 +43,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     expect(forwarding()).toBe(before);
   });
 
-  test('takes over other servers and weights without a break, and puts right what somebody else changed', async () => {
+  test('applies new servers and weights without interruption, and reverts external changes', async () => {
     await agents.expectCode(provider, 'start', parameters, 0);
     const only = { ...parameters, servers: 'b=10.9.0.3:8000' };
     await agents.expectCode(provider, 'reload-agent', only, 0);
@@ -57,26 +57,26 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     expect(network.onDirector('nft list ruleset')).toBe('');
   });
 
-  test('fails no client of a server that has just ended', async () => {
+  test('fails no client connection when a server has just died', async () => {
     const unaware = { ...parameters, servers: 'a=10.9.0.2:8000 b=10.9.0.3:8000', check_interval: '1m' };
     await agents.expectCode(provider, 'start', unaware, 0);
     await expect.poll(() => [...network.ask(2)].sort().join('')).toBe('ab');
     await network.kill('a');
     expect(network.ask(3)).toBe('bbb');
     await network.kill('b');
-    // Nobody is left to ask: once that is known clients hear it at once.
+    // No server is left. Once the pool has detected that, clients fail immediately instead of timing out.
     await agents.expectCode(provider, 'reload-agent', { ...unaware, servers: 'a=10.9.0.2:8000' }, 0);
     expect(network.ask(3)).toBe('---');
     for (const each of ['a', 'b'] as const) await network.serve(each);
     await agents.expectCode(provider, 'stop', unaware, 0);
   });
 
-  test('takes over other servers from the process of version 0.3, and connections go on', async () => {
+  test('applies new servers to a pool process started by version 0.3 and keeps open connections', async () => {
     await agents.expectCode(provider, 'start', { ...parameters, servers: 'a=10.9.0.2:8000' }, 0);
     const open = network.connect();
     await expect.poll(open.answers).toBe('a');
     const file = (ending: string) => join(agents.folder, 'run', `pool-test.${ending}`);
-    // That one had fewer settings, and reads new ones without a word.
+    // Version 0.3 had fewer settings and does not acknowledge new ones.
     const { backend: _, ...before } = JSON.parse(readFileSync(file('json'), 'utf8'));
     writeFileSync(file('json'), JSON.stringify(before));
     process.kill(Number.parseInt(readFileSync(file('pid'), 'utf8'), 10), 'SIGSTOP');
@@ -104,7 +104,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     await agents.expectCode(provider, 'stop', parameters, 0);
   });
 
-  test('fails where somebody has switched off that the machine passes packets on, and then does it again', async () => {
+  test('fails its monitor if IP forwarding was disabled, and enables it again on restart', async () => {
     await agents.expectCode(provider, 'start', parameters, 0);
     network.onDirector("sh -c 'echo 0 > /proc/sys/net/ipv4/ip_forward'");
     expect((await agents.expectCode(provider, 'monitor', parameters, 1)).exitReason).toContain(

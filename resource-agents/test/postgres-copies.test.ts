@@ -9,9 +9,9 @@ const { folder } = agents;
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 const PATIENCE = { timeout: 60_000, interval: 300 };
 
-/** Copies of one database through a loss of the primary, as `docs/databases.md` describes it. */
-describe.skipIf(isMissing(needs, 'a database with a standby'))('two copies of a database', () => {
-  // The ports are below the range from which the kernel gives ports to other tests' connections.
+/** Takes two replicas of a database through the loss of the primary, as described in `docs/databases.md`. */
+describe.skipIf(isMissing(needs, 'a database with a standby'))('two PostgreSQL replicas', () => {
+  // These ports are below the ephemeral range, so other tests' connections cannot occupy them.
   const [n1, n2] = [new Machine(folder, 'n1', 5441), new Machine(folder, 'n2', 5442)];
   const told = (machine: Machine, name?: string) => machine.attribute(name);
   const record = () => n1.record();
@@ -26,7 +26,7 @@ describe.skipIf(isMissing(needs, 'a database with a standby'))('two copies of a 
     await agents.stop();
   }, 60_000);
 
-  test('are made from the one with data, and have each commit before it is confirmed', async () => {
+  test('are seeded from the one with data, and both have each commit before it is acknowledged', async () => {
     expect(await Promise.all([n1, n2].map((each) => each.run('start')))).toEqual(['0', '0']);
     await expect.poll(() => n1.monitor().then(() => told(n1, 'master-pg')), PATIENCE).toBe('100');
     expect(await n1.run('promote')).toBe('0');
@@ -38,8 +38,8 @@ describe.skipIf(isMissing(needs, 'a database with a standby'))('two copies of a 
     expect(n1.ask("create table t as select 'kept' as v; select v from t")).toBe('kept');
   }, 150_000);
 
-  test('lose nothing with the primary, which returns as a standby', async () => {
-    // The last checkpoint before the loss is then in a file of the log that its own recovery would remove.
+  test('lose no data when the primary fails, and the old primary returns as a standby', async () => {
+    // Switch WAL segments, so that the last checkpoint is in a segment that crash recovery would remove.
     n1.ask('select pg_switch_wal(); create table later ()');
     n1.kill();
     writeFileSync(join(folder, 'cluster/members'), 'n2\n');
@@ -55,15 +55,15 @@ describe.skipIf(isMissing(needs, 'a database with a standby'))('two copies of a 
       .toMatch(/role=replica .*upstream=n2/);
     await expect.poll(() => n2.monitor().then(record), PATIENCE).toContain('wait=1 among=n1');
     expect(n1.ask('select v from t')).toBe('kept');
-    // It was rewound: none of its data had to be copied anew.
+    // The old primary was rewound, so no data directory was set aside for a new base backup.
     expect(readdirSync(join(folder, 'n1'))).toEqual(['data', 'run']);
   }, 150_000);
 
-  test('are never on a timeline of the same number after two promotions at the same position', async () => {
+  test('never share a timeline ID after two promotions at the same position', async () => {
     n2.parameters = { synchronous: 'off' };
-    // Nobody listens there, so that the other one gets nothing of it.
+    // Nothing listens at this address, so n2 receives no WAL from n1.
     n1.parameters = { ...n2.parameters, hosts: 'n1=127.0.0.9 n2=127.0.0.1' };
-    // A planned switch: both have the same when the first one is promoted.
+    // Perform a switchover, so that both replicas have the same data when n1 is promoted.
     expect(await n2.run('demote')).toBe('0');
     await expect.poll(() => n1.run('promote'), PATIENCE).toBe('0');
     n1.ask("insert into t values ('only here')");
@@ -82,13 +82,13 @@ describe.skipIf(isMissing(needs, 'a database with a standby'))('two copies of a 
     expect(readdirSync(join(folder, 'n1'))).toEqual(['data', expect.stringMatching('data.lost-'), 'run']);
   }, 150_000);
 
-  test('have the same primary again after its server was killed, where that is wished', async () => {
+  test('keep the same primary after its server is killed, with on_crash=restart', async () => {
     n1.parameters = { on_crash: 'restart' };
     n2.parameters = n1.parameters;
     await expect.poll(() => n2.monitor().then(record), PATIENCE).toContain('wait=1 among=n1');
     n2.ask("insert into t values ('before the end')");
     n2.kill();
-    // The cluster stops and starts the copy with the highest score, and promotes it again.
+    // Act as the cluster would: restart the instance with the highest promotion score and promote it again.
     expect(await n2.monitor()).toMatch(/^[17]/);
     expect(Number(told(n2, 'master-pg'))).toBeGreaterThan(Number(told(n1, 'master-pg')));
     for (const action of ['stop', 'start']) expect(await n2.run(action)).toBe('0');
@@ -101,15 +101,15 @@ describe.skipIf(isMissing(needs, 'a database with a standby'))('two copies of a 
       .toMatch(/role=replica .*upstream=n2/);
   }, 150_000);
 
-  test('have no second server that takes writes where somebody starts the old primary', async () => {
+  test('have no second writable server if the old primary is started manually', async () => {
     n1.parameters = { synchronous: 'off' };
     const promotion = n1.run('promote');
-    // On a busy machine the end of the old one is told late.
+    // Delay the stop of the old primary, because on a busy host its shutdown is reported late.
     await new Promise((resolve) => setTimeout(resolve, 7000));
     expect(await n2.run('stop')).toBe('0');
     expect(await promotion).toBe('0');
     writeFileSync(join(folder, 'cluster/members'), 'n2\n');
-    // It waits for the new primary, which it does not reach.
+    // After this start, n2 waits for the new primary, which it cannot reach.
     expect(await n2.run('start')).toBe('0');
     expect(n2.startByHand()).toContain('starting PostgreSQL');
     await expect.poll(() => existsSync(join(n2.pgdata, 'postmaster.pid')), PATIENCE).toBe(false);

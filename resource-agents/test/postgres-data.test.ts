@@ -52,8 +52,8 @@ function makeData(path: string): void {
   writeFileSync(join(path, 'PG_VERSION'), '15\n');
 }
 
-describe('a copy that is set aside', () => {
-  test('lies beside the data directory, however that is spelled', () => {
+describe('a data directory that is set aside', () => {
+  test('ends up next to the original, even if the path has trailing slashes', () => {
     makeData(join(folder, 'main'));
     const place = setAside(join(folder, 'main//'));
     expect(place).toMatch(/\/main\.aside-\d+T\d+$/);
@@ -61,7 +61,7 @@ describe('a copy that is set aside', () => {
     expect(readdirSync(join(folder, 'main'))).toEqual([]);
   });
 
-  test('stays on its disk where the data directory is a link to there', () => {
+  test('stays on its own disk if the data directory is a symlink', () => {
     makeData(join(folder, 'disk/main'));
     symlinkSync(join(folder, 'disk/main'), join(folder, 'link'));
     expect(setAside(join(folder, 'link'))).toContain(`${folder}/disk/main.aside-`);
@@ -70,7 +70,7 @@ describe('a copy that is set aside', () => {
   });
 });
 
-describe('a copy that was half rewound', () => {
+describe('a partly rewound data directory', () => {
   const mark = () => join(folder, 'main.rewinding');
 
   test('is set aside', () => {
@@ -79,18 +79,18 @@ describe('a copy that was half rewound', () => {
     dropHalfRewound(contextOf(join(folder, 'main/')));
     expect(directoryState(join(folder, 'main'))).toBe('empty');
     expect(readdirSync(folder)).toHaveLength(2);
-    // Or the new one would be set aside as well.
+    // The marker must be removed, or the new data directory would be set aside as well.
     expect(existsSync(mark())).toBe(false);
   });
 
-  test('and was moved away by an action that ended there, or by hand, is in nobody’s way', () => {
+  test('that was already moved away, manually or by an interrupted action, only has its marker removed', () => {
     writeFileSync(mark(), '');
     dropHalfRewound(contextOf(join(folder, 'main')));
     expect(existsSync(mark())).toBe(false);
   });
 });
 
-test('a copy is given up for a rewind that has failed, and not where the primary was out of reach', async () => {
+test('a data directory is abandoned after a failed rewind, but not if the primary was merely unreachable', async () => {
   const programs = join(folder, 'bin');
   mkdirSync(programs);
   makeData(join(folder, 'main'));
@@ -117,7 +117,7 @@ test('a copy is given up for a rewind that has failed, and not where the primary
   expect(isHalfRewound(context)).toBe(true);
 });
 
-test('a copy is not given up for want of room during its recovery, whatever language its server speaks', async () => {
+test('a data directory is not abandoned when the disk fills up during recovery, in any server locale', async () => {
   makeData(join(folder, 'main'));
   chmodSync(folder, 0o755);
   const program = (name: string, text: string) =>
@@ -132,12 +132,12 @@ test('a copy is not given up for want of room during its recovery, whatever lang
   expect(isHalfRewound(context)).toBe(false);
 });
 
-test('a server is given time to end, however long ago the process began that ends it', async () => {
+test('a server gets its full shutdown timeout, however long the agent has already been running', async () => {
   const pgdata = join(folder, 'main');
   makeData(pgdata);
   chmodSync(folder, 0o755);
   copyFileSync('/bin/sh', join(folder, 'postgres'));
-  // Its fast shutdown takes longer than the second that is granted when no time is left.
+  // This fast shutdown takes longer than the one second that is allowed when no time remains.
   const script = "trap 'sleep 1.5; exit 0' INT; trap 'exit 3' QUIT; echo; while :; do sleep 0.05; done";
   const server = spawn(join(folder, 'postgres'), ['-c', script], { cwd: pgdata });
   const exited = once(server, 'exit');
@@ -149,7 +149,7 @@ test('a server is given time to end, however long ago the process began that end
   expect(await exited).toEqual([0, null]);
 });
 
-test('a database whose other disk is not there is no unfinished one, which would be deleted', () => {
+test('a database whose second disk is missing is not mistaken for an unfinished one, which would be deleted', () => {
   makeData(join(folder, 'main'));
   rmSync(join(folder, 'main/base'), { recursive: true });
   symlinkSync(join(folder, 'lost'), join(folder, 'main/base'));
@@ -159,7 +159,7 @@ test('a database whose other disk is not there is no unfinished one, which would
   expect(directoryState(join(folder, 'main'))).toBe('database');
 });
 
-test('a log ends at the first record that is none, at an old page, or where there is no next file', () => {
+test('the WAL ends at the first invalid record, at a recycled page, or at a missing segment', () => {
   const end = (said: string) => {
     const at = endOfLog(`pg_waldump: error: ${said}`, 16n * 1024n * 1024n);
     return at === undefined ? undefined : walText(at);
@@ -174,7 +174,7 @@ test('a log ends at the first record that is none, at an old page, or where ther
   expect(walBytes('1/A000000')).toBe(0x10a000000n);
 });
 
-test('a link in the data directory leads nobody to write elsewhere', () => {
+test('a symlink in the data directory cannot redirect writes to another file', () => {
   const pgdata = join(folder, 'main');
   makeData(pgdata);
   const other = join(folder, 'other');
@@ -190,16 +190,19 @@ test('a link in the data directory leads nobody to write elsewhere', () => {
   expect(readdirSync(pgdata).filter((name) => name.includes('holdfast'))).toEqual([]);
 });
 
-test.skipIf(!isRoot)('programs of the server look for passwords where its own user has them', async () => {
-  const programs = join(folder, 'bin');
-  mkdirSync(programs);
-  writeFileSync(join(programs, 'pg_ctl'), '#!/bin/sh\necho "home=$HOME"\n', { mode: 0o755 });
-  chmodSync(folder, 0o755);
-  const context = contextOf(join(folder, 'main'), { bindir: programs, user: 'nobody' });
-  expect((await asServer(context, 'pg_ctl', [])).stdout).toBe('home=\n');
-});
+test.skipIf(!isRoot)(
+  "server programs do not inherit the agent's HOME, so they read the server user's password file",
+  async () => {
+    const programs = join(folder, 'bin');
+    mkdirSync(programs);
+    writeFileSync(join(programs, 'pg_ctl'), '#!/bin/sh\necho "home=$HOME"\n', { mode: 0o755 });
+    chmodSync(folder, 0o755);
+    const context = contextOf(join(folder, 'main'), { bindir: programs, user: 'nobody' });
+    expect((await asServer(context, 'pg_ctl', [])).stdout).toBe('home=\n');
+  },
+);
 
-test('one process at a time changes what commits wait for, and one that is killed keeps nobody', async () => {
+test('the file lock admits one holder at a time and is released when its holder is killed', async () => {
   const lock = join(folder, 'lock');
   const told: string[] = [];
   const work = (name: string) => async () => {
@@ -222,7 +225,7 @@ test('one process at a time changes what commits wait for, and one that is kille
   expect(await inTurn(lock, work('two'))).toBe(true);
 }, 20_000);
 
-test('a standby whose name PostgreSQL would cut off is refused, since commits could not wait for it', async () => {
+test('rejects a standby name that PostgreSQL would truncate, since synchronous replication could not match it', async () => {
   const validate = (node: string) =>
     executeAction(postgres, {
       action: 'validate-all',
@@ -241,7 +244,7 @@ test('a standby whose name PostgreSQL would cut off is refused, since commits co
   expect(await validate('n'.repeat(56))).toMatchObject({ code: 5 });
 });
 
-test('programs are those of the version of the data, wherever packages have them', () => {
+test("selects the programs that match the data directory's version, in any distribution's layout", () => {
   const root = join(folder, 'root');
   const pgdata = join(folder, 'versioned');
   const place = (path: string) => {
@@ -264,7 +267,7 @@ test('programs are those of the version of the data, wherever packages have them
   expect(found).toEqual([debian, suse, redHat, alpine]);
 });
 
-test('a server that does not start for its surroundings is no reason for a new copy', () => {
+test('a start failure caused by the environment is not a reason to rebuild the replica', () => {
   const log = join(folder, 'startup.log');
   const problem = (...lines: string[]) => {
     writeFileSync(log, 'FATAL:  lock file "old" exists\n');
@@ -294,7 +297,7 @@ test('a server that does not start for its surroundings is no reason for a new c
   expect(problemAround(join(folder, 'none'), 0)).toBeUndefined();
 });
 
-test('a setting that the server does not know, as after an upgrade, is named', () => {
+test('names a setting that the server does not recognise, as happens after an upgrade', () => {
   const time = '2026-12-24 02:12:14.997 GMT [27397]';
   const name =
     'unrecognized configuration parameter "old_snapshot_threshold" in file "postgresql.conf" line 7';
@@ -303,7 +306,7 @@ test('a setting that the server does not know, as after an upgrade, is named', (
   expect(mistakeIn('no such file\n')).toBe('no such file');
 });
 
-test.skipIf(!isRoot)('a disk without room for the log is noticed before anything is given up for it', () => {
+test.skipIf(!isRoot)('detects a full WAL disk before any data is abandoned because of it', () => {
   const pgdata = join(folder, 'main');
   makeData(pgdata);
   expect(lackOfSpaceFor(contextOf(pgdata))).toBeUndefined();
@@ -316,26 +319,26 @@ test.skipIf(!isRoot)('a disk without room for the log is noticed before anything
   }
 });
 
-test('a timeline is begun by one promotion alone, also where nobody has heard of the one before', () => {
+test('each timeline ID is used by only one promotion, even if no node has seen the previous timeline', () => {
   const known = (text: string) => dataPositionFromText(text);
   const next = (...texts: string[]) => nextTimeline(3, '77', texts.map(known));
   expect(next()).toBe(4);
-  // Of the last promotion that is known, and of a copy that somebody has promoted by hand.
+  // The next timeline follows the last known promotion, including that of a manually promoted replica.
   expect(next('77/90/3@50,4@80')).toBe(5);
   expect(next('77/90/3@50,4@80', '77/99/4@80,5@95', '78/99/9@1')).toBe(6);
   const since = known('77/90/3@50');
   const reserved = withReserved(withReserved(since, 4), 5);
   const text = dataPositionToText(reserved);
   expect(nextTimeline(3, '77', [known(text)])).toBe(6);
-  // The record is only replaced where its text is the same after reading.
+  // The record is only replaced if its text is unchanged, so it must round-trip exactly.
   expect(dataPositionToText(known(text) ?? {})).toBe(text);
-  // Those who choose among copies see no difference.
+  // Reserved timelines do not affect the comparison of replicas for promotion.
   for (const each of ['77/90/3@50', '77/85/3@50,4@80', '77/60/2@10,3@40'])
     expect(compareData(known(each) ?? {}, reserved)).toBe(compareData(known(each) ?? {}, since ?? {}));
   expect(next('77/90/3@50,4000000000@80')).toBe(4);
 });
 
-test('timelines of others are made known to the server, also where its log is on another disk', async () => {
+test("writes history files for other nodes' timelines, even if pg_wal is on another disk", async () => {
   const pgdata = join(folder, 'main');
   makeData(pgdata);
   mkdirSync(join(folder, 'log'));

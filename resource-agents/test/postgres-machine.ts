@@ -11,16 +11,16 @@ import {
 import { join } from 'node:path';
 import { sh } from './built-agents.ts';
 
-/** The folder of the server's programs, as a word for the shell. */
+/** The directory of the PostgreSQL programs, as a shell expression. */
 const PROGRAMS = process.env.HOLDFAST_POSTGRES || '$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)';
 
-/** One of several nodes, which share this host and the state of a small cluster. */
+/** A simulated PostgreSQL node. Several of them share this host and the state of a fake cluster. */
 export class Machine {
   readonly folder: string;
   readonly name: string;
   readonly port: number;
   readonly pgdata: string;
-  /** Further parameters of its agent. */
+  /** Additional parameters for this node's agent. */
   parameters: Readonly<Record<string, string>> = {};
 
   constructor(folder: string, name: string, port: number) {
@@ -30,7 +30,7 @@ export class Machine {
     this.pgdata = join(folder, name, 'data');
   }
 
-  /** Exit code and last words of an action of the agent. */
+  /** Runs an agent action and returns its exit code, followed on failure by the last line of stderr. */
   run(action: string, intervalMs = 0, timeoutMs = 30_000): Promise<string> {
     const { folder } = this;
     const env = {
@@ -53,20 +53,20 @@ export class Machine {
     };
     return new Promise((resolve) => {
       execFile(`${folder}/dist/ocf/holdfast/postgres`, [action], { env }, (error, _stdout, stderr) => {
-        // Code 8 is that of a primary in order.
+        // Exit code 8 (OCF_RUNNING_PROMOTED) means a healthy primary.
         const isGood = error === null || error.code === 8;
         resolve(`${error?.code ?? 0}${isGood ? '' : `: ${stderr.trim().split('\n').at(-1)}`}`);
       });
     });
   }
 
-  /** A transient attribute of this node, by default its report. */
+  /** Returns a transient attribute of this node, by default its replication report. */
   attribute(name = 'replication-of-pg'): string {
     const file = join(this.folder, 'cluster', name, this.name);
     return existsSync(file) ? readFileSync(file, 'utf8') : '';
   }
 
-  /** The replication record of the cluster. */
+  /** Returns the replication record of the cluster. */
   record(): string {
     return readFileSync(join(this.folder, 'cluster/record'), 'utf8');
   }
@@ -75,15 +75,12 @@ export class Machine {
     return this.run('monitor', 2000);
   }
 
-  /** Ends its server with all it has in memory. */
+  /** Kills the postmaster with SIGKILL. */
   kill(): void {
     sh(`kill -KILL $(head -n 1 ${this.pgdata}/postmaster.pid)`);
   }
 
-  /**
-   * Starts its server as a system does that knows nothing of a cluster. Gives what it has said when it answers or has
-   * ended.
-   */
+  /** Starts the server outside the cluster, as an init system would. Returns the output once it is up or has exited. */
   startByHand(): string {
     const { folder } = this;
     const start = `${PROGRAMS}/pg_ctl start -D ${this.pgdata} -o "-p ${this.port}"`;
@@ -93,7 +90,7 @@ export class Machine {
     return readFileSync(`${folder}/by-hand.log`, 'utf8');
   }
 
-  /** The newest timeline that its files have. */
+  /** Returns the newest timeline that has a history file. */
   timeline(): number {
     const names = readdirSync(join(this.pgdata, 'pg_wal')).filter((name) => name.endsWith('.history'));
     return Number.parseInt(names.sort().at(-1) ?? '', 16);
@@ -107,7 +104,7 @@ export class Machine {
   }
 }
 
-/** Sets up the cluster's commands, a new database on the first node, and empty data directories on the others. */
+/** Sets up the fake cluster commands, a new database on the first node, and empty data directories on the others. */
 export function prepareMachines(folder: string, machines: readonly [Machine, ...Machine[]]): void {
   const names = machines.map(({ name }) => name);
   for (const each of ['cluster', 'commands', ...names.map((name) => `${name}/run`)])

@@ -20,19 +20,19 @@ const { folder } = agents;
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 const PATIENCE = { timeout: 40_000, interval: 200 };
 const TEST_MS = 120_000;
-/** As in docs/databases.md. */
+/** The grants that docs/databases.md prescribes for the replication role. */
 const GRANTS = `grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
   pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to replicator`;
 
-test('nodes whose names differ get different slots, with names that PostgreSQL allows', () => {
+test('different node names yield different, valid replication slot names', () => {
   const names = ['db_1', 'db-1', 'DB_1', 'x'.repeat(70), 'x'.repeat(71)].map(slotName);
   expect(new Set(names).size).toBe(names.length);
   for (const name of names) expect(name).toMatch(/^holdfast_[a-z0-9_]{1,54}$/);
 });
 
-/** The tests build on each other. All of them replicate with a role that is no superuser. */
+/** These tests build on each other. All of them replicate with a role that is not a superuser. */
 describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL', () => {
-  // The ports are below the range from which the kernel gives ports to other tests' connections.
+  // These ports are below the ephemeral range, so other tests' connections cannot occupy them.
   const [n1, n2] = [new Machine(folder, 'n1', 5451), new Machine(folder, 'n2', 5452)];
   const configure = (parameters: Readonly<Record<string, string>> = {}) => {
     for (const each of [n1, n2]) each.parameters = { replication_user: 'replicator', ...parameters };
@@ -99,10 +99,10 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   }, 60_000);
 
   test(
-    'each server keeps a bounded slot for the other, which retains WAL while that one is away',
+    'each server keeps a size-limited slot for the other, which retains WAL while that node is down',
     async () => {
       await follows(n2, n1);
-      // A standby reports that it follows before it maintains its slots.
+      // Poll, because a standby reports that it is streaming before it maintains its slots.
       await eventually(() => [slots(n1), slots(n2)]).toEqual(['holdfast_n2', 'holdfast_n1']);
       for (const each of [n1, n2])
         await eventually(() => each.ask('show max_slot_wal_keep_size')).toMatch(/^\d+[MGT]B$/);
@@ -112,7 +112,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
       await follows(n2, n1);
       await expect.poll(() => n2.ask('select count(*) from t'), PATIENCE).toBe('3');
       expect(asides(n2)).toEqual([]);
-      // The standby's own slot must not keep those segments for ever.
+      // The slot on the standby must advance, or it would retain those segments forever.
       const restart = () => n2.ask('select restart_lsn from pg_replication_slots');
       const before = restart();
       n2.ask('checkpoint');
@@ -122,7 +122,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   );
 
   test(
-    "the DBA's slots and limit are respected, and slots that are lost or abandoned are dropped",
+    "respects the DBA's slots and size limit, and drops lost or abandoned slots",
     async () => {
       const limit = () => n1.ask('show max_slot_wal_keep_size');
       n1.ask(
@@ -148,7 +148,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   );
 
   test(
-    'a damaged replica is set aside on request, and rebuilt although no slot is free',
+    'a damaged replica is set aside on request and rebuilt even if no slot is free',
     async () => {
       n1.ask("select pg_create_physical_replication_slot('theirs' || n) from generate_series(1, 10) n");
       writeFileSync(join(n2.pgdata, 'PG_VERSION'), 'damaged');
@@ -164,7 +164,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   );
 
   test(
-    'a replica comes from create_replica_command, and proves nothing until it has caught up',
+    'a replica built by create_replica_command counts as incomplete until it has caught up',
     async () => {
       sh(`install -d -o postgres -m 700 ${folder}/backup`);
       n1.ask("select pg_create_physical_replication_slot('archive', true)");
@@ -173,7 +173,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
       );
       writeFileSync(join(folder, 'backup/from-the-backup'), '', { mode: 0o644 });
       writeSegments(n1, 1);
-      // A standby that cannot stream stands for one that has far to go.
+      // A standby that cannot stream simulates one that is far behind.
       configure({
         create_replica_command: `cp -r ${folder}/backup/. "$PGDATA"`,
         options: `-p ${n2.port} -c primary_slot_name=missing`,
@@ -191,7 +191,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   );
 
   test(
-    'pg_basebackup takes over when that command fails',
+    'falls back to pg_basebackup when create_replica_command fails',
     async () => {
       configure({ create_replica_command: 'touch "$PGDATA/half"; echo no such backup >&2; exit 3' });
       await reinit(n2);
@@ -204,7 +204,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   );
 
   test(
-    'a restart is pending from the edit of the file until the restart, the primary first for a lower value',
+    'reports a pending restart until it happens, and requires the primary first when a limit is lowered',
     async () => {
       const pending = (node: Machine) =>
         monitored(node).then((report) => [report?.pendingRestart, report?.primaryFirst]);
@@ -233,7 +233,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   );
 
   test(
-    'a standby beyond maximum_lag_on_failover is not promoted, although it does not know its lag',
+    'a standby beyond maximum_lag_on_failover is not promoted, even though it does not know its own lag',
     async () => {
       configure({ synchronous: 'off', maximum_lag_on_failover: '1048576' });
       await eventually(() => n1.record()).toMatch(/wait=0 .*withinLagLimit=n2/);
@@ -258,7 +258,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   );
 
   test(
-    'the former primary is rewound once the role has its grants, and keeps its data until then',
+    'the former primary is rewound once the replication role has its grants, and keeps its data until then',
     async () => {
       members('n1 n2');
       expect([await n1.run('stop'), await n1.run('start')]).toEqual(['0', '0']);
@@ -274,7 +274,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   );
 
   test(
-    'a hanging archive_command delays a switchover by seconds, and nothing is lost',
+    'a hanging archive_command delays a switchover only by seconds and loses no data',
     async () => {
       edit(n2, "archive_mode = on\narchive_command = 'sleep 600'");
       expect([await n2.run('demote'), await n2.run('promote')]).toEqual(['0', '0']);

@@ -18,13 +18,13 @@ import {
 } from '../postgres/wal-position.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
-test('the files of a log tell its timelines, and where each began', () => {
+test('derives the timelines and their start positions from the files in pg_wal', () => {
   const pgdata = mkdtempSync(join(tmpdir(), 'postgres-'));
   const log = { system: '7', segment: String(16 * 1024 * 1024) };
   try {
     mkdirSync(join(pgdata, 'pg_wal'));
     const write = (name: string, text = '') => writeFileSync(join(pgdata, 'pg_wal', name), text);
-    // The last one is what a rewind has left.
+    // The last segment is a leftover from a rewind.
     for (const name of [
       '000000010000000000000003',
       '000000020000000000000003',
@@ -49,9 +49,9 @@ test('the files of a log tell its timelines, and where each began', () => {
     expect(shownPosition(newestStart(pgdata, '7'))).toBe('3:0/5000060');
     const standby = walPosition(pgdata, log, walBytes('0/4000000')) ?? {};
     expect(isOnOtherTimeline(standby, position ?? {})).toBe(false);
-    // It has written nothing since, and the standby was promoted by hand.
+    // Here the standby is on a newer timeline than the primary, as after a manual promotion.
     expect(isOnOtherTimeline(position ?? {}, standby)).toBe(true);
-    // The end of a segment belongs to it.
+    // A position at a segment boundary belongs to the segment that ends there.
     expect(shownPosition(walPosition(pgdata, log, walBytes('0/4000000')))).toBe('2:0/4000000');
     expect(walText(walBytes('1A/B374D848'))).toBe('1A/B374D848');
   } finally {
@@ -73,7 +73,7 @@ describe.skipIf(isMissing(needs, 'a database with standbys'))('a primary', () =>
     await agents.start();
     sh(`install -d -o postgres ${pgdata}`);
     asPostgres(`${programs}/initdb -D ${pgdata} -A trust > /dev/null`);
-    // As somebody sets it for everybody.
+    // The tiny statement_timeout simulates a limit that a DBA has set for all sessions.
     const settings = `port = 54331\nlisten_addresses = ''\nunix_socket_directories = '${pgdata}'\nstatement_timeout = 1ms\n`;
     sh(`printf "%s" "${settings}" >> ${pgdata}/postgresql.conf`);
   }, 60_000);
@@ -91,7 +91,7 @@ describe.skipIf(isMissing(needs, 'a database with standbys'))('a primary', () =>
       log: () => undefined,
     });
 
-  test('keeps what people have set by ALTER SYSTEM', () => {
+  test('keeps the settings that were made with ALTER SYSTEM', () => {
     const file = join(pgdata, 'postgresql.auto.conf');
     writeFileSync(file, "work_mem = '7MB'\nPrimary_Conninfo = 'host=old'\n");
     changeSettings(context(), { primary_conninfo: "host='it''s'" });
@@ -105,23 +105,23 @@ describe.skipIf(isMissing(needs, 'a database with standbys'))('a primary', () =>
   });
 
   const start = () => {
-    // The first process of one that was killed counts as alive for PostgreSQL until somebody has collected it.
+    // PostgreSQL regards a killed postmaster as alive until it has been reaped, so remove its pid file.
     rmSync(join(pgdata, 'postmaster.pid'), { force: true });
     asPostgres(`${programs}/pg_ctl start -w -D ${pgdata} -l ${pgdata}/startup.log > /dev/null`);
   };
 
-  test('is in order where the cluster cannot be asked, and where queries have little time', async () => {
+  test('is healthy even if the cluster is unavailable and statement_timeout is very short', async () => {
     start();
     const recurring = { intervalMs: 2000 };
     expect(await agents.run('postgres', 'monitor', parameters, recurring)).toMatchObject({
       rcCode: 8,
       opStatus: 0,
     });
-    // Once the checkpointer has nothing else to do.
+    // Poll, because the position is available only once the checkpointer is idle.
     await expect.poll(async () => (await writtenWithoutWait(context())) ?? 0n).toBeGreaterThan(0n);
     const connection = `host='${pgdata}' port=54331 user=postgres`;
     expect(await refusalOf(context(), connection)).toBeUndefined();
-    // The reason, and not the advice that PostgreSQL gives below it.
+    // The result is the error itself, not the hint that PostgreSQL prints below it.
     expect(await refusalOf(context(), `host='${pgdata}/nobody'`)).toMatch(/nobody.*failed: No such file/);
     sh(`sed -i /replication/d ${pgdata}/pg_hba.conf`);
     asPostgres(`${programs}/pg_ctl reload -D ${pgdata} > /dev/null`);
@@ -133,7 +133,7 @@ describe.skipIf(isMissing(needs, 'a database with standbys'))('a primary', () =>
     await agents.expectCode('postgres', 'monitor', parameters, 7);
   }, 60_000);
 
-  test('that was killed leaves nothing that would keep the next one from starting', async () => {
+  test('that was killed leaves no processes that would block the next start', async () => {
     start();
     sh(`kill -STOP $(pgrep -P $(head -n 1 ${pgdata}/postmaster.pid) | head -n 1)`);
     sh(`kill -KILL $(head -n 1 ${pgdata}/postmaster.pid)`);

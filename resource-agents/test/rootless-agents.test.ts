@@ -24,26 +24,26 @@ describe('a data directory', () => {
       log: () => {},
     });
 
-  test('is made, held and let go', async () => {
+  test('is created, claimed and released', async () => {
     await agents.lifeCycle('data-directory', { directory }, () => {
       expect(readFileSync(join(directory, '.holdfast-claim'), 'utf8')).toMatch(/^test on n1 since /);
     });
   });
 
-  test('that another node has taken over is not held any more, and its stop leaves the other one alone', async () => {
+  test('that another node has claimed counts as stopped, and a stop leaves that claim intact', async () => {
     expect(await act('n1', 'start')).toEqual({ code: 0 });
     expect(await act('n2', 'start')).toEqual({ code: 0 });
     expect(await act('n1', 'monitor')).toEqual({ code: 7 });
     expect(await act('n1', 'stop')).toEqual({ code: 0 });
     expect(await act('n2', 'monitor')).toEqual({ code: 0 });
-    // A boot loses the run folder.
+    // Simulate a reboot, which loses the run directory.
     renameSync(join(agents.folder, 'n2'), join(agents.folder, 'lost'));
     expect(await act('n2', 'monitor')).toEqual({ code: 7 });
     renameSync(join(agents.folder, 'lost'), join(agents.folder, 'n2'));
     expect(await act('n2', 'stop')).toEqual({ code: 0 });
   });
 
-  test('that cannot be made says why', async () => {
+  test('that cannot be created fails with the reason', async () => {
     writeFileSync(join(agents.folder, 'file'), '');
     const result = await agents.expectCode(
       'data-directory',
@@ -59,7 +59,7 @@ describe('a data directory', () => {
 });
 
 describe('an endpoint', () => {
-  // The port is below the range from which the kernel gives ports to other tests' connections.
+  // This port is below the ephemeral range, so other tests' connections cannot occupy it.
   const port = 10_000 + (process.pid % 10_000);
   const socket = join(agents.folder, 'web.sock');
   const parameters = { listen: `127.0.0.1:${port}`, target: socket };
@@ -74,14 +74,14 @@ describe('an endpoint', () => {
 
   const get = async () => (await fetch(`http://127.0.0.1:${port}/`)).text();
 
-  test('passes connections on while it runs', async () => {
+  test('forwards connections while it is running', async () => {
     await agents.lifeCycle('endpoint', parameters, async () => {
       expect(await get()).toBe('served');
     });
     await expect(get()).rejects.toThrow();
   });
 
-  test('whose address is taken fails its start, and does not take the other for itself', async () => {
+  test('whose address is in use fails to start, and does not mistake the other listener for itself', async () => {
     await agents.expectCode('endpoint', 'start', parameters, 0);
     const second = await agents.run('endpoint', 'start', parameters, { resource: 'second' });
     expect(second.rcCode).toBe(1);
@@ -91,7 +91,7 @@ describe('an endpoint', () => {
     await agents.expectCode('endpoint', 'stop', parameters, 0);
   });
 
-  test('says what is wrong with its parameters', async () => {
+  test('rejects invalid parameters', async () => {
     await agents.expectCode('endpoint', 'validate-all', { ...parameters, listen: 'x' }, 6);
     await agents.expectCode('endpoint', 'validate-all', { ...parameters, target: 'relative.sock' }, 6);
   });

@@ -34,7 +34,7 @@ afterAll(() => agents.stop());
 const get = async (path: string) => (await fetch(`http://127.0.0.1:${PORT}${path}`)).text();
 
 describe('a service', () => {
-  test('is started, serves when the start ends, and is stopped', async () => {
+  test('is ready when its start returns, and can be stopped', async () => {
     const parameters = { ...http, CRM_meta_on_node: 'n1' };
     await agents.lifeCycle('service', parameters, async () => {
       expect(await get('/')).toBe('n1 test');
@@ -47,7 +47,7 @@ describe('a service', () => {
     expect(names.filter((name) => /^(OCF|HA|PCMK)_/.test(name))).toEqual([]);
   });
 
-  test('that does not serve any more has failed, though its process lives', async () => {
+  test('that fails its readiness check fails its monitor, even though its process is alive', async () => {
     await agents.expectCode('service', 'start', http, 0);
     await get('/break');
     const result = await agents.expectCode('service', 'monitor', http, 1);
@@ -55,7 +55,7 @@ describe('a service', () => {
     await agents.expectCode('service', 'stop', http, 0);
   });
 
-  test('whose process was killed is stopped, and says where to look', async () => {
+  test('whose process was killed is reported as stopped, with the path of its log', async () => {
     const parameters = { command: 'exec sleep 60' };
     await agents.expectCode('service', 'start', parameters, 0);
     const pid = Number(readFileSync(join(agents.folder, 'run/service-test.pid'), 'utf8').split('\n')[0]);
@@ -67,7 +67,7 @@ describe('a service', () => {
     await agents.expectCode('service', 'stop', parameters, 0);
   });
 
-  test('whose process ended but left others is failed, and its stop ends those', async () => {
+  test('whose main process exited but left children fails its monitor, and a stop kills them', async () => {
     const end = join(agents.folder, 'end');
     const parameters = { command: `setsid sleep 60 & until [ -e ${end} ]; do sleep 0.05; done` };
     await agents.expectCode('service', 'start', parameters, 0);
@@ -79,7 +79,7 @@ describe('a service', () => {
     await agents.expectCode('service', 'monitor', parameters, 7);
   });
 
-  test('that ignores the signal is killed in time', async () => {
+  test('that ignores the stop signal is killed after stop_timeout', async () => {
     const ignoring = join(agents.folder, 'ignoring');
     const parameters = {
       command: `trap '' TERM; touch ${ignoring}; while :; do sleep 0.1; done`,
@@ -89,12 +89,12 @@ describe('a service', () => {
     await agents.expectCode('service', 'start', parameters, 0);
     const result = await agents.expectCode('service', 'stop', parameters, 0);
     expect(result.execTimeMs).toBeGreaterThan(450);
-    // Without its stop_timeout the stop would wait ten seconds.
+    // Without `stop_timeout`, the stop would wait ten seconds.
     expect(result.execTimeMs).toBeLessThan(10_000);
     await agents.expectCode('service', 'monitor', parameters, 7);
   });
 
-  test('that ends at once or cannot be run fails its start', async () => {
+  test('that exits immediately or cannot be run fails to start', async () => {
     const result = await agents.expectCode(
       'service',
       'start',
@@ -105,9 +105,9 @@ describe('a service', () => {
     await agents.expectCode('service', 'start', { command: 'true', directory: '/no/such/folder' }, 2);
   });
 
-  test('that never serves times out, and its process goes with the start', async () => {
+  test('that never becomes ready times out on start, and can then be stopped', async () => {
     const parameters = { command: 'exec sleep 61', ready_command: 'false' };
-    // Only the agent gets the short timeout, so that the executor does not end one that was slow to load.
+    // Only the agent gets the short timeout, so that the executor does not kill an agent that is slow to load.
     agents.wrap('hasty', 'service', 'env OCF_RESKEY_CRM_meta_timeout=3000');
     const result = await agents.expectCode('hasty:service', 'start', parameters, 1);
     expect(result.exitReason).toContain('does not serve in time');
@@ -115,7 +115,7 @@ describe('a service', () => {
     await agents.expectCode('service', 'monitor', parameters, 7);
   });
 
-  test('says what is wrong with its parameters', async () => {
+  test('rejects invalid parameters', async () => {
     const base = { command: 'true' };
     await agents.expectCode('service', 'validate-all', { ...base, ready_tcp: 'nowhere' }, 6);
     await agents.expectCode('service', 'validate-all', { ...base, ready_http: 'https://x/' }, 6);
@@ -124,24 +124,27 @@ describe('a service', () => {
     await agents.expectCode('service', 'start', { ...base, user: 'no-such-user' }, 2);
   });
 
-  test.skipIf(isMissing({ root: isRoot }, 'a user with groups'))('keeps all groups of its user', async () => {
-    const name = `hf${process.pid}`;
-    sh(`useradd -M -G adm,tty ${name}`);
-    try {
-      const parameters = { command: 'exec sleep 60', user: name };
-      await agents.expectCode('service', 'start', parameters, 0);
-      const pid = readFileSync(join(agents.folder, 'run/service-test.pid'), 'utf8').split('\n')[0];
-      await expect.poll(() => sh(`cat /proc/${pid}/comm`).trim()).toBe('sleep');
-      const groups = sh(`grep Groups: /proc/${pid}/status`).trim().split(/\s+/).slice(1);
-      expect(groups.sort()).toEqual(sh(`id -G ${name}`).trim().split(' ').sort());
-      await agents.expectCode('service', 'stop', parameters, 0);
-    } finally {
-      sh(`userdel ${name}`);
-    }
-  });
+  test.skipIf(isMissing({ root: isRoot }, 'a user with groups'))(
+    'gets all supplementary groups of its user',
+    async () => {
+      const name = `hf${process.pid}`;
+      sh(`useradd -M -G adm,tty ${name}`);
+      try {
+        const parameters = { command: 'exec sleep 60', user: name };
+        await agents.expectCode('service', 'start', parameters, 0);
+        const pid = readFileSync(join(agents.folder, 'run/service-test.pid'), 'utf8').split('\n')[0];
+        await expect.poll(() => sh(`cat /proc/${pid}/comm`).trim()).toBe('sleep');
+        const groups = sh(`grep Groups: /proc/${pid}/status`).trim().split(/\s+/).slice(1);
+        expect(groups.sort()).toEqual(sh(`id -G ${name}`).trim().split(' ').sort());
+        await agents.expectCode('service', 'stop', parameters, 0);
+      } finally {
+        sh(`userdel ${name}`);
+      }
+    },
+  );
 
   test.skipIf(isMissing({ root: isRoot }, 'another user'))(
-    'runs as another user, and under one without root',
+    'runs as another user, and also works when the agent is not root',
     async () => {
       const parameters = { command: 'exec sleep 60', user: 'nobody' };
       await agents.expectCode('service', 'start', parameters, 0);
@@ -171,8 +174,8 @@ describe('a service', () => {
   );
 });
 
-describe('readiness', () => {
-  test('endpoints are read', () => {
+describe('readiness checks', () => {
+  test('parse endpoints', () => {
     expect(parseEndpoint('127.0.0.1:80')).toEqual({ host: '127.0.0.1', port: 80 });
     expect(parseEndpoint('[::1]:80')).toEqual({ host: '::1', port: 80 });
     expect(parseEndpoint(':80')).toEqual({ host: '127.0.0.1', port: 80 });
@@ -181,7 +184,7 @@ describe('readiness', () => {
       expect(parseEndpoint(bad)).toBeUndefined();
   });
 
-  test('of a server that accepts and says nothing, or nonsense, is a problem within the time', async () => {
+  test('fail within the timeout if the server accepts but sends no response or an invalid one', async () => {
     let answer = '';
     const server = createServer((socket) =>
       socket

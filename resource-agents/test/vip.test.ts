@@ -7,15 +7,15 @@ import { canonicalAddress, isInNetwork } from '../vip/network.ts';
 import { findInConfiguration } from '../vip/own-address.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
-describe('addresses', () => {
-  test('have one spelling', () => {
+describe('IP addresses', () => {
+  test('are normalized to one notation', () => {
     expect(canonicalAddress('FD00:0:0::1')).toBe('fd00::1');
     expect(canonicalAddress('10.0.0.1')).toBe('10.0.0.1');
     expect(canonicalAddress('10.0.0')).toBeUndefined();
     expect(canonicalAddress('example.org')).toBeUndefined();
   });
 
-  test('are in a network or not', () => {
+  test('are tested for membership in a network', () => {
     expect(isInNetwork('10.1.2.3', { local: '10.1.255.1', prefixlen: 16 })).toBe(true);
     expect(isInNetwork('10.2.2.3', { local: '10.1.255.1', prefixlen: 16 })).toBe(false);
     expect(isInNetwork('fd00::1', { local: 'fd00::ffff:1', prefixlen: 64 })).toBe(true);
@@ -25,7 +25,7 @@ describe('addresses', () => {
   });
 });
 
-describe("a machine's own addresses", () => {
+describe("a host's statically configured addresses", () => {
   const folder = mkdtempSync(join(tmpdir(), 'own-address-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -44,7 +44,7 @@ describe("a machine's own addresses", () => {
     ['10-lan.network', '[Network]\nAddress=10.0.0.5/24\nGateway=10.0.0.6\nDNS=10.0.0.6\n', 2],
     ['lan.nmconnection', '[ipv4]\naddress1=10.0.0.5/24,10.0.0.6\ndns=10.0.0.6;\n', 2],
     ['ifcfg-eth0', "BOOTPROTO='static'\nIPADDR='10.0.0.5/24'\nGATEWAY=10.0.0.6\n", 2],
-  ])('are found in %s, and gateways are none', (name, text, line) => {
+  ])('are found in %s, excluding gateways', (name, text, line) => {
     const place = join(folder, `of-${name}`);
     mkdirSync(place);
     writeFileSync(join(place, name), text);
@@ -53,13 +53,13 @@ describe("a machine's own addresses", () => {
       expect(findInConfiguration(other, [place])).toBeUndefined();
   });
 
-  test('are none in comments and old copies, and IPv6 has one spelling', () => {
+  test('are not taken from comments or backup files, and match in any IPv6 notation', () => {
     writeFileSync(
       join(folder, 'a.network'),
       '#Address=10.0.0.5/24\n; Address=10.0.0.5\nAddress=FD00:0::5/64\n',
     );
     writeFileSync(join(folder, 'interfaces.bak'), 'address 10.0.0.5\n');
-    // What NetworkManager has found on an interface that is not its own.
+    // NetworkManager generates such a profile for the addresses it finds on an externally managed interface.
     writeFileSync(
       join(folder, 'br0.nmconnection'),
       '[ipv4]\naddress1=10.0.0.5/24\nmethod=manual\n\n[.nmmeta]\nnm-generated=true\nexternal=true\n',
@@ -78,7 +78,7 @@ const id = `hfvip${process.pid}`;
 const [one, two, client] = [`${id}a`, `${id}b`, `${id}c`];
 const inside = (name: string, command: string) => sh(`ip netns exec ${name} ${command}`);
 
-describe.skipIf(skipped)('a virtual address between two servers and a client', () => {
+describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
   beforeAll(async () => {
     await agents.start();
     sh(
@@ -106,7 +106,7 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
   const neighbour = (address: string) =>
     (JSON.parse(inside(client, `ip -j neigh show ${address}`)) as { lladdr?: string }[])[0]?.lladdr;
 
-  test('answers on the server that runs it, takes prefix and interface from the network', async () => {
+  test('responds on the server that runs it, with prefix and interface derived from the network', async () => {
     await agents.lifeCycle(`${one}:vip`, { ip: '10.8.0.50' }, () => {
       expect(inside(one, 'ip -o addr show dev eth0')).toContain('10.8.0.50/24');
       inside(client, 'ping -c 1 -W 2 10.8.0.50');
@@ -117,14 +117,14 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
   test.each([
     ['IPv4', '10.8.0.60'],
     ['IPv6', 'fd08::60'],
-  ])('leads the client to the other server at once when it moves (%s)', async (_version, ip) => {
+  ])('redirects the client to the other server immediately when it moves (%s)', async (_version, ip) => {
     const parameters = { ip, arp_count: '2' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     inside(client, `ping -c 1 -W 2 ${ip}`);
     expect(neighbour(ip)).toBe(hardwareAddress(one));
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
     await agents.expectCode(`${two}:vip`, 'start', parameters, 0);
-    // Nothing was sent by the client meanwhile: only an announcement can have told it.
+    // The client has sent nothing since, so only an announcement can have updated its neighbour cache.
     await expect.poll(() => neighbour(ip)).toBe(hardwareAddress(two));
     inside(client, `ping -c 1 -W 2 ${ip}`);
     await agents.expectCode(`${two}:vip`, 'monitor', parameters, 0);
@@ -132,7 +132,7 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     await agents.expectCode(`${two}:vip`, 'stop', parameters, 0);
   });
 
-  test('fails its monitor when the interface is down, and is stopped then', async () => {
+  test('fails its monitor when the interface is down, and can then be stopped', async () => {
     const parameters = { ip: '10.8.0.70', nic: 'eth0', cidr_netmask: '32' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     sh(`ip -n ${one} link set eth0 down`);
@@ -144,11 +144,11 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     sh(`ip -n ${one} link set eth0 up; ip -n ${one} addr add fd08::1/64 dev eth0 nodad`);
   });
 
-  test('fails where the cable or the switch is dead, also at its start', async () => {
+  test('fails its monitor and its start when the link has no carrier', async () => {
     const parameters = { ip: '10.8.0.75', nic: 'eth0' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     sh(`ip -n ${id}sw link set port0 down`);
-    // The kernel reports the loss of a carrier up to a second later.
+    // The kernel reports the loss of carrier up to a second late.
     await expect.poll(() => inside(one, 'ip link show eth0')).toContain('NO-CARRIER');
     const result = await agents.expectCode(`${one}:vip`, 'monitor', parameters, 1);
     expect(result.exitReason).toMatch(/^the link of eth0 is down/);
@@ -161,7 +161,7 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
   });
 
-  test('is stopped where another stop was quicker', async () => {
+  test('stops successfully if a concurrent stop has already removed the address', async () => {
     const parameters = { ip: '10.8.0.90' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     const quicker = `#!/bin/sh\n[ "$1 $2" = "address del" ] && /sbin/ip "$@"\nexec /sbin/ip "$@"\n`;
@@ -171,35 +171,35 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     await agents.expectCode(`${one}:vip`, 'monitor', parameters, 7);
   });
 
-  test('that another host has already is refused for IPv6', async () => {
+  test('fails to start if another host has the IPv6 address', async () => {
     sh(`ip -n ${two} addr add fd08::80/64 dev eth0 nodad`);
     const result = await agents.expectCode(`${one}:vip`, 'start', { ip: 'fd08::80' }, 1);
     expect(result.exitReason).toBe('another host has fd08::80');
     await agents.expectCode(`${one}:vip`, 'monitor', { ip: 'fd08::80' }, 7);
   });
 
-  test('that another host has already is refused for IPv4, too, with who that is', async () => {
+  test('fails to start if another host has the IPv4 address, and identifies that host', async () => {
     const parameters = { ip: '10.8.0.81' };
     sh(`ip -n ${two} addr add 10.8.0.81/24 dev eth0`);
     inside(one, 'ping -c 1 -W 2 10.8.0.2');
     const result = await agents.expectCode(`${one}:vip`, 'start', parameters, 1);
     expect(result.exitReason).toBe(`another host has 10.8.0.81: ${hardwareAddress(two)}, 10.8.0.2`);
     await agents.expectCode(`${one}:vip`, 'monitor', parameters, 7);
-    // One that goes in time, as a machine does that is being switched off, is no reason.
+    // The start succeeds if the other host drops the address in time, as one that is being powered off does.
     const start = agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     setTimeout(() => sh(`ip -n ${two} addr del 10.8.0.81/24 dev eth0`), 700);
     await start;
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
   });
 
-  test('is announced again by its monitor, for those who have learned otherwise', async () => {
+  test('is announced again by its monitor, to correct stale ARP caches', async () => {
     const parameters = { ip: '10.8.0.82', arp_count: '1' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     inside(client, 'ping -c 1 -W 2 10.8.0.82');
-    // A monitor announces nothing while the announcement of the start is under way.
+    // A monitor sends no announcement while that of the start is still in progress.
     const announcer = new SupervisedProcess({ pidFile: join(agents.folder, 'run/vip-test-announcer.pid') });
     await expect.poll(() => announcer.find()).toBeUndefined();
-    // The side that lost had it for a while.
+    // Simulate a client that learned the address from the losing side of a partition.
     inside(client, `ip neigh replace 10.8.0.82 lladdr ${hardwareAddress(two)} dev eth0 nud stale`);
     const monitor = await agents.run(`${one}:vip`, 'monitor', parameters, { intervalMs: 10_000 });
     expect(monitor.rcCode).toBe(0);
@@ -207,19 +207,19 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
   });
 
-  test("is not taken away where it is the machine's own", async () => {
+  test("is not removed on stop if it is the host's own leased address", async () => {
     sh(`ip -n ${one} addr add 10.8.0.83/24 dev eth0 valid_lft 3600 preferred_lft 3600`);
     await agents.expectCode(`${one}:vip`, 'monitor', { ip: '10.8.0.83' }, 0);
     await agents.expectCode(`${one}:vip`, 'stop', { ip: '10.8.0.83' }, 0);
     expect(inside(one, 'ip -o addr show dev eth0')).toContain('10.8.0.83/24');
     sh(`ip -n ${one} addr del 10.8.0.83/24 dev eth0`);
-    // Added by hand: nothing says that it is the machine's.
+    // A manually added address is removed, because nothing marks it as the host's own.
     sh(`ip -n ${one} addr add 10.8.0.84/24 dev eth0`);
     await agents.expectCode(`${one}:vip`, 'stop', { ip: '10.8.0.84' }, 0);
     expect(inside(one, 'ip -o addr show dev eth0')).not.toContain('10.8.0.84/24');
   });
 
-  test("is taken away from a machine's configuration only where it is not the first of its network", async () => {
+  test("that appears in the host's network configuration is removed only if it is a secondary address", async () => {
     const etc = join(agents.folder, 'etc');
     mkdirSync(join(etc, 'network'), { recursive: true });
     writeFileSync(join(etc, 'network/interfaces'), 'address 10.8.0.1/24\naddress 10.8.0.86/24\n');
@@ -234,16 +234,16 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     expect(left).not.toContain('10.8.0.86/24');
   });
 
-  test('can be had where a router answers for every address', async () => {
+  test('starts even if a router uses proxy ARP for every address', async () => {
     const parameters = { ip: '10.8.0.87' };
-    // The router has both, as one that answers for all does as far as anybody can see.
+    // A router that also has the host's own address is indistinguishable from one that uses proxy ARP.
     sh(`ip -n ${two} addr add 10.8.0.87/32 dev eth0; ip -n ${two} addr add 10.8.0.1/32 dev eth0`);
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     sh(`ip -n ${two} addr del 10.8.0.87/32 dev eth0; ip -n ${two} addr del 10.8.0.1/32 dev eth0`);
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
   });
 
-  test('is taken from a machine that is lost and still has it where unsafe-recovery is set', async () => {
+  test('is taken over from a lost node that still has it if unsafe-recovery is set', async () => {
     const parameters = { ip: '10.8.0.88' };
     writeFileSync(
       join(agents.folder, 'crm_attribute'),
@@ -258,7 +258,7 @@ describe.skipIf(skipped)('a virtual address between two servers and a client', (
     await agents.expectCode('unsafe:vip', 'stop', parameters, 0);
   });
 
-  test('says what is wrong with its parameters', async () => {
+  test('rejects invalid parameters', async () => {
     const reason = async (parameters: Record<string, string>, code: number) =>
       (await agents.expectCode(`${one}:vip`, 'validate-all', parameters, code)).exitReason;
     expect(await reason({ ip: 'nonsense' }, 6)).toBe('"nonsense" is not an IP address');

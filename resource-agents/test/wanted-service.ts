@@ -3,7 +3,7 @@ import type { WantedService } from '../pool/balancer.ts';
 
 const server = (text: string) => readServer(text) as PoolServer;
 
-/** A service with two servers, and one that has no weight, as the keeper of a pool wants it. */
+/** Builds the desired state of a pool with two weighted servers and one with weight 0. */
 export const wantedService = (more: Partial<WantedService> = {}): WantedService => ({
   pool: 'test',
   backend: 'ipvs',

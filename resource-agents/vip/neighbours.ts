@@ -9,22 +9,22 @@ export interface Place {
   readonly nic: string;
 }
 
-/** An answer in the same network takes a few milliseconds at most; a start waits so long for one. */
+/** Time that a start waits for an ARP reply. On the same network a reply takes a few milliseconds. */
 const PROBE_MS = 150;
-/** A busy machine takes its time to start the program that asks: so many times as long as the one before took. */
+/** Allowance for starting `arping` on a busy host, as a multiple of the previous command's run time. */
 const SLOWNESS = 4;
-/** A machine that was just switched off may answer for a moment. */
+/** Time to wait for another host to release the address. A node that was just fenced may still reply. */
 const GOING_MS = 3000;
 const FOLDER = '/usr/libexec/heartbeat';
 
-/** The process that announces the address of a resource; there is one at a time. */
+/** Returns the background process that announces a resource's address. Only one runs at a time. */
 export function announcer(context: AgentContext): SupervisedProcess {
   return new SupervisedProcess({ pidFile: join(context.runFolder, `vip-${context.instance}-announcer.pid`) });
 }
 
 /**
- * Tells the neighbours where an address is, so many times, one second apart, in the background: the first goes out at
- * once, and nobody waits for the last. Tells nothing while it is still at it.
+ * Sends gratuitous ARP or neighbour advertisements `times` times in the background, the first immediately. Does nothing
+ * while an earlier announcement is still running.
  */
 export async function announce(context: AgentContext, { address, nic }: Place, times: number): Promise<void> {
   const background = announcer(context);
@@ -35,7 +35,7 @@ export async function announce(context: AgentContext, { address, nic }: Place, t
       ? [{ command: `${FOLDER}/send_ua`, args: ['-i', '200', '-c', count, address, '64', nic] }]
       : [
           { command: 'arping', args: ['-U', '-q', '-c', count, '-I', nic, address] },
-          // The program that comes with Debian's agents.
+          // Fall back to the tool from Debian's resource-agents package.
           {
             command: `${FOLDER}/send_arp`,
             args: ['-i', '200', '-r', count, nic, address, 'auto', 'not_used', 'not_used'],
@@ -49,25 +49,26 @@ export async function announce(context: AgentContext, { address, nic }: Place, t
       context.log('debug', (error as Error).message);
     }
   }
-  // The kernel has announced an IPv6 address when it came, and neighbours ask again by themselves.
+  // For IPv6, the kernel announced the address when it was added, and neighbours re-resolve it by themselves.
   if (isIP(address) === 4)
     context.log(
-      // Monitors would say it every few seconds.
+      // Warn only at start, or monitors would log this every few seconds.
       context.operation === 'start' ? 'warn' : 'debug',
       'neighbours are not told where the address is: neither arping nor send_arp can be run',
     );
 }
 
-/** This host, as a look for another one with its address has to know it. */
+/** The facts about the local host that address conflict detection needs. */
 export interface OwnHost {
   readonly interfaces: readonly NetworkInterface[];
-  /** Milliseconds that a small program takes here now. */
+  /** How long a small command currently takes to run on this host, in milliseconds. */
   readonly programMs: number;
 }
 
 /**
- * Looks for another host that answers for an IPv4 address (RFC 5227). Undefined: nobody does, or nobody can ask.
- * One that goes meanwhile does not count, nor does one that need not go.
+ * Probes for another host that uses an IPv4 address (RFC 5227). Returns undefined if there is none or probing is
+ * impossible. Ignores a host that releases the address in time, a proxy ARP router, and any host under
+ * `unsafe-recovery`.
  */
 export async function findOtherHolder(
   context: AgentContext,
@@ -84,7 +85,7 @@ export async function findOtherHolder(
     async () => {
       holder = await whoAnswers(context, place, timeoutMs);
       if (holder === undefined || isOwn(holder)) return true;
-      // Nobody but a router that answers for everybody (proxy ARP) does so for an address that this host has itself.
+      // Only a proxy ARP router would also reply for one of this host's own addresses.
       mayStay ??=
         (ownAddress !== undefined &&
           (await whoAnswers(context, { ...place, address: ownAddress }, timeoutMs)) === holder) ||
@@ -96,7 +97,7 @@ export async function findOtherHolder(
   return isFree || holder === undefined ? undefined : await describeHost(context, place, holder);
 }
 
-/** With `unsafe-recovery` an address is taken from a machine that is lost and may still have it. */
+/** Returns true if `unsafe-recovery` allows taking the address from a lost node that may still have it. */
 async function isUnsafe(context: AgentContext, address: string): Promise<boolean> {
   const query = ['--type', 'crm_config', '--name', 'unsafe-recovery', '--query', '--quiet'];
   const { code, stdout } = await context.run('crm_attribute', query, { timeoutMs: GOING_MS });
@@ -118,7 +119,7 @@ async function whoAnswers(
   return /reply from \S+ \[([\da-f:]+)\]/i.exec(stdout)?.[1]?.toLowerCase();
 }
 
-/** The hardware address, with other addresses of that host if this one has spoken with it. */
+/** Describes a host by its MAC address and any other addresses it has in the neighbour cache. */
 async function describeHost(
   context: AgentContext,
   { address, nic }: Place,

@@ -6,9 +6,9 @@ export interface InterfaceAddress {
   readonly prefixlen: number;
   readonly tentative?: boolean;
   readonly dadfailed?: boolean;
-  /** It ends by itself unless it is renewed. */
+  /** Whether the address expires unless it is renewed. */
   readonly dynamic?: boolean;
-  /** The interface had another IPv4 address of this network before. */
+  /** Whether the interface already had another IPv4 address in this subnet. */
   readonly secondary?: boolean;
 }
 
@@ -21,7 +21,7 @@ export interface NetworkInterface {
   readonly addr_info: readonly InterfaceAddress[];
 }
 
-/** One spelling for each address. Undefined when the text is no address. */
+/** Returns the canonical form of an IP address, or undefined if the string is not one. */
 export function canonicalAddress(text: string): string | undefined {
   const version = isIP(text);
   if (version === 4) return text;
@@ -29,7 +29,7 @@ export function canonicalAddress(text: string): string | undefined {
   return version === 6 ? new URL(`http://[${text}]/`).hostname.slice(1, -1) : undefined;
 }
 
-/** Address as a number, for comparing networks. */
+/** Converts an address to a number, for comparing networks. */
 function addressBits(address: string): bigint {
   if (isIP(address) === 4) return address.split('.').reduce((bits, part) => (bits << 8n) | BigInt(part), 0n);
   const [head = '', tail = ''] = embedded(address).split('::');
@@ -39,7 +39,7 @@ function addressBits(address: string): bigint {
   return [...left, ...zeros, ...right].reduce((bits, part) => (bits << 16n) | BigInt(`0x${part}`), 0n);
 }
 
-/** Writes an IPv4 tail (`::ffff:10.0.0.1`) as two groups. */
+/** Rewrites an embedded IPv4 suffix (`::ffff:10.0.0.1`) as two hexadecimal groups. */
 function embedded(address: string): string {
   return address.replace(/(\d+)\.(\d+)\.(\d+)\.(\d+)$/, (_, a, b, c, d) => {
     const group = (high: string, low: string) => (Number(high) * 256 + Number(low)).toString(16);
@@ -47,7 +47,7 @@ function embedded(address: string): string {
   });
 }
 
-/** True if an address is in the network that another address with this prefix length is in. */
+/** Returns true if an address is in the subnet given by another address and a prefix length. */
 export function isInNetwork(address: string, network: { local: string; prefixlen: number }): boolean {
   const version = isIP(address);
   if (version === 0 || version !== isIP(network.local)) return false;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { AgentContext } from '@holdfast/agent-sdk';
 import { canonicalAddress, type InterfaceAddress } from './network.ts';
 
-/** Where Linux systems write down the addresses that a machine has by itself. Folders are read one level deep. */
+/** Where Linux distributions configure a host's static addresses. Directories are read one level deep. */
 const CONFIGURATIONS = [
   '/etc/network/interfaces',
   '/etc/network/interfaces.d',
@@ -15,41 +15,41 @@ const CONFIGURATIONS = [
   '/etc/sysconfig/network-scripts',
   '/etc/sysconfig/network',
 ];
-/** NetworkManager writes down what it finds on interfaces that others configure, addresses of a cluster with it. */
+/** Marks profiles that NetworkManager generated from existing addresses, which may include virtual IPs. */
 const FOUND_THERE = /^nm-generated\s*=\s*true/m;
-/** Larger files are no configuration of a network. */
+/** Files larger than this are not network configuration. */
 const MOST_BYTES = 1_000_000;
 
-/** Notes that this resource has put its address there, until the machine boots. */
+/** Records, until the next boot, that this resource added its address. */
 export function noteAdded(context: AgentContext): void {
   mkdirSync(context.runFolder, { recursive: true });
   writeFileSync(noteOf(context), bootId());
 }
 
-/** The address is gone: one that comes later is not of this resource. */
+/** Clears the marker of `noteAdded`, so that an address added later is not attributed to this resource. */
 export function forgetAdded(context: AgentContext): void {
   rmSync(noteOf(context), { force: true });
 }
 
 /**
- * Place where it is written that the machine has an address by itself, so that no resource may take it away. Undefined
- * for one that this resource has added, where nothing says so for sure, and for one that the machine can do without.
+ * Returns the evidence that an address is the host's own, which no resource may remove. Returns undefined if this
+ * resource added it, if there is no clear evidence, or if it is only a secondary address.
  */
 export function ownedBy(
   context: AgentContext,
   { local, dynamic, secondary }: InterfaceAddress,
 ): string | undefined {
   if (readText(noteOf(context)) === bootId()) return undefined;
-  // Addresses of a cluster have no end; a lease does.
+  // Virtual IPs never expire, so an address with a lifetime comes from DHCP or a router.
   if (dynamic) return 'it has it by DHCP or from a router';
   const place = findInConfiguration(local);
   if (place === undefined || !secondary) return place;
-  // The address of a service was often the machine's second one before there was a cluster.
+  // A service address was often configured as a secondary address before the cluster existed.
   context.log('warn', `take ${local} out of ${place}: the machine would have it again after a boot`);
   return undefined;
 }
 
-/** The file, with its line, that gives a machine this address. */
+/** Returns the file and line of the network configuration that assigns this address. */
 export function findInConfiguration(
   address: string,
   places: readonly string[] = CONFIGURATIONS,
@@ -65,9 +65,9 @@ export function findInConfiguration(
 }
 
 /**
- * Addresses that a line gives to an interface: `address 10.0.0.1/24` (ifupdown), `- 10.0.0.1/24` (netplan),
- * `Address=10.0.0.1/24` (systemd-networkd), `address1=10.0.0.1/24,10.0.0.254` (NetworkManager), `IPADDR=10.0.0.1`.
- * Gateways, routes and name servers are none.
+ * Extracts the addresses that a line assigns to an interface: `address 10.0.0.1/24` (ifupdown), `- 10.0.0.1/24`
+ * (netplan), `Address=10.0.0.1/24` (systemd-networkd), `address1=10.0.0.1/24,10.0.0.254` (NetworkManager),
+ * `IPADDR=10.0.0.1`. Gateways, routes and name servers are ignored.
  */
 function addressesIn(line: string): (string | undefined)[] {
   const [, lists, one] =
@@ -104,7 +104,7 @@ function noteOf(context: AgentContext): string {
   return join(context.runFolder, `vip-${context.instance}.added`);
 }
 
-/** A folder for what runs may outlive the boot in spite of its name. */
+/** Returns the boot id, which is needed because the run directory is not always cleared at boot. */
 function bootId(): string {
   return readText('/proc/sys/kernel/random/boot_id').trim() || 'this boot';
 }

@@ -65,7 +65,7 @@ type Context = AgentContext<typeof PARAMETERS>;
 const DAD_TIMEOUT_MS = 8000;
 const LINK_TIMEOUT_MS = 5000;
 
-/** A virtual IP address: on an interface of the node that runs it, and announced to the neighbours. */
+/** Resource agent that adds a virtual IP to an interface and announces it to the neighbours. */
 export const vip = defineAgent({
   name: 'vip',
   version: '1.0',
@@ -117,7 +117,7 @@ export const vip = defineAgent({
   },
 
   async stop(context) {
-    // An announcement after the address has moved would lead neighbours back here.
+    // An announcement sent after the address has moved would direct neighbours back to this node.
     await announcer(context).stop({ signal: 'SIGKILL', graceMs: 0 });
     const found = findAddress(context, await interfaces(context));
     if (found === undefined) return;
@@ -125,7 +125,7 @@ export const vip = defineAgent({
     try {
       await ip(context, ['address', 'del', `${local}/${prefixlen}`, 'dev', found.on.ifname]);
     } catch (error) {
-      // Another stop, under a name the resource had before, can be quicker.
+      // A concurrent stop under the resource's previous name may already have removed the address.
       if (findAddress(context, await interfaces(context)) !== undefined) throw error;
     }
   },
@@ -142,7 +142,7 @@ async function refuseTaken(context: Context, place: Place, host: OwnHost): Promi
   if (holder !== undefined) throw new AgentError(`another host has ${place.address}: ${holder}`);
 }
 
-/** An address that the machine has by itself stays, as people may reach the machine by it alone: the stop is done. */
+/** Returns true for the host's own address, which a stop keeps because it may be the only way to reach it. */
 function isLeft(context: Context, address: InterfaceAddress): boolean {
   const owner = ownedBy(context, address);
   if (owner === undefined) return false;
@@ -153,7 +153,7 @@ function isLeft(context: Context, address: InterfaceAddress): boolean {
   return true;
 }
 
-/** Why nobody can reach what is on this interface. */
+/** Returns an error message if the interface is down or has no carrier. */
 function linkProblem({ ifname, flags }: NetworkInterface): string | undefined {
   if (!flags.includes('UP')) return `interface ${ifname} is down`;
   return flags.includes('NO-CARRIER')
@@ -161,7 +161,7 @@ function linkProblem({ ifname, flags }: NetworkInterface): string | undefined {
     : undefined;
 }
 
-/** An interface that was just switched on takes a moment to find its link. Without one another node is better. */
+/** Waits for a carrier, which takes a moment after link up. Fails without one, so that the resource moves. */
 async function waitForLink(context: Context, nic: string): Promise<void> {
   let problem: string | undefined;
   const hasLink = await context.waitUntil(
@@ -210,7 +210,7 @@ function findAddress(
   return undefined;
 }
 
-/** Interface and prefix length: as configured, else those of the network the address is in. */
+/** Returns the interface and prefix length: as configured, or else those of the address's subnet. */
 function placeFor(context: Context, all: readonly NetworkInterface[]): { nic: string; prefix: number } {
   const address = addressOf(context);
   const { nic, cidr_netmask: prefix } = context.parameters;
@@ -234,7 +234,7 @@ function placeFor(context: Context, all: readonly NetworkInterface[]): { nic: st
 
 async function addIpv6(context: Context, place: Place & { prefix: number }): Promise<void> {
   const { address, nic, prefix } = place;
-  // With this the kernel announces the address itself, once it knows that nobody else has it.
+  // With ndisc_notify, the kernel announces the address itself after duplicate address detection.
   const notify = `/proc/sys/net/ipv6/conf/${nic}/ndisc_notify`;
   if (context.parameters.arp_count > 0 && existsSync(notify)) {
     try {

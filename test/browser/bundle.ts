@@ -3,7 +3,7 @@ import { build } from 'esbuild';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-/** Program that a page gets: reads, computes and prints a cluster. */
+/** The entry point of the bundle, which lets a web page parse, simulate and format a CIB. */
 const ENTRY = `
 import { formatCib, parseCib } from '@holdfast/formats';
 import * as policy from '@holdfast/policy-engine';
@@ -12,7 +12,7 @@ globalThis.holdfast = { formatCib, parseCib, policy };
 globalThis.simulateText = (text) => JSON.stringify(simulateDocument(text));
 `;
 
-/** One script without imports. Fails if anything of Node is needed. */
+/** Bundles the policy engine into one script without imports. Fails if it needs a Node API. */
 export async function bundleForBrowser(): Promise<string> {
   const result = await build({
     stdin: { contents: ENTRY, resolveDir: join(ROOT, 'packages/cli'), loader: 'ts' },

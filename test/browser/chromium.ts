@@ -14,13 +14,13 @@ const FLAGS = [
   '--disable-sync',
 ];
 
-/** Why there is no browser here, or undefined. */
+/** Returns the reason why Chromium is unavailable, or undefined. */
 export function missingChromium(): string | undefined {
   const found = spawnSync('chromium', ['--version'], { encoding: 'utf8', timeout: 20_000 });
   return found.status === 0 ? undefined : 'chromium is not installed';
 }
 
-/** Loads a page in a browser of its own and gives the document as it is after its scripts ran. */
+/** Loads a page in a new browser process and returns the DOM after its scripts have run. */
 export async function loadPage(url: string, timeoutMs: number): Promise<string> {
   const profile = mkdtempSync(join(tmpdir(), 'holdfast-chromium-'));
   const args = [...FLAGS, `--user-data-dir=${profile}`, '--virtual-time-budget=20000', '--dump-dom', url];

@@ -13,12 +13,12 @@ import { openBrowser } from './open-browser.ts';
 const reason = missingChromium();
 const HOLDFAST = `${ROOT}/packages/cli/dist/bundle/holdfast`;
 const PORT = 7430;
-/** The program that serves the page has a low priority, and a busy machine keeps it waiting. Milliseconds. */
+/** Timeout of a step. The dashboard server runs at low priority, so a busy host delays it. Milliseconds. */
 const STEP_MS = 90_000;
 const SLOW = { timeout: 2 * STEP_MS };
 
-/** Real daemons, real commands, a real browser. Each test goes on with the cluster that the one before has left. */
-describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped: ${reason})` : ''}`, () => {
+/** These tests use real daemons and a real browser. Each continues with the cluster that the previous one left. */
+describe.skipIf(reason !== undefined)(`the dashboard in Chromium${reason ? \` (skipped: ${reason})` : ''}`, () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let browser: Browser;
   let page: Page;
@@ -28,7 +28,7 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
   beforeAll(async () => {
     cluster = await startLoopbackCluster({
       example: `${ROOT}/examples/first-cluster`,
-      // A member that is killed stays down until a test starts it, so that the page cannot miss its absence.
+      // A killed node stays down until a test starts it, so that the dashboard cannot miss its absence.
       restartDelayMs: 3_600_000,
       settings: ({ addresses }) => ({ dashboard: `${addresses[0]?.split(':')[0]}:${PORT}` }),
     });
@@ -57,7 +57,7 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
     const opened = await browser.newPage();
     opened.setDefaultTimeout(STEP_MS);
     opened.on('console', (message) => {
-      // A refused request and a member that is gone are told there, too.
+      // Ignore the console errors that rejected requests and lost nodes cause.
       if (message.type() === 'error' && !/Failed to load resource/.test(message.text()))
         complaints.push(message.text());
     });
@@ -66,15 +66,15 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
     return opened;
   };
 
-  it('is below 60 kB, and names no other site', () => {
+  it("is smaller than 60 kB and refers to no other site", () => {
     const folder = `${ROOT}/packages/dashboard/dist/bundle/page`;
     const texts = readdirSync(folder).map((name) => readFileSync(`${folder}/${name}`, 'utf8'));
     expect(texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0)).toBeLessThan(60_000);
-    // Names of XML, which nobody loads.
+    // XML namespace URIs are never fetched.
     expect(texts.join('').replaceAll(/http:\/\/www\.w3\.org\/[\w/]+/g, '')).not.toMatch(/https?:\/\/[\w.]/);
   });
 
-  it('opens once with the address of the terminal, and shows the sentence first', SLOW, async () => {
+  it("opens only once with the URL printed in the terminal, and shows the summary first", SLOW, async () => {
     program = spawn(HOLDFAST, ['dashboard'], { env: { ...process.env, HOLDFAST_SOCKET: socketOf(1) } });
     const address = await new Promise<string>((resolve) =>
       createInterface({ input: program!.stdout! }).on('line', (line) => {
@@ -91,8 +91,8 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
     await second.close();
   });
 
-  it('shows what a move leads to, and moves', SLOW, async () => {
-    // The first monitors may still be under way when all services run.
+  it("previews a move and then executes it", SLOW, async () => {
+    // The first monitors may still be in flight when all services are running.
     const { resources } = await until('an idle cluster', STEP_MS, async () => {
       const status = await statusOfN2();
       return status.transition?.state === 'idle' && status;
@@ -113,7 +113,7 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
   });
 
   it(
-    'fits a phone, with nothing beside the screen and everything large enough for a finger',
+    "fits a phone screen without horizontal scrolling, with large enough touch targets",
     SLOW,
     async () => {
       await page.setViewportSize({ width: 390, height: 844 });
@@ -121,24 +121,24 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
       const heights = await page.evaluate<number[]>(
         `[...document.querySelectorAll('button, summary')].map((each) => each.getBoundingClientRect().height)`,
       );
-      // Of WCAG 2.2, level AA. What is folded away has no height.
+      // WCAG 2.2 level AA requires 24 pixels. Collapsed elements have no height.
       expect(heights.filter((height) => height > 0 && height < 24)).toEqual([]);
       await page.setViewportSize({ width: 1280, height: 720 });
     },
   );
 
-  it('says at once that a member was killed', SLOW, async () => {
+  it("shows at once that a node was killed", SLOW, async () => {
     await killMember(cluster.record, 'n3');
     await page.getByRole('region', { name: 'Problems' }).getByText(/^n3 /).first().waitFor();
     await page.getByRole('button', { name: /^n3 (off|lost|offline)/ }).waitFor();
-    // The fence agent would kill a daemon that was started earlier.
+    // The fence agent would kill a daemon that started before the fencing has finished.
     await until('the fencing of n3', STEP_MS, async () =>
       (await statusOfN2()).nodes.some(({ name, state }) => name === 'n3' && state === 'fenced'),
     );
     cluster.supervisor.start(cluster.record.members[2]!);
   });
 
-  it('lets people with a token in, who may do what their role may', SLOW, async () => {
+  it("signs in users with a token and enforces their role", SLOW, async () => {
     page = await open(addressOf(0));
     await page.getByLabel('Token', { exact: true }).fill('hfp_guessed-guessed-guessed-guessed');
     await page.getByRole('button', { name: 'Sign in' }).click();
@@ -154,15 +154,15 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
     await page.keyboard.press('Escape');
   });
 
-  it('goes on with another member when the one that serves it is lost', SLOW, async () => {
+  it("switches to another node when the node that serves it is lost", SLOW, async () => {
     await page.getByText('live from n1').waitFor();
     await page.getByRole('button', { name: /^n3 online/ }).waitFor();
     await killMember(cluster.record, 'n1');
     await page.getByText(/live from n[23]/).waitFor();
   });
 
-  it('ends with the token', SLOW, async () => {
-    // The page may have found another member before the cluster has found another leader.
+  it("signs a user out when the token is revoked", SLOW, async () => {
+    // The dashboard may have found another node before the cluster has elected a new leader.
     await until('another leader', STEP_MS, async () =>
       ['n2', 'n3'].includes((await statusOfN2()).leader ?? ''),
     );
@@ -174,11 +174,11 @@ describe.skipIf(reason !== undefined)(`the page in Chromium${reason ? ` (skipped
       .split('\n')
       .find((line) => line.includes(user));
     holdfast('dashboard', 'token', 'revoke', mine?.split(' ')[0] ?? '');
-    // A member that was just asked about a token remembers it for five seconds.
+    // A node caches the result of a token check for five seconds.
     const field = other.getByLabel('Token', { exact: true });
     const isSignedOut = async () => {
       await other.reload();
-      // A page that has loaded shows neither of them until its server has answered.
+      // A freshly loaded dashboard shows neither element until its server has responded.
       await field.or(other.getByText(`${user} (operator)`)).waitFor();
       return field.isVisible();
     };

@@ -1,6 +1,6 @@
 import { type Browser, chromium } from 'playwright-core';
 
-/** Starts Debian's Chromium. It takes the certificates that members have made for themselves. */
+/** Starts Debian's Chromium, set to accept the nodes' self-signed certificates. */
 export function openBrowser(): Promise<Browser> {
   return chromium.launch({
     executablePath: '/usr/bin/chromium',

@@ -14,8 +14,8 @@ const SEEDS = 40;
 const reason = missingChromium();
 
 /**
- * Simulates every document and writes all answers into the page. It awaits nothing, since Chromium's virtual time does
- * not wait for work on other threads before the page is printed.
+ * A page that simulates every document and writes the results into the DOM. It awaits nothing, because Chromium's
+ * virtual time does not wait for work on other threads before the DOM is dumped.
  */
 const PAGE = `<!doctype html><title>holdfast</title><pre id="result" hidden></pre>
 <script src="bundle.js"></script><script src="documents.js"></script><script>
@@ -33,7 +33,7 @@ beforeAll(async () => {
 }, 60_000);
 
 describe('the policy engine in a browser', () => {
-  it('is a bundle below 500 kB gzipped that needs nothing of Node', () => {
+  it("is a bundle of less than 500 kB gzipped that uses no Node API", () => {
     const size = gzipSync(bundle).length;
     console.log(`bundle: ${bundle.length} bytes, ${size} gzipped`);
     expect(size).toBeLessThan(LARGEST_BYTES);
@@ -41,7 +41,7 @@ describe('the policy engine in a browser', () => {
   });
 
   it.skipIf(reason !== undefined)(
-    `computes in Chromium what it computes here${reason === undefined ? '' : ` (skipped: ${reason})`}`,
+    `computes the same results in Chromium as in Node${reason === undefined ? '' : \` (skipped: ${reason})`}`,
     { timeout: 120_000 },
     async () => {
       const documents = Array.from({ length: SEEDS }, (_unused, index) =>

@@ -13,7 +13,7 @@ acl_target lp admin
 property enable-acl=true
 `;
 
-/** Real users of the system, all of them operators as far as the socket goes. */
+/** The tests use real system users, all of which may connect to the control socket. */
 describe.runIf(UNIT_TESTS_RUN)('access rules', () => {
   const daemon = new UnitDaemon();
   const as = (user: string, ...args: string[]) => daemon.holdfast(args, { user });
@@ -25,7 +25,7 @@ describe.runIf(UNIT_TESTS_RUN)('access rules', () => {
   }, 60_000);
   afterAll(() => daemon.end());
 
-  test('bind by the user that the kernel names, whatever the client says', () => {
+  test('apply to the user that the kernel reports for the socket, whatever the client claims', () => {
     const curl = ['curl', '-s', '--unix-socket', daemon.socket, 'http://x/v1/configuration'];
     expect(daemon.run(curl, { user: 'games' }).stdout).toContain('"web"');
     expect(daemon.run(curl, { user: 'games' }).stdout).not.toContain('secret');
@@ -33,20 +33,20 @@ describe.runIf(UNIT_TESTS_RUN)('access rules', () => {
     expect(daemon.run(curl).stdout).toContain('secret');
   });
 
-  test('whose XPath cannot be read are refused', () => {
+  test('are rejected if their XPath cannot be parsed', () => {
     const made = daemon.holdfast(['configure', 'role', 'broken', 'deny', 'xpath://nvpair[@name=']);
     expect(made.stderr + made.stdout).toContain('the XPath of access rule');
     expect(made.code).not.toBe(0);
   });
 
-  test('reading', () => {
+  test('restrict what a user can read', () => {
     expect(as('games', 'status')).toMatchObject({ code: 0 });
     expect(as('games', 'configure', 'show').stdout).toMatch(/primitive web(?!.*secret)/s);
     for (const args of [['status'], ['configure', 'show']]) expect(as('news', ...args).code).toBe(77);
-    // The audit record says which values have changed, those included that may not be read.
+    // The audit log shows every changed value, including those that the user may not read.
     expect(daemon.holdfast(['audit']).stdout).toContain('fake: secret');
     expect(as('games', 'audit')).toMatchObject({ code: 77, stdout: '' });
-    // So has what is kept of the past.
+    // The history and the configuration versions also contain such values.
     expect(daemon.holdfast(['configure', 'versions']).stdout).toContain('fake: secret');
     for (const args of [
       ['history'],
@@ -57,7 +57,7 @@ describe.runIf(UNIT_TESTS_RUN)('access rules', () => {
       expect({ args, ...as('games', ...args) }).toMatchObject({ args, code: 77, stdout: '' });
   });
 
-  test('changing', () => {
+  test('restrict what a user can change', () => {
     const { stdout: before } = daemon.holdfast(['configure', 'show']);
     for (const user of ['games', 'news'])
       for (const args of [

@@ -9,7 +9,7 @@ import { errorText, readRecording } from '../conformance/agent-commands/recorded
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
-/** The nodes have the numbers that Corosync gave them in the recordings. */
+/** The node ids are those that Corosync assigned in the recordings. */
 const CONFIGURATION = `
   node 1: n1
   node 2: n2
@@ -17,11 +17,11 @@ const CONFIGURATION = `
   property stonith-enabled=false no-quorum-policy=stop`;
 
 const DUMMY = '/usr/lib/ocf/resource.d/pacemaker/Dummy';
-/** Time that members take to tell each other, before what can be said only once. Milliseconds. */
+/** Time allowed for an update to reach all nodes before a call that cannot be retried. Milliseconds. */
 const TELLING_MS = 300;
-/** Calls that change nothing: they can be repeated until the members have told each other. */
+/** Matches read-only calls, which can be retried until an update has reached all nodes. */
 const QUESTION = /\s(-G|--query)\b|^attrd_updater .*-Q\b/;
-/** The score of another member arrives through the log, also where the recording has no pause for that. */
+/** Another node's score arrives through the Raft log, so it is polled even if the recording has no pause. */
 const SCORE_OF_PEER = /crm_attribute -p -G -N n2\b/;
 const RECORDINGS = [
   'nodes',
@@ -32,7 +32,7 @@ const RECORDINGS = [
   'attrd-updater',
 ];
 
-describe('commands that agents call answer as the reference does', () => {
+describe("the commands that agents call behave like Pacemaker's", () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let folder = '';
 
@@ -45,7 +45,7 @@ describe('commands that agents call answer as the reference does', () => {
 
   afterAll(() => cluster?.stop(), 30_000);
 
-  /** As an agent does: a shell that finds the command in its path. */
+  /** Runs a command as an agent does, in a shell that finds it through `PATH`. */
   function call(command: string): Promise<{ code: number; stdout: string; stderr: string }> {
     const options = { env: { PATH: `${folder}:/usr/bin:/bin` }, timeout: 20_000 };
     return new Promise((resolve) => {
@@ -55,11 +55,11 @@ describe('commands that agents call answer as the reference does', () => {
     });
   }
 
-  test.each(RECORDINGS)('%s', async (name) => {
+  test.each(RECORDINGS)('%s matches the recording', async (name) => {
     const path = fileURLToPath(new URL(`../conformance/agent-commands/${name}.txt`, import.meta.url));
     for (const recorded of readRecording(path)) {
       const { command, code, stdout, stderr, afterPause } = recorded;
-      // The usage of a command is told in words of our own.
+      // Usage messages are not compared, because ours differ from Pacemaker's.
       const errorsOf = (text: string) => (code === 64 ? '' : errorText(text));
       const compare = async () => {
         const answer = await call(command);
@@ -76,7 +76,7 @@ describe('commands that agents call answer as the reference does', () => {
     }
   });
 
-  test('an agent that waits for a quiet cluster is told that nothing is planned', async () => {
+  test('crm_simulate reports an empty transition to an agent that waits for an idle cluster', async () => {
     const socket = cluster.record.members[0]!.socket;
     const { code, stdout } = await call(`HOLDFAST_SOCKET='${socket}' crm_simulate -LS`);
     expect(code).toBe(0);
@@ -84,7 +84,7 @@ describe('commands that agents call answer as the reference does', () => {
     expect(stdout).not.toContain('execution date');
   });
 
-  test('a file is worked on in place of the cluster, and the time zone of the caller counts', async () => {
+  test("commands use CIB_file instead of the cluster, and respect the caller's time zone", async () => {
     const copy = join(folder, 'copy.xml');
     const ask = 'crm_attribute -t crm_config -n batch-limit';
     expect(await call(`cibadmin -Q >${copy} && export CIB_file=${copy} && ${ask} -v 7`)).toMatchObject({
@@ -111,15 +111,15 @@ describe('commands that agents call answer as the reference does', () => {
     expect(stdout.match(/is_dc="true"/g)).toHaveLength(1);
   });
 
-  test('a ticket that is granted on one member is known to all', async () => {
+  test('a ticket granted on one node is visible on another', async () => {
     expect(await call('crm_ticket -t siteA --grant --force')).toEqual({ code: 0, stdout: '', stderr: '' });
     const other = join(cluster.record.members[1]!.directory, 'state/commands/crm_ticket');
     expect(await call(`'${other}' -t siteA --get-attr granted`)).toMatchObject({ code: 0, stdout: 'true\n' });
   });
 
-  // All three share the machine's /run, where this agent keeps what says that it runs.
+  // All three nodes share the host's /run, where this agent keeps its state file.
   test.skipIf(!existsSync(DUMMY))(
-    "Pacemaker's Dummy runs on one member of a development cluster",
+    "Pacemaker's Dummy agent runs on exactly one node of a development cluster",
     async () => {
       const first = clientOf(cluster.record.members[0]!);
       await loadConfiguration(first, 'primitive dummy ocf:pacemaker:Dummy', 'test');

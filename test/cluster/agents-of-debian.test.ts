@@ -10,7 +10,7 @@ const missing = NEEDED.find((path) => !existsSync(path));
 const reason = noNamespaces() ?? (missing === undefined ? undefined : `${missing} is not installed`);
 if (reason) console.warn(`agents of Debian in a cluster: skipped, ${reason}`);
 
-/** Agents that say something about their machine. */
+/** Agents that publish information about their node. */
 const REPORTERS = `
 primitive marked ocf:pacemaker:attribute params name=is-marked active_value=yes inactive_value=no
 primitive cpu ocf:pacemaker:HealthCPU params yellow_limit=0 red_limit=0 op monitor interval=5s timeout=20s
@@ -44,13 +44,13 @@ events {}
 http { access_log off; server { listen 8080; location / { return 200 "here"; } } }
 `;
 
-/** Unhealthy as soon as it starts, since no disk has so much left. */
+/** Marks its node unhealthy as soon as it starts, because no disk has that much free space. */
 const ILL = `
 property node-health-strategy=migrate-on-red
 primitive full ocf:pacemaker:SysInfo params min_disk_free=900000T meta allow-unhealthy-nodes=true
 `;
 
-describe.skipIf(reason)("Debian's agents, unchanged", () => {
+describe.skipIf(reason)("Debian's unmodified agents", () => {
   const room = new MachineRoom();
 
   beforeAll(async () => {
@@ -77,7 +77,7 @@ describe.skipIf(reason)("Debian's agents, unchanged", () => {
     return (await machine.exec(command, '-l', 'reboot', '-q', '-G', '-N', machine.name, '-n', name)).trim();
   }
 
-  test('start, and say what they find', async () => {
+  test('start and publish their node attributes and status pages', async () => {
     const { resources } = await room.settled();
     expect(resources.filter(({ failed }) => failed).map(({ id }) => id)).toEqual([]);
     expect(await attributeOf('marked', 'is-marked')).toBe('yes');
@@ -93,7 +93,7 @@ describe.skipIf(reason)("Debian's agents, unchanged", () => {
         return true;
       });
     }
-    // Both have to keep still for a while before they count.
+    // Both health agents sample for a while before they set their attributes.
     await until(
       'the health of processors',
       60_000,
@@ -102,7 +102,7 @@ describe.skipIf(reason)("Debian's agents, unchanged", () => {
     expect(await attributeOf('waits', '#health-iowait')).toBe('green');
   }, 180_000);
 
-  test('move everything away from a machine that one of them calls unhealthy', async () => {
+  test('move all resources off a node that a health agent marks unhealthy', async () => {
     await room.configure(ILL);
     const ill = await until('the unhealthy machine', 20_000, () => room.holderOf('full'));
     const others = await until('the others to leave', 60_000, async () => {
@@ -114,7 +114,7 @@ describe.skipIf(reason)("Debian's agents, unchanged", () => {
     expect(others.filter(({ failed }) => failed)).toEqual([]);
   }, 120_000);
 
-  test('stop', async () => {
+  test('stop and leave no PID files', async () => {
     const all = [...ids(REPORTERS), ...ids(OTHERS), 'full'];
     await room.machines[0]?.holdfast(`resource stop ${all.join(' ')}`, 100_000);
     const { resources } = await room.status();

@@ -11,7 +11,7 @@ const reason =
   (existsSync('/usr/lib/ocf/resource.d/pacemaker/ping') ? undefined : 'pacemaker is not installed');
 if (reason) console.warn(`agents that set node attributes: skipped, ${reason}`);
 
-/** The usual rule: away from machines that do not reach the router. */
+/** The usual connectivity rule: ban the virtual IP from nodes that cannot reach the router. */
 const CONFIGURATION = `
 primitive router ocf:pacemaker:ping params host_list=${CLIENT_ADDRESS} multiplier=1000 dampen=1s attempts=1 timeout=1 \
   op monitor interval=1s timeout=20s
@@ -21,7 +21,7 @@ primitive db ocf:pacemaker:Stateful op monitor interval=5s timeout=20s op monito
 clone dbs db meta promotable=true notify=true
 `;
 
-describe.skipIf(reason)("Pacemaker's own agents, unchanged", () => {
+describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
   const room = new MachineRoom();
 
   beforeAll(async () => {
@@ -41,7 +41,7 @@ describe.skipIf(reason)("Pacemaker's own agents, unchanged", () => {
     return copies.filter(({ role }) => role === 'Promoted').map(({ node }) => node);
   }
 
-  test('ping moves an address away from a machine that does not reach the router', async () => {
+  test('ping moves a virtual IP off a node that cannot reach the router', async () => {
     const before = await until('the address', 60_000, () => room.holderOf('vip'));
     const machine = room.machine(before);
     await room.network.cut(machine, ['public']);
@@ -49,13 +49,13 @@ describe.skipIf(reason)("Pacemaker's own agents, unchanged", () => {
       const now = await room.holderOf('vip');
       return now !== undefined && now !== before && now;
     });
-    // The address has no stickiness, and may move back once the cable is plugged in.
+    // The virtual IP has no stickiness and may move back as soon as the link is restored.
     expect(await room.machine(after).exec('ip', 'address', 'show', 'eth2')).toContain('10.77.2.100');
     await room.network.heal(machine, ['public']);
     expect(room.power.orders).toEqual([]);
   }, 120_000);
 
-  test('Stateful is promoted by the scores it sets, and again when that machine is lost', async () => {
+  test('Stateful is promoted by its promotion scores, and fails over when the promoted node is lost', async () => {
     const [first = ''] = await until('a promoted copy', 30_000, async () => {
       const nodes = await promoted();
       return nodes.length === 1 && nodes;
@@ -68,7 +68,7 @@ describe.skipIf(reason)("Pacemaker's own agents, unchanged", () => {
     expect(next).not.toBe(first);
   }, 120_000);
 
-  /** A copy of `router` wants to speak for all; the machine that has the claim afterwards. */
+  /** Claims the attribute `speaker` for the `router` instance on a node. Returns the claim's holder. */
   async function claimant(name: string): Promise<string | undefined> {
     const machine = room.machine(name);
     const program = join(machine.options.directory, 'state/commands/attrd_updater');
@@ -77,10 +77,10 @@ describe.skipIf(reason)("Pacemaker's own agents, unchanged", () => {
     return /host="(\w+)" value="\1"/.exec(told)?.[1];
   }
 
-  test('copies agree on one of them, and on another once the machine of that one is proven off', async () => {
+  test('clone instances agree on one claim holder, and on another only after its node is fenced', async () => {
     await room.settled(90_000);
     const names = room.machines.map(({ name }) => name);
-    // Who claims something without running is not believed for long.
+    // A claim from a node without a running instance expires quickly.
     await until('a copy on each machine', 60_000, async () => {
       const { resources } = await room.status();
       return resources.find(({ id }) => id === 'router')?.nodes.length === names.length;

@@ -11,7 +11,7 @@ import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 import { OWN_PORT } from './own-places.ts';
 
-/** Pacemaker's own sample, unchanged. */
+/** Pacemaker's unmodified sample alert agent. */
 const SAMPLE = '/usr/share/pacemaker/alerts/alert_file.sh.sample';
 
 interface Posted {
@@ -19,7 +19,7 @@ interface Posted {
   readonly events: readonly { readonly id: string; readonly kind: string; readonly text: string }[];
 }
 
-describe('a member is killed while people want to know', () => {
+describe('alerts and metrics when a node is killed', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let receiver: Server | undefined;
   let port = 0;
@@ -37,7 +37,7 @@ describe('a member is killed while people want to know', () => {
     }
   };
 
-  /** Waits until every member is online, the service runs, and nothing is under way. */
+  /** Waits until every node is online, the service is started and the cluster is idle. */
   const settled = () =>
     until('the cluster to settle', 60_000, async () => {
       const status = await clientOf(cluster.record.members[0]!).status();
@@ -46,7 +46,7 @@ describe('a member is killed while people want to know', () => {
       return isOnline && runs && status.transition?.state === 'idle' && status;
     });
 
-  /** A receiver of webhooks on this machine. */
+  /** Starts a local webhook receiver. */
   const startReceiver = () =>
     new Promise<void>((resolve) => {
       receiver = createServer(async (request, response) => {
@@ -80,7 +80,7 @@ describe('a member is killed while people want to know', () => {
     await cluster?.stop();
   }, 30_000);
 
-  test('a test says whom it reached, and shows no secrets', async () => {
+  test('alert test reports delivery for each recipient and shows no secrets', async () => {
     const { code, stdout } = await holdfast(1, 'alert', 'test');
     expect(code).toBe(1);
     expect(stdout).toMatch(
@@ -91,7 +91,7 @@ describe('a member is killed while people want to know', () => {
     if (existsSync(SAMPLE)) expect(stdout).toMatch(/^file to .*: told within \d+ ms$/m);
   }, 30_000);
 
-  test('its loss is told once, also to a receiver that was down, and delays no recovery', async () => {
+  test('a node loss is reported once, even to a receiver that was down, and does not delay recovery', async () => {
     const status = await settled();
     const home = status.resources.find(({ id }) => id === 'web')!.nodes[0]!;
     const others = cluster.record.members.flatMap(({ name }, index) => (name === home ? [] : [index]));
@@ -105,7 +105,7 @@ describe('a member is killed while people want to know', () => {
     const told = () => posted.flatMap(({ events }) => events);
     const ofKind = (wanted: string) => told().filter(({ kind }) => kind === wanted);
     const lost = () => told().filter(({ text }) => text === `Node ${home} is now lost`);
-    // An event that found no receiver three times is tried again after a minute.
+    // After three failed deliveries an event is retried a minute later.
     await until(
       'the webhook',
       90_000,
@@ -123,7 +123,7 @@ describe('a member is killed while people want to know', () => {
     for (const text of wanted) expect(written(text)).toHaveLength(1);
   }, 240_000);
 
-  test('every member says which alert does not get through, without its secrets', async () => {
+  test('a node warns about an undeliverable alert without showing its secrets', async () => {
     const about =
       /^Alert stuck to nobody does not get through, and is tried again: it did not finish within 2 s\.$/;
     const last = clientOf(cluster.record.members[2]!);
@@ -132,8 +132,8 @@ describe('a member is killed while people want to know', () => {
     );
   }, 60_000);
 
-  test('every member tells the whole cluster in numbers, and promtool reads them', async () => {
-    // The one that was killed may still be on its way back, and what it runs with it.
+  test('every node exports metrics for the whole cluster, and promtool accepts them', async () => {
+    // The killed node may still be rejoining and starting its resources.
     const texts = await until('the same numbers of all', 60_000, async () => {
       const all = await Promise.all(
         [0, 1, 2].map(async (index) => (await holdfast(index, 'metrics')).stdout),
@@ -160,7 +160,7 @@ describe('a member is killed while people want to know', () => {
     expect(await scraped.text()).toContain('ha_cluster_corosync_quorate 1\n');
     const checked = spawnSync('promtool', ['check', 'metrics'], { input: texts[0], encoding: 'utf8' });
     if (checked.error) return console.log('promtool is not installed: its check is skipped');
-    // 3: it reads them, and would name some otherwise; those have the names of ha_cluster_exporter.
+    // Exit code 3 means valid metrics with naming complaints. Those names come from ha_cluster_exporter.
     expect([0, 3], checked.stderr).toContain(checked.status);
     const complaints = checked.stderr
       .split('\n')
@@ -168,7 +168,7 @@ describe('a member is killed while people want to know', () => {
     expect(complaints).toEqual([]);
   }, 90_000);
 
-  test('what a leader had not told when it was killed the next one tells, under the same id', async () => {
+  test('a new leader delivers the pending alerts of a killed leader with the same ids', async () => {
     const [hang, told] = ['hang', 'told'].map((name) => join(cluster.directory, name)) as [string, string];
     const agent = join(cluster.directory, 'agent');
     const script = `echo "$HOLDFAST_NODE $HOLDFAST_alert_id $CRM_alert_node" >> ${told}; [ ! -e ${hang} ] || sleep 1000`;

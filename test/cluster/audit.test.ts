@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('the audit record', () => {
+describe.runIf(UNIT_TESTS_RUN)('the audit log', () => {
   const daemon = new UnitDaemon();
   let second: UnitDaemon;
 
@@ -16,7 +16,7 @@ describe.runIf(UNIT_TESTS_RUN)('the audit record', () => {
   const done = (args: readonly string[], user = 'root') =>
     expect({ args, ...daemon.holdfast(args, { user }) }).toMatchObject({ code: 0 });
 
-  test('names the verified user, the member, the command and the difference, without secrets', () => {
+  test('records the verified user, the node, the command and the diff, without secrets', () => {
     done(['configure', 'primitive', 'web', 'ocf:heartbeat:Dummy', 'meta', 'target-role=Stopped'], 'games');
     done(['resource', 'meta', 'web', 'set', 'target-role', 'Started'], 'man');
     done(['configure', 'property', 'cluster-name=x', 'password=s3cret', '--force']);
@@ -32,7 +32,7 @@ describe.runIf(UNIT_TESTS_RUN)('the audit record', () => {
     expect(stdout).not.toContain('s3cret');
   });
 
-  test('does not believe a client that says who it is', () => {
+  test('ignores the identity that a client claims', () => {
     const body = JSON.stringify({
       origin: 'root@n9',
       by: { user: 'root' },
@@ -49,7 +49,7 @@ describe.runIf(UNIT_TESTS_RUN)('the audit record', () => {
     expect(daemon.holdfast(['audit', '--last', '1']).stdout).toMatch(/ {2}games on n1: attribute: root@n9\n/);
   });
 
-  test('is in the log file, once, and outlives the member on which it was made', async () => {
+  test('is written to the log file once, and is replicated to a node that joins later', async () => {
     const changes = readFileSync(daemon.logFile, 'utf8').match(
       /"event":"audit".*target-role: Stopped -> Started/g,
     );

@@ -19,7 +19,7 @@ if (reason) console.warn(`HAProxy before a cluster: skipped, ${reason}`);
 const servers = (check: string) =>
   [1, 2, 3].map((index) => `  server m${index} ${addressOf('public', index)}:8000 check ${check}`).join('\n');
 
-/** \`retries\` and \`redispatch\` are what anybody has before servers that may stop. */
+/** `retries` and `redispatch` are the usual settings in front of servers that may stop. */
 const haproxy = (socket: string) => `
 global
   stats socket ${socket} level admin
@@ -41,8 +41,8 @@ ${servers('port 8008')}
 `;
 
 /**
- * The cluster stops a service without waiting for balancers, so this one goes on for a second after SIGTERM. A server
- * that ended at once would sometimes cut off a request that it had accepted.
+ * A web server that keeps serving for a second after SIGTERM, because the cluster stops a service without waiting for
+ * load balancers. Exiting at once would sometimes cut off an accepted request.
  */
 const GRACEFUL_SERVER = `
 import os, signal, threading
@@ -57,13 +57,13 @@ primitive db ocf:pacemaker:Stateful op monitor interval=5s timeout=20s op monito
 clone dbs db meta promotable=true notify=true
 `;
 
-describe.skipIf(reason)('an HAProxy that asks the daemons', () => {
+describe.skipIf(reason)('HAProxy with health checks against the daemons', () => {
   const room = new MachineRoom();
   const answers: string[] = [];
   const started: ChildProcess[] = [];
   const socket = () => join(room.directory, 'haproxy.sock');
 
-  /** Column of HAProxy's table for each server of a backend. */
+  /** Returns one column of HAProxy's statistics for each server of a backend. */
   async function column(backend: string, name: string): Promise<Record<string, string>> {
     const connection = connect(socket());
     connection.write('show stat\n');
@@ -92,7 +92,7 @@ describe.skipIf(reason)('an HAProxy that asks the daemons', () => {
     await room.open(3, { balancers: '0.0.0.0' });
     writeFileSync(join(room.directory, 'web.py'), GRACEFUL_SERVER);
     await room.configure(`${roomConfiguration(room)}${CONFIGURATION(room.directory)}`);
-    // HAProxy calls every server UP until its first check, whether or not it runs.
+    // HAProxy shows every server as UP until its first check, even if the server is not running.
     await room.settled();
     writeFileSync(join(room.directory, 'haproxy.cfg'), haproxy(socket()));
     const arguments_ = ['-db', '-f', join(room.directory, 'haproxy.cfg')];
@@ -109,7 +109,7 @@ describe.skipIf(reason)('an HAProxy that asks the daemons', () => {
     if (context.task.result?.state === 'fail') console.error(answers.slice(-20), room.logs());
   });
 
-  test('sends clients away from a machine in standby before they notice, and back', async () => {
+  test('drains a node in standby without a failed request, and uses it again when it is online', async () => {
     await untilStates('web', { m1: /^UP/, m2: /^UP/, m3: /^UP/ });
     started.push(askAllTheTime(room.network, 'http://127.0.0.1:8080/', answers));
     await until('answers of all', 20_000, () => room.machines.every(({ name }) => answers.includes(name)));
@@ -117,7 +117,7 @@ describe.skipIf(reason)('an HAProxy that asks the daemons', () => {
     const cli = (command: string) => room.machine('m1').holdfast(command);
     await cli('node standby m2');
     await untilStates('web', { m1: /^UP/, m2: /^(DOWN|DRAIN)/, m3: /^UP/ });
-    // One that was asked for before may still come.
+    // The response to a request in flight may still come from m2.
     const since = answers.length + 1;
     await pause(1000);
     expect(answers.slice(since)).not.toContain('m2');
@@ -127,7 +127,7 @@ describe.skipIf(reason)('an HAProxy that asks the daemons', () => {
     expect(answers.slice(before).filter((line) => line.startsWith('failed'))).toEqual([]);
   }, 120_000);
 
-  test('knows the one server that clients may write to, also after its machine has died', async () => {
+  test('routes to the primary only, also after a failover', async () => {
     const first = await promoted();
     const others = ['m1', 'm2', 'm3'].filter((name) => name !== first);
     await untilStates('db', { [first]: /^UP/, [others[0]!]: /^DOWN/, [others[1]!]: /^DOWN/ });

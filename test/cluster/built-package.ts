@@ -5,19 +5,19 @@ import { ROOT } from './loopback-cluster.ts';
 
 const OUTPUT = join(ROOT, 'dist');
 
-/** Files that `npm run package` writes. */
+/** The files that `npm run package` writes. */
 export interface BuiltPackage {
   readonly archive: string;
-  /** Undefined where Debian's tools are missing. */
+  /** Undefined if the Debian packaging tools are not installed. */
   readonly debian: string | undefined;
-  /** Undefined where rpmbuild is missing. */
+  /** Undefined if rpmbuild is not installed. */
   readonly rpm: string | undefined;
 }
 
-/** Runs `npm run package`, unless another test of the same run has done that. */
+/** Runs `npm run package`, unless another test of the same run has already done so. */
 export function buildPackage(): BuiltPackage {
   const found = newest();
-  // The process that runs all tests started each of them.
+  // The parent process is the test runner, so its start time is the start of this run.
   const beganMs = statSync(`/proc/${process.ppid}`).ctimeMs;
   if (found && statSync(found.archive).mtimeMs > beganMs) return found;
   const env = { ...process.env, NODE_OPTIONS: '' };

@@ -23,7 +23,7 @@ const OWN_AGENTS = fileURLToPath(new URL('./namespaces/resource-agents', import.
 const TIMED =
   'op start interval=0 timeout=60s op stop interval=0 timeout=60s op monitor interval=5s timeout=30s';
 
-/** Services on a machine that the resources below start, by the machine's own tools. */
+/** A shell script that lists the test services on a host with the operating system's own tools. */
 const LOOK = `
 ip -o -4 address show dev eth2 | grep -o '10[.]77[.]2[.]20[0-9]'
 awk '$2 ~ "^/run/disk" { print $2 }' /proc/mounts
@@ -32,7 +32,7 @@ ps -C postgres -o args= | grep -o 'postgres -D /run/store[0-9]'
 cat /run/strict/* 2> /dev/null
 true`;
 
-/** Five resources: an address, a mount, a process, a database, and one whose agent insists on its parameters. */
+/** Returns five resources: a virtual IP, a mount, a process, a database and one with a strict agent. */
 function resources(place: number, agents: 'first' | 'second' = 'first'): string {
   const first = agents === 'first';
   return `
@@ -57,13 +57,13 @@ function running(place: number): string[] {
   ];
 }
 
-describe.skipIf(skipped)('resources of five agents that are changed while they run', () => {
+describe.skipIf(skipped)('changes to running resources of five different agents', () => {
   const room = new MachineRoom();
 
   beforeAll(async () => {
     await room.open(3, {
       agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), OWN_AGENTS],
-      // A daemon that is killed comes back before it counts as lost.
+      // A killed daemon restarts before its node is declared lost.
       heartbeatIntervalMs: 500,
       detectionTimeoutMs: 15_000,
     });
@@ -83,7 +83,7 @@ describe.skipIf(skipped)('resources of five agents that are changed while they r
     });
   }
 
-  /** Services of each machine. */
+  /** Returns the test services that are running on all hosts. */
   async function everything(): Promise<string[]> {
     const found = await Promise.all(room.machines.map((machine) => machine.exec('sh', '-c', LOOK)));
     return found
@@ -92,7 +92,7 @@ describe.skipIf(skipped)('resources of five agents that are changed while they r
       .sort();
   }
 
-  /** Waits until that runs, once each and nothing else, and the status names nothing beside it. */
+  /** Waits until exactly these services run, once each, and checks that the status shows no leftovers. */
   async function runs(wanted: readonly string[]): Promise<void> {
     await until(`only ${wanted.join(', ') || 'nothing'} to run`, 90_000, async () => {
       const now = await everything();
@@ -110,36 +110,36 @@ describe.skipIf(skipped)('resources of five agents that are changed while they r
   async function restart(machine: Machine): Promise<void> {
     const pid = readFileSync(join(machine.options.directory, 'holdfastd.pid'), 'utf8').trim();
     await machine.signalDaemon('KILL');
-    // A daemon that is killed while it waits for the disk keeps the lock of its store for that long.
+    // A daemon that is killed during disk I/O holds the lock on its store until the I/O completes.
     await until('the end of the daemon', 30_000, () => !existsSync(`/proc/${machine.pid}/root/proc/${pid}`));
     machine.startDaemon();
     await machine.answering();
   }
 
-  /** Every daemon ends in the middle of what is under way, the leader's first. */
+  /** Kills and restarts every daemon in the middle of the transition, starting with the leader. */
   async function restartAll(): Promise<void> {
     const { leader } = await room.status();
     const machines = [...room.machines].sort((a, b) => Number(b.name === leader) - Number(a.name === leader));
     for (const machine of machines) await restart(machine);
   }
 
-  test('other parameters', async () => {
+  test('changed parameters replace the old instances', async () => {
     await put(resources(2));
     await runs(running(2));
   }, 120_000);
 
-  test('other parameters, while every daemon is restarted', async () => {
+  test('changed parameters replace the old instances even if every daemon restarts meanwhile', async () => {
     await put(resources(3));
     await restartAll();
     await runs(running(3));
   }, 180_000);
 
-  test('other agents', async () => {
+  test('changed agents replace the old instances', async () => {
     await put(resources(4, 'second'));
     await runs(running(4));
   }, 120_000);
 
-  test('other names', async () => {
+  test('renamed resources run once each, under their new names', async () => {
     const ids = ['address', 'disk', 'job', 'store', 'strict'];
     await editConfiguration(client(), (draft) => {
       for (const id of ids) draft.rename(id, `new-${id}`);
@@ -149,7 +149,7 @@ describe.skipIf(skipped)('resources of five agents that are changed while they r
     expect(told.sort()).toEqual(['fence', 'new-address', 'new-disk', 'new-job', 'new-store', 'new-strict']);
   }, 240_000);
 
-  test('deleted, while every daemon is restarted', async () => {
+  test('deleted resources stop even if every daemon restarts meanwhile', async () => {
     await editConfiguration(client(), (draft) =>
       draft.delete(['address', 'disk', 'job', 'store', 'strict'].map((id) => `new-${id}`)),
     );
@@ -157,7 +157,7 @@ describe.skipIf(skipped)('resources of five agents that are changed while they r
     await runs([]);
   }, 180_000);
 
-  test('clones that are notified run once, with agents that do not know notifications, and end when deleted', async () => {
+  test('clones with notify=true run once even if the agent lacks notify, and stop when deleted', async () => {
     const began = Date.now();
     await put(`
 primitive kept ocf:pacemaker:Stateful op monitor interval=5s
@@ -175,7 +175,7 @@ clone deaf-clone deaf meta notify=true clone-max=1
       return found.flatMap((text) => text.trim().split('\n').filter(Boolean)).sort();
     };
     await until('the clones', 60_000, async () => (await states()).length === ids.length);
-    // Whatever a notification does wrong shows after the next monitors.
+    // A wrongly handled notification would become visible after the next monitors.
     await pause(8000);
     const status = await room.status();
     for (const id of ids)
@@ -198,7 +198,7 @@ clone deaf-clone deaf meta notify=true clone-max=1
     await runs([]);
   }, 180_000);
 
-  test('mistyped: nobody is fenced, and it can be deleted', async () => {
+  test('a resource with a misspelled parameter causes no fencing and can be deleted', async () => {
     await editConfiguration(
       client(),
       (draft) => {
@@ -209,7 +209,7 @@ clone deaf-clone deaf meta notify=true clone-max=1
       },
       { force: true },
     );
-    // The members report their probes one after the other.
+    // The nodes report their probe results at different times.
     await until('its failure', 30_000, async () => {
       const report = (await room.status()).resources.find(({ id }) => id === 'typo');
       expect(report).toMatchObject({ role: 'Stopped', failed: true, blocked: true, nodes: [] });

@@ -8,7 +8,7 @@ import { findReturnedCopies, ServicePoller } from '../../packages/lab/src/servic
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
-describe('SIGTERM of the daemon on the member that runs the service', () => {
+describe('SIGTERM to the daemon on the node that runs the service', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let poller: ServicePoller;
 
@@ -31,7 +31,7 @@ describe('SIGTERM of the daemon on the member that runs the service', () => {
     return web?.role === 'Started' ? web.nodes[0] : undefined;
   };
 
-  test('moves the services away first, ends with 0, and nobody is fenced', async () => {
+  test('moves the service away first, exits with code 0 and causes no fencing', async () => {
     const first = cluster.record.members[0]!.name;
     const home = await until(
       'the service',
@@ -49,7 +49,7 @@ describe('SIGTERM of the daemon on the member that runs the service', () => {
       return now !== undefined && now !== home && hasLeft && status;
     });
     expect(after.fencing.history).toEqual([]);
-    // It has left, so the supervisor lets it rest: ended with 0.
+    // The supervisor does not restart a daemon that exited with code 0.
     await new Promise((resolve) => setTimeout(resolve, 500));
     expect(cluster.supervisor.pidOf(home)).toBeUndefined();
     cluster.supervisor.start(cluster.record.members.find((member) => member.name === home)!);

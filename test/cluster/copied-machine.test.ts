@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { pause, until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon, type UnitDaemonOptions } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('an identity that is there twice', () => {
+describe.runIf(UNIT_TESTS_RUN)('two hosts with the same node identity', () => {
   const daemons = new Map<string, UnitDaemon>();
   const started: UnitDaemon[] = [];
 
@@ -52,15 +52,15 @@ describe.runIf(UNIT_TESTS_RUN)('an identity that is there twice', () => {
   beforeAll(begin, 90_000);
   afterAll(end);
 
-  // Of two members it depends on their keys which one makes the connections.
+  // The keys of two nodes determine which of them dials the other, so every node is tested.
   test.each(['n1', 'n2', 'n3'])(
-    'a copy of %s ends, and the one in possession stays',
+    'a clone of %s exits, and the original keeps running',
     async (name) => {
       const original = daemons.get(name)!;
       const before = readFileSync(first().logFile, 'utf8').length;
       const folder = mkdtempSync(join(tmpdir(), 'holdfast-copy-'));
       cpSync(join(original.folder, 'state'), join(folder, 'state'), { recursive: true });
-      // On another machine no process has the number that is in it.
+      // On another host, no process would have the PID that is in the lock file.
       rmSync(join(folder, 'state/store/lock'), { force: true });
       const livesBefore = livesOf();
       const copy = start(name, { folder, within: anotherBoot(folder) });
@@ -68,7 +68,7 @@ describe.runIf(UNIT_TESTS_RUN)('an identity that is there twice', () => {
       expect(readFileSync(copy.logFile, 'utf8')).toMatch(/"code":"MEMBER_COPIED"/);
       await pause(3000);
       expect(original.process.exitCode).toBeNull();
-      // On a busy machine anybody may be out of reach for a moment, with a copy or without.
+      // On a busy host any node may be briefly unreachable, with or without a clone.
       for (const each of daemons.keys())
         await until(`${each} online`, 20_000, () => stateOf(each, original) === 'online');
       expect(livesOf()).toEqual(livesBefore);
@@ -78,7 +78,7 @@ describe.runIf(UNIT_TESTS_RUN)('an identity that is there twice', () => {
     90_000,
   );
 
-  test('a machine that was replaced and left running learns it, and fills no log', async () => {
+  test('a replaced node that was left running exits without flooding the logs', async () => {
     const old = daemons.get('n3')!;
     old.process.kill('SIGSTOP');
     await until('its loss', 20_000, () => /lost|offline|UNCLEAN/i.test(stateOf('n3')));
@@ -86,7 +86,7 @@ describe.runIf(UNIT_TESTS_RUN)('an identity that is there twice', () => {
     expect(confirmed).toMatchObject({ code: 0 });
     const next = await admit('n3');
     daemons.set('n3', next);
-    // Its first life finds out that the name had others, and begins the next one without an end of the daemon.
+    // The new node learns of the earlier incarnations of its name and takes the next one without exiting.
     expect(next.process.exitCode).toBeNull();
     const taken = start('n1');
     await until('the daemon', 20_000, () => taken.isListening());
@@ -100,7 +100,7 @@ describe.runIf(UNIT_TESTS_RUN)('an identity that is there twice', () => {
     old.process.kill('SIGCONT');
     let last = old;
     if ((await endOf(old)) === '1') {
-      // The log was quicker to tell it that its life had been proven off; systemd starts the next one.
+      // The daemon first learned from the Raft log that its incarnation was fenced. systemd would restart it.
       expect(readFileSync(old.logFile, 'utf8')).toContain('this life of the member was proven fenced');
       last = start('n3', { folder: old.folder });
     }
@@ -110,7 +110,7 @@ describe.runIf(UNIT_TESTS_RUN)('an identity that is there twice', () => {
     expect(after.map((count, at) => count - before[at]!).filter((added) => added > 40)).toEqual([]);
   }, 90_000);
 
-  test('a machine that was removed is told by whom when it starts again, and may join anew', async () => {
+  test('a removed node logs who removed it when it restarts, and can rejoin', async () => {
     const old = daemons.get('n2')!;
     expect(first().holdfast(['cluster', 'remove', 'n2'])).toMatchObject({ code: 0 });
     expect(await endOf(old)).toBe('0');
@@ -121,7 +121,7 @@ describe.runIf(UNIT_TESTS_RUN)('an identity that is there twice', () => {
   }, 90_000);
 });
 
-/** Runs a daemon as on a machine that was booted at another time. */
+/** Returns a command prefix that runs a daemon with a different boot ID. */
 function anotherBoot(folder: string): readonly string[] {
   const file = join(folder, 'boot-id');
   writeFileSync(file, `${randomUUID()}\n`);

@@ -5,14 +5,14 @@ import { clientOf, failResource, killMember } from '../../packages/lab/src/dev-f
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
-describe('a daemon that is killed and comes back before it counts as lost', () => {
+describe('a daemon that is killed and restarts before its node is declared lost', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({
       example: join(ROOT, 'examples/first-cluster'),
       restartDelayMs: 100,
-      // Slow enough to be found again by the same cluster on a busy machine.
+      // Failure detection is slow enough for the daemon to restart in time on a busy host.
       settings: { heartbeatIntervalMs: 500, detectionTimeoutMs: 15_000 },
     });
   }, 60_000);
@@ -24,20 +24,20 @@ describe('a daemon that is killed and comes back before it counts as lost', () =
   const statusFrom = (name: string): Promise<StatusReport> =>
     clientOf(cluster.record.members.find((member) => member.name === name)!).status({ timeoutMs: 2000 });
 
-  /** The member that runs the service, once nothing is under way. A failed service is "Started" until it is stopped. */
+  /** Returns the node of the healthy service in an idle cluster. A failed service is "Started" until it stops. */
   const homeOf = (status: StatusReport): string | undefined => {
     const web = status.resources.find((resource) => resource.id === 'web');
     const isIdle = status.transition?.state === 'idle';
     return isIdle && web?.role === 'Started' && !web.failed ? web.nodes[0] : undefined;
   };
 
-  /** Times the service has failed on a member, as the cluster counts them. */
+  /** Returns the fail count of the service on a node. */
   const failCount = (status: StatusReport, node: string): number =>
     status.failures
       .filter((failure) => failure.resource === 'web' && failure.node === node)
       .reduce((sum, failure) => sum + failure.failCount, 0);
 
-  test('keeps its fail counts and the services it finds, and nobody is fenced', async () => {
+  test('keeps its fail counts and its running services, and causes no fencing', async () => {
     const first = cluster.record.members[0]!.name;
     const home = await until('the service', 30_000, async () => homeOf(await statusFrom(first)));
     const witness = cluster.record.members.find((member) => member.name !== home)!.name;

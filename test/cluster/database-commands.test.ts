@@ -23,7 +23,7 @@ const CASES = [
     settings: 'pg/data/postgresql.conf',
     data: { parent: 'pg', name: 'data', vital: 'global/pg_control' },
     limit: [...ownPostgres.client(), '-c', 'show max_connections'],
-    /** PostgreSQL refuses to start a standby with less than its primary has. */
+    /** PostgreSQL refuses to start a standby whose `max_connections` is lower than the primary's. */
     lowersPrimaryFirst: true,
   },
   {
@@ -51,7 +51,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     const id = database.resource;
     let observer: WriteObserver;
 
-    /** The output of a command on a node, with its exit status as the last line. */
+    /** Runs a command on a node and returns its output, with the exit status as the last line. */
     const run = (machine: Machine, command: string) =>
       machine.holdfast(`${command} 2>&1; echo "exit $?"`, LONGEST_MS);
     const limitOn = async (machine: Machine) => Number(await machine.exec(limit[0], ...limit.slice(1)));
@@ -66,7 +66,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
         return { primary, replica, other };
       });
-    /** Runs a command while clients write, and checks that no commit is lost and no constraint stays. */
+    /** Runs a command while clients write, and checks that no commit is lost and no constraint is left. */
     const underLoad = async (machine: Machine, command: string) => {
       let output = '';
       const { lost, awayMs } = await databases.under(async () => {
@@ -282,18 +282,21 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
       expect((await databases.promoted()) === primary.name).toBe(lowersPrimaryFirst);
     });
 
-    test.skipIf(IS_SHORT)('a setting of the primary alone is not lost to a switchover', async () => {
-      const { primary } = await whole();
-      configure('max_connections = 180', [primary]);
-      // PostgreSQL's standbys must run with the primary's value, so that of their own files stays pending.
-      const end = lowersPrimaryFirst ? /has not taken max_connections.*exit 1/s : /exit 0/;
-      const output = await underLoad(primary, 'db restart');
-      expect(output).toContain('without a switchover');
-      expect(output).toMatch(end);
-      expect(await databases.promoted()).toBe(primary.name);
-      expect(await limitOn(primary)).toBe(180);
-      configure('max_connections = 180');
-    });
+    test.skipIf(IS_SHORT)(
+      'a restart does not switch over when only the primary has a changed setting',
+      async () => {
+        const { primary } = await whole();
+        configure('max_connections = 180', [primary]);
+        // PostgreSQL standbys must run with the primary's value, so the value in their own files stays pending.
+        const end = lowersPrimaryFirst ? /has not taken max_connections.*exit 1/s : /exit 0/;
+        const output = await underLoad(primary, 'db restart');
+        expect(output).toContain('without a switchover');
+        expect(output).toMatch(end);
+        expect(await databases.promoted()).toBe(primary.name);
+        expect(await limitOn(primary)).toBe(180);
+        configure('max_connections = 180');
+      },
+    );
 
     test.skipIf(IS_SHORT)('a restart stops at the first server that does not start', async () => {
       const { primary, replica, other } = await whole();

@@ -16,7 +16,7 @@ import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
 
-/** Names what it was started with, then leaves a service running as many agents do: with the descriptors it has. */
+/** An agent that lists its open descriptors and, like many agents, lets its service inherit them. */
 const AGENT = `#!/bin/sh
 [ -n "$OCF_RESKEY_seen" ] && readlink /proc/$$/fd/* > "$OCF_RESKEY_seen.$1"
 pid=$(cat "$OCF_RESKEY_seen.pid" 2> /dev/null)
@@ -49,14 +49,14 @@ END
 exit 0
 `;
 
-/** One member, however it was started. */
+/** A running node, started either by hand or as the systemd unit starts it. */
 interface Started {
   readonly folder: string;
   readonly pid: () => number;
   load(text: string): Promise<void>;
-  /** Waits until nothing is started or stopped: what the spawner had under way when it ended may never be ended. */
+  /** Waits until the cluster is idle. Operations in flight when the spawner dies might never be cleaned up. */
   rest(): Promise<void>;
-  /** Living processes of the member whose command line has the text. */
+  /** Returns the PIDs of the node's processes whose command line contains `text`. */
   processesWith(text: string): number[];
   stop(): Promise<void>;
 }
@@ -111,76 +111,79 @@ async function startAsUnit(settings: Settings): Promise<Started> {
 describe.each([
   { as: 'by hand', start: startByHand, runs: true, sleeps: 0 },
   { as: 'as the unit does', start: startAsUnit, runs: UNIT_TESTS_RUN, sleeps: 2 },
-])('what a member started $as starts has no descriptor but its three', ({ start, runs, sleeps }) => {
-  let member: Started;
-  let seen = '';
-  // Found by these numbers among all processes of the machine.
-  const seconds = 100_000 + (process.pid % 80_000) * 10 + sleeps;
-  const [theirs, ours] = [`sleep ${seconds}`, `sleep ${seconds + 1}`];
+])(
+  'the children of a daemon started $as inherit only stdin, stdout and stderr',
+  ({ start, runs, sleeps }) => {
+    let member: Started;
+    let seen = '';
+    // A unique sleep duration identifies the services among all processes of the host.
+    const seconds = 100_000 + (process.pid % 80_000) * 10 + sleeps;
+    const [theirs, ours] = [`sleep ${seconds}`, `sleep ${seconds + 1}`];
 
-  beforeAll(async () => {
-    if (!runs) return;
-    const folder = join(ROOT, 'node_modules/.cache/holdfast-descriptors');
-    for (const [path, text] of [
-      [join(folder, 'ocf/test/lister'), AGENT],
-      [join(folder, 'fence/fence_lister'), FENCE_AGENT],
-    ] as const) {
-      mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(path, text);
-      chmodSync(path, 0o755);
-    }
-    const settings = {
-      agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), join(folder, 'ocf')],
-      fenceAgentDirs: [join(folder, 'fence')],
-    };
-    member = await start(settings);
-    seen = join(member.folder, 'seen');
-    const monitor = 'op monitor interval=1s timeout=20s';
-    await member.load(`
+    beforeAll(async () => {
+      if (!runs) return;
+      const folder = join(ROOT, 'node_modules/.cache/holdfast-descriptors');
+      for (const [path, text] of [
+        [join(folder, 'ocf/test/lister'), AGENT],
+        [join(folder, 'fence/fence_lister'), FENCE_AGENT],
+      ] as const) {
+        mkdirSync(dirname(path), { recursive: true });
+        writeFileSync(path, text);
+        chmodSync(path, 0o755);
+      }
+      const settings = {
+        agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), join(folder, 'ocf')],
+        fenceAgentDirs: [join(folder, 'fence')],
+      };
+      member = await start(settings);
+      seen = join(member.folder, 'seen');
+      const monitor = 'op monitor interval=1s timeout=20s';
+      await member.load(`
       primitive fence stonith:fence_lister params seen="${seen}" ${monitor}
       primitive ours ocf:holdfast:service params command="exec ${ours}" ${monitor}
       primitive theirs ocf:test:lister params seen="${seen}" runs="${theirs}" ${monitor}`);
-  }, 60_000);
+    }, 60_000);
 
-  afterAll(() => member?.stop(), 30_000);
+    afterAll(() => member?.stop(), 30_000);
 
-  /** Waits until each of them was started anew, then looks at all of them. Returns their pids. */
-  async function lookAtAll(before: readonly number[]): Promise<number[]> {
-    const fresh = (text: string) =>
-      until(text, 40_000, () => member.processesWith(text).find((pid) => !before.includes(pid)));
-    const spawner = await fresh('spawner.mjs');
-    const services = [await fresh(theirs), await fresh(ours)];
-    // A program opens its libraries for a moment when it starts. A descriptor that it has inherited stays open.
-    for (const pid of services)
-      await expect.poll(() => descriptorsOf(pid)).toEqual(Array(3).fill(expect.anything()));
-    // The spawner has descriptors of its own, towards what it runs, but none of the daemon's.
-    const daemons = descriptorsOf(member.pid()).slice(3).map(targetOf);
-    const shared = descriptorsOf(spawner)
-      .slice(3)
-      .map(targetOf)
-      .filter((each) => daemons.includes(each));
-    expect(shared.filter((each) => !/^anon_inode:|^\/dev\/null$/.test(each))).toEqual([]);
-    for (const run of ['start', 'monitor', 'fence']) {
-      const listed = await until(run, 20_000, () => readFileSync(`${seen}.${run}`, 'utf8') || undefined);
-      // The shell that lists them has its script open, and the list in place of its output.
-      const given = listed.split('\n').filter((each) => each !== '' && !/lister$|\/seen\./.test(each));
-      expect({ run, given }).toEqual({ run, given: Array(2).fill(expect.anything()) });
+    /** Waits for a new spawner and new services, checks their descriptors and returns their PIDs. */
+    async function lookAtAll(before: readonly number[]): Promise<number[]> {
+      const fresh = (text: string) =>
+        until(text, 40_000, () => member.processesWith(text).find((pid) => !before.includes(pid)));
+      const spawner = await fresh('spawner.mjs');
+      const services = [await fresh(theirs), await fresh(ours)];
+      // Poll, because a starting program briefly opens its libraries. An inherited descriptor stays open.
+      for (const pid of services)
+        await expect.poll(() => descriptorsOf(pid)).toEqual(Array(3).fill(expect.anything()));
+      // The spawner has its own descriptors for its children, but must share none with the daemon.
+      const daemons = descriptorsOf(member.pid()).slice(3).map(targetOf);
+      const shared = descriptorsOf(spawner)
+        .slice(3)
+        .map(targetOf)
+        .filter((each) => daemons.includes(each));
+      expect(shared.filter((each) => !/^anon_inode:|^\/dev\/null$/.test(each))).toEqual([]);
+      for (const run of ['start', 'monitor', 'fence']) {
+        const listed = await until(run, 20_000, () => readFileSync(`${seen}.${run}`, 'utf8') || undefined);
+        // The listing shell also has its script open, and its stdout is redirected to the list.
+        const given = listed.split('\n').filter((each) => each !== '' && !/lister$|\/seen\./.test(each));
+        expect({ run, given }).toEqual({ run, given: Array(2).fill(expect.anything()) });
+      }
+      return [spawner, ...services];
     }
-    return [spawner, ...services];
-  }
 
-  test.runIf(runs)(
-    'agents, fence agents, services and the spawner, also after a restart of each',
-    async () => {
-      const first = await lookAtAll([]);
-      await member.rest();
-      for (const run of ['start', 'monitor', 'fence']) rmSync(`${seen}.${run}`);
-      for (const pid of first) process.kill(pid, 'SIGKILL');
-      await lookAtAll(first);
-    },
-    120_000,
-  );
-});
+    test.runIf(runs)(
+      'holds for agents, fence agents, services and the spawner, also after each is restarted',
+      async () => {
+        const first = await lookAtAll([]);
+        await member.rest();
+        for (const run of ['start', 'monitor', 'fence']) rmSync(`${seen}.${run}`);
+        for (const pid of first) process.kill(pid, 'SIGKILL');
+        await lookAtAll(first);
+      },
+      120_000,
+    );
+  },
+);
 
 function commandOf(pid: number): string {
   try {
@@ -198,7 +201,7 @@ function parentOf(pid: number): number {
   }
 }
 
-/** Those that are open while it is looked: a process that works closes some between the list and the look. */
+/** Returns the open descriptors of a process, skipping any that it closes while they are read. */
 function descriptorsOf(pid: number): string[] {
   const names = readdirSync(`/proc/${pid}/fd`).sort((a, b) => Number(a) - Number(b));
   return names.flatMap((name) => {

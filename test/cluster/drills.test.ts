@@ -13,7 +13,7 @@ if (noStateful)
 
 const SERVER = `require('net').createServer((s) => s.end()).listen(8080, '${VIRTUAL_ADDRESS}')`;
 
-describe.skipIf(reason)('drills on three machines', () => {
+describe.skipIf(reason)('drills on three nodes', () => {
   const room = new MachineRoom();
 
   beforeAll(async () => {
@@ -32,7 +32,7 @@ rsc_defaults resource-stickiness=1
 
   afterAll(() => room.close(), 30_000);
 
-  /** Reports of ended drills, by whichever machine answers. */
+  /** Returns the reports of finished drills from any node that is powered on. */
   async function reports(): Promise<DrillReport[]> {
     const client = room.machines.find(({ poweredOn }) => poweredOn)!.client;
     const { events } = await client.history({ sinceMs: 0, untilMs: Date.now(), words: ['drill-ended'] });
@@ -53,7 +53,7 @@ rsc_defaults resource-stickiness=1
     return answer;
   }
 
-  /** Nothing of a drill is left: neither constraints nor its record. */
+  /** Checks that the service is back on `home` and that the drill left no constraint or record. */
   async function untouched(home: string | undefined): Promise<void> {
     await room.settled();
     expect(await room.holderOf('web')).toBe(home);
@@ -62,29 +62,29 @@ rsc_defaults resource-stickiness=1
     expect(text).not.toContain('drill-running');
   }
 
-  test('a move is measured as a client sees it, and taken back', async () => {
+  test('a move drill measures the outage that a client sees, and moves the service back', async () => {
     const home = (await room.holderOf('web')) ?? '';
     const beganMs = Date.now();
     const { id, runner } = await begin('move', home);
     expect(runner).not.toBe(home);
     const report = await reportOf(id);
     expect(report).toMatchObject({ outcome: 'done', differences: [] });
-    // A busy machine may be silent more than once.
+    // A busy host may cause more than one outage per phase.
     expect([...new Set(report.silences.map(({ during }) => during))]).toEqual(['drill', 'return']);
     const longestMs = Math.max(...report.silences.map(({ lastedMs }) => lastedMs));
-    // The address is back before the service that listens there.
+    // The virtual IP is back before the service that listens on it.
     expect(longestMs).toBeGreaterThan((room.observer?.longestSilenceMs(beganMs) ?? 0) - 500);
     await untouched(home);
   }, 240_000);
 
-  test('a machine is reset, and comes back with all that it ran', async () => {
+  test('a node drill resets the node, which returns with all its resources', async () => {
     const home = await room.holderOf('web');
     const { id } = await begin('node', 'm1');
     expect(await reportOf(id)).toMatchObject({ outcome: 'done', differences: [] });
     await untouched(home);
   }, 240_000);
 
-  test('the member that carries it out loses its power in the middle: another one puts everything back', async () => {
+  test('another node rolls a drill back when the node that runs it loses power', async () => {
     const home = await room.holderOf('web');
     const { id, runner } = await begin('move', 'm1');
     await until('the service elsewhere', 30_000, async () => {
@@ -97,7 +97,7 @@ rsc_defaults resource-stickiness=1
     await untouched(home);
   }, 240_000);
 
-  test('by calendar a crash is tried once, whoever leads, and leaves no failure on record', async () => {
+  test('a scheduled kill drill runs once, regardless of the leader, and records no failure', async () => {
     const home = await room.holderOf('web');
     const leader = (await room.status()).leader ?? '';
     const { client } = room.machines.find(({ name }) => name !== leader)!;
@@ -114,7 +114,7 @@ rsc_defaults resource-stickiness=1
   }, 240_000);
 
   test.skipIf(noStateful)(
-    'a move of a promoted role stops no instance, and is taken back',
+    'a move drill of a promoted role stops no instance, and moves the role back',
     async () => {
       const { client } = room.machine('m1');
       await room.configure(`primitive db ocf:pacemaker:Stateful op monitor interval=5s op monitor role=Promoted interval=6s

@@ -7,11 +7,11 @@ import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { randomNumbers } from './random-numbers.ts';
 
-/** kill -9 at so many random points. */
+/** Number of times that a daemon is killed with SIGKILL at a random moment. */
 const KILLS = Number(process.env.HOLDFAST_KILLS ?? 25);
 const WRITERS = 3;
 
-/** One write: a node attribute block named after it, so that every acknowledged write can be found again. */
+/** Returns a change that adds an option set named `id`, so that each acknowledged write can be looked up. */
 function writeOf(id: string): ConfigurationChange {
   const pairs = [{ id: `${id}-value`, name: 'stonith-watchdog-timeout', value: '0' }];
   return { operations: [{ kind: 'put', entity: { kind: 'options', value: { id, rules: [], pairs } } }] };
@@ -25,7 +25,7 @@ describe('configuration writes under kill -9', () => {
   }, 60_000);
   afterAll(() => cluster?.stop(), 30_000);
 
-  test(`${KILLS} kills at random points lose no acknowledged write, and every store opens again`, async () => {
+  test(`${KILLS} kills at random moments lose no acknowledged write, and every store reopens`, async () => {
     const seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000);
     const random = randomNumbers(seed);
     const acknowledged: string[] = [];
@@ -38,7 +38,7 @@ describe('configuration writes under kill -9', () => {
           await clientOf(member).change({ change: writeOf(id) }, { timeoutMs: 5_000 });
           acknowledged.push(id);
         } catch {
-          // Not acknowledged: it may or may not be there.
+          // An unacknowledged write may or may not have been committed.
           await pause(20);
         }
       }
@@ -51,7 +51,7 @@ describe('configuration writes under kill -9', () => {
       );
       const before = acknowledged.length;
       signalProcess(pid, 'SIGKILL');
-      // The next kill only counts under writes that are being acknowledged again.
+      // The next kill is only meaningful once writes are being acknowledged again.
       await until(
         `writes after kill ${kill} of ${victim.name} (seed ${seed})`,
         60_000,

@@ -13,7 +13,7 @@ import { startTrialMachines, type TrialMachines } from '../../packages/lab/src/m
 import { type DesignResult, measureDesign } from '../../packages/lab/src/machines/try-design.ts';
 import { ROOT } from './loopback-cluster.ts';
 
-/** Designs that share machines, one after the other, by the number of these. */
+/** Groups of examples that run one after another on the same hosts, with the number of hosts. */
 export const TOGETHER = {
   pairs: { machines: 2, names: ['hot-standby', 'mutual-takeover', 'balancer-pair', 'haproxy-pair'] },
   databases: { machines: 3, names: ['redis', 'postgres', 'mariadb', 'web-with-database'] },
@@ -23,15 +23,15 @@ export const TOGETHER = {
   },
 } as const;
 
-/** Table of what clients notice. */
+/** The document with the table of outages that clients see. */
 export const TABLE = join(ROOT, 'examples/README.md');
 
-/** Tries designs as a client outside sees them: the active machine is left on purpose, and then it loses its power. */
+/** Tests examples from an outside client: first a planned move off the active node, then a power loss. */
 export function tryTogether({ machines: nodes, names }: (typeof TOGETHER)[keyof typeof TOGETHER]): void {
   const reason = noInstalledMachines();
   if (reason) console.warn(`${names.join(', ')}: skipped, ${reason}`);
 
-  describe.skipIf(reason)('designs on the same machines, as a client outside sees them', () => {
+  describe.skipIf(reason)('examples on shared hosts, seen from an outside client', () => {
     const directory = mkdtempSync(join(tmpdir(), 'holdfast-examples-'));
     const designs = new Map(names.map((name) => [name, readDesign(join(ROOT, 'examples', name))!]));
     const startMs = performance.now();
@@ -52,7 +52,7 @@ export function tryTogether({ machines: nodes, names }: (typeof TOGETHER)[keyof 
     }, 60_000);
 
     test.for([...names])(
-      '%s is back after a move, and after the loss of its machine',
+      '%s recovers after a planned move and after the loss of its node',
       { timeout: 400_000 },
       async (name, { skip }) => {
         const tried = designs.get(name)!;
@@ -60,7 +60,7 @@ export function tryTogether({ machines: nodes, names }: (typeof TOGETHER)[keyof 
         if (missing.length > 0) skip(`${missing.join(', ')} are not installed`);
         await loadDesign(machines, { ...tried, progress: say });
         const sinceMs = Date.now();
-        // This rejects unless the client is answered again after each of the two events.
+        // This rejects unless the client gets responses again after each of the two events.
         const result = await measureDesign(machines, tried, say);
         await unloadDesign(machines, tried);
         say(`${name} has ended`);
@@ -78,8 +78,8 @@ async function eventsSince({ record }: TrialMachines, sinceMs: number): Promise<
 }
 
 /**
- * Checks the causes of a long outage, since its length depends on the load of the machine: no operation fails or times
- * out during the planned move, and the cluster loses only the node whose power is cut.
+ * Checks for the causes of a long outage, because its length depends on the host's load. No operation may fail or time
+ * out during the planned move, and only the node whose power is cut may be lost.
  */
 function expectNoDetours(events: readonly TypedEvent[]): void {
   const timeline = events.map((each) => `${new Date(each.atMs).toISOString()} ${eventText(each)}`).join('\n');

@@ -27,13 +27,13 @@ if (reason) console.warn(`examples on machines: skipped, ${reason}`);
 const isAll = process.env.HOLDFAST_EVENTS === 'all';
 if (!isAll) console.log('the first move of a MariaDB database: skipped, it runs with HOLDFAST_EVENTS=all');
 
-describe.skipIf(reason)('machines of an example', () => {
+describe.skipIf(reason)('the hosts of an example cluster', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-examples-'));
 
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   test.runIf(isAll)(
-    'mariadb moves with all that was written although its machine goes before the others have any data',
+    'mariadb keeps all writes when its first primary is put in standby before the replicas have data',
     async () => {
       const place = join(directory, 'first-move');
       const design = readDesign(join(ROOT, 'examples/mariadb'))!;
@@ -60,7 +60,7 @@ describe.skipIf(reason)('machines of an example', () => {
     200_000,
   );
 
-  test('what the kernel keeps of a machine goes with its last process, which may take a moment', async () => {
+  test('the cgroup of a host is removed once its last process has exited', async () => {
     const group = groupOf({ directory }, 'late');
     mkdirSync(group);
     const last = spawn('sh', ['-c', 'echo $$ > "$0/cgroup.procs" && echo in && exec sleep 1', group]);
@@ -71,10 +71,10 @@ describe.skipIf(reason)('machines of an example', () => {
 
   test.each([
     ['SIGINT', 130],
-    // The machines notice it, and nobody else cleans up.
+    // The hosts notice the kill and clean up by themselves.
     ['SIGKILL', null],
   ] as const)(
-    '%s ends everything, and leaves nothing',
+    '%s stops all hosts and leaves nothing behind',
     async (signal, code) => {
       const program = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
       const place = join(directory, 'interrupted');
@@ -87,7 +87,7 @@ describe.skipIf(reason)('machines of an example', () => {
       });
       const ended = new Promise((resolve) => cluster.once('exit', resolve));
       await until('machines that boot', 60_000, () => said.includes('cluster join'));
-      // It is on: a second system on the same disk would be left, and hold its group.
+      // The host is already on. Booting it twice would leave a second system on its disk and in its cgroup.
       await orderMachine(place, 'on', 'n1');
       cluster.kill(signal);
       expect(await ended).toBe(code);
@@ -106,7 +106,7 @@ describe.skipIf(reason)('machines of an example', () => {
   );
 });
 
-test('every example that can be tried here is tried, and has its row in the table of what clients notice', () => {
+test('every runnable example is tested and has a row in the table of outages', () => {
   const tried = exampleNames().filter((name) => existsSync(join(ROOT, 'examples', name, 'dev.sh')));
   const rows = readFileSync(TABLE, 'utf8').matchAll(/^\| (\S+) +\| *\d+ ms *\| *\d+ ms *\|$/gm);
   expect([...rows].map(([, name]) => name).sort()).toEqual(tried);
@@ -125,7 +125,7 @@ function commandOf(pid: string): string {
   }
 }
 
-/** Files below a folder that loop devices use. */
+/** Returns the loop devices' `backing_file` entries that point into a directory. */
 function loopFiles(folder: string): string[] {
   return readdirSync('/sys/block')
     .map((name) => `/sys/block/${name}/loop/backing_file`)

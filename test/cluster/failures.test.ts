@@ -6,7 +6,7 @@ import { pause, until } from './namespaces/run-command.ts';
 const reason = noNamespaces();
 if (reason) console.warn(`cluster failures in network namespaces: skipped, ${reason}`);
 
-describe.skipIf(reason)('real daemons on three machines with two links', () => {
+describe.skipIf(reason)('real daemons on three nodes with two links', () => {
   const room = new MachineRoom();
   let beganMs = 0;
 
@@ -33,7 +33,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     expect(room.observer?.overlapsSince(beganMs)).toEqual([]);
   }, 90_000);
 
-  /** Waits until the address answers from another machine than before. */
+  /** Waits until the virtual IP runs on a node other than `holder`. */
   async function movedFrom(holder: string): Promise<void> {
     await until('the address on another machine', 30_000, async () => {
       const now = await room.holderOf('vip');
@@ -41,7 +41,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     });
   }
 
-  /** Waits until the client gets an answer from the address after this moment. */
+  /** Waits until the client gets a new ping reply from the virtual IP. */
   async function answersAgain(): Promise<void> {
     const sinceMs = Date.now();
     await until('an answer to the client', 30_000, () => (room.observer?.pings.at(-1) ?? 0) > sinceMs);
@@ -52,7 +52,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     return until('the address to run', 30_000, () => room.holderOf('vip'));
   }
 
-  test('kill -9 of the daemon on the machine that holds the address', async () => {
+  test('the virtual IP fails over when the daemon on its node is killed', async () => {
     const victim = await holder();
     await room.machine(victim).signalDaemon('KILL');
     await movedFrom(victim);
@@ -60,7 +60,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     await answersAgain();
   }, 90_000);
 
-  test('power failure of the leader', async () => {
+  test('a new leader is elected when the leader loses power', async () => {
     await holder();
     const leader = (await room.status()).leader ?? '';
     await room.powerOff(room.machine(leader));
@@ -68,7 +68,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     await until('the address', 30_000, () => room.holderOf('vip'));
   }, 90_000);
 
-  test('partition of the leader from the others', async () => {
+  test('a partitioned leader is replaced and fenced', async () => {
     await holder();
     const leader = (await room.status()).leader ?? '';
     await room.network.cut(room.machine(leader), ['link0', 'link1']);
@@ -83,7 +83,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     await room.network.heal(room.machine(leader), ['link0', 'link1']);
   }, 90_000);
 
-  test('partition of the member that holds the address', async () => {
+  test('the virtual IP fails over when its node is partitioned', async () => {
     const victim = await holder();
     await room.network.cut(room.machine(victim), ['link0', 'link1']);
     await until('the address on another machine', 30_000, async () => {
@@ -95,8 +95,8 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     await room.network.heal(room.machine(victim), ['link0', 'link1']);
   }, 90_000);
 
-  test('one link of two cut: nobody is lost and nothing moves', async () => {
-    // The machine that was reset last is online as soon as one of its links is up.
+  test('cutting one of two links loses no node and moves nothing', async () => {
+    // The node that was reset last is already online when only one of its links is up.
     await until('both links of every machine', 30_000, async () => {
       const { nodes, leader } = await room.status();
       return nodes.every(({ name, links }) => name === leader || links.filter(({ up }) => up).length === 2);
@@ -110,7 +110,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     expect(room.power.orders.length).toBe(fences);
     await answersAgain();
     await room.network.heal(room.machine(before), ['link0']);
-    // The address was not stopped and started again meanwhile, either.
+    // The virtual IP was not restarted in the meantime either.
     const query = { sinceMs: beganMs, untilMs: Date.now(), words: ['operation-ended'] };
     const { events } = await room.machine(before).client.history(query);
     expect(
@@ -118,7 +118,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     ).toEqual([]);
   }, 90_000);
 
-  test('a power control that only one member can reach, by an agent that knows no reboot', async () => {
+  test('fencing works with a device that only one node can reach and an agent without reboot', async () => {
     const victim = await holder();
     const leader = (await room.status()).leader ?? '';
     const far =
@@ -138,7 +138,7 @@ describe.skipIf(reason)('real daemons on three machines with two links', () => {
     await room.configure(configuration);
   }, 120_000);
 
-  test('SIGSTOP of the daemon that holds the address: nobody wakes it, its machine is reset', async () => {
+  test('a node whose daemon gets SIGSTOP is fenced, and its virtual IP fails over', async () => {
     const victim = await holder();
     await room.machine(victim).signalDaemon('STOP');
     await movedFrom(victim);

@@ -24,7 +24,7 @@ const skipped = isMissing(
 
 const SLEEPER = ['-x', '-f', '/bin/sleep 7777'];
 
-/** Words of the machine itself after people changed what runs there; one member, as all would share one machine. */
+/** Checks the host's real state after configuration changes. One node suffices, as all would share the host. */
 describe.skipIf(skipped)('field cases on a running cluster', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-field-'));
@@ -45,7 +45,7 @@ describe.skipIf(skipped)('field cases on a running cluster', () => {
     expect(outcome).toMatchObject({ code: 0 });
     return outcome;
   };
-  /** Until nothing is left to do. */
+  /** Waits until the cluster is idle and the first resource has the given role. */
   const settled = (role: string | undefined): Promise<unknown> =>
     until(`the cluster to rest with ${role ?? 'nothing'}`, 30_000, async () => {
       const { resources, transition, failures } = await clientOf(cluster.record.members[0]!).status();
@@ -64,7 +64,7 @@ describe.skipIf(skipped)('field cases on a running cluster', () => {
     }
   };
 
-  test('an address that is changed leaves the old one, and goes when it is deleted', async () => {
+  test('changing a virtual IP removes the old address, and deleting it removes the new one', async () => {
     await run(ConfigureLoad, 'replace', join(CASES, 'change-vip.crm'));
     await settled('Started');
     expect(addresses()).toEqual(['127.9.9.1']);
@@ -76,13 +76,13 @@ describe.skipIf(skipped)('field cases on a running cluster', () => {
     expect(addresses()).toEqual([]);
   }, 120_000);
 
-  test('a process ends with its resource', async () => {
+  test('deleting a resource stops its process', async () => {
     const file = join(folder, 'delete-running.crm');
     const text = readFileSync(join(CASES, 'delete-running.crm'), 'utf8');
     writeFileSync(file, text.replace('/run/napper.pid', join(folder, 'napper.pid')));
     await run(ConfigureLoad, 'replace', file);
     await settled('Started');
-    // The agent's start ends when the process exists, which may be before it has executed the program.
+    // The agent's start returns once the process exists, which may be before it has executed the program.
     await expect.poll(sleeps).toBe(true);
     await run(ConfigureDelete, 'napper');
     await settled(undefined);
@@ -94,7 +94,7 @@ describe.skipIf(skipped)('field cases on a running cluster', () => {
     ['notify-never-stopped', 'h7', 'Stateful-h7.state'],
     ['notify-unimplemented', 'e1', 'Dummy-e1.state'],
   ])(
-    '%s: a notification is no state',
+    '%s: a notification does not change the recorded state of a resource',
     async (name, resource, file) => {
       const state = join(cluster.record.members[0]!.agentsDirectory, file);
       await run(ConfigureLoad, 'replace', join(CASES, `${name}.crm`));

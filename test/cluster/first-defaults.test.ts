@@ -5,7 +5,7 @@ import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
 
 const DEFAULTS = ['resource-stickiness=1', 'start-retry-interval=10s', 'monitor-retries=1'];
 
-describe.runIf(UNIT_TESTS_RUN)('a cluster that was made by cluster init', () => {
+describe.runIf(UNIT_TESTS_RUN)('a cluster created by cluster init', () => {
   let daemon: UnitDaemon;
   beforeAll(async () => {
     daemon = new UnitDaemon();
@@ -14,11 +14,11 @@ describe.runIf(UNIT_TESTS_RUN)('a cluster that was made by cluster init', () => 
   afterAll(() => daemon?.end());
   const shown = () => daemon.holdfast(['configure', 'show']).stdout;
 
-  test('keeps healthy services where they are, and tries again', () => {
+  test('has default stickiness, start retries and monitor retries', () => {
     for (const each of DEFAULTS) expect(shown()).toContain(each);
   });
 
-  test('has the behaviour of an imported configuration once that has taken its place', () => {
+  test('drops these defaults when an imported configuration replaces its own', () => {
     const file = join(daemon.folder, 'imported.crm');
     writeFileSync(file, 'primitive web ocf:pacemaker:Dummy op monitor interval=10s\n');
     const loaded = daemon.holdfast(['configure', 'load', 'replace', file, '--yes']);

@@ -12,7 +12,7 @@ import { until } from './namespaces/run-command.ts';
 const REASON = 'the other two burned';
 const EXIT_DATA = 65;
 
-/** The command of the operator, as it is typed. */
+/** Runs the `holdfast` command line against a node. */
 function holdfast(member: DevMember, ...words: string[]) {
   const program = join(ROOT, 'packages/cli/dist/bundle/holdfast.mjs');
   const { status, stdout, stderr } = spawnSync(
@@ -36,7 +36,7 @@ const codeOf = (call: Promise<unknown>) =>
     (error: HoldfastError) => error.code,
   );
 
-describe('two of three members are lost for good (rule 10)', () => {
+describe('two of three nodes are lost permanently (rule 10)', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let n1: DevMember;
   let n2: DevMember;
@@ -59,12 +59,12 @@ describe('two of three members are lost for good (rule 10)', () => {
       .filter((line) => line.includes('"daemon-failed"'))
       .map((line) => (JSON.parse(line) as { code: string }).code);
 
-  test('a cluster with a majority is not recovered by force', async () => {
+  test('forced recovery is refused while the cluster has quorum', async () => {
     await write(n1, 'before');
     expect(await codeOf(clientOf(n1).recover(recovery()))).toBe('RECOVERY_REFUSED');
   });
 
-  test('the survivor goes on alone, with what it had, and says who decided that', async () => {
+  test('the survivor continues alone with its configuration, and reports the forced recovery', async () => {
     lose(n2);
     lose(n3);
     await until('the loss of the majority', 20_000, async () => {
@@ -90,7 +90,7 @@ describe('two of three members are lost for good (rule 10)', () => {
     expect(holdfast(n1, 'status').stdout).toContain('Recovered by force from n1 alone');
   }, 90_000);
 
-  test('a member that was left behind ends with an error that says what to do, and stays ended', async () => {
+  test('an excluded node exits at every start, with an error that says what to do', async () => {
     for (const round of [1, 2]) {
       cluster.supervisor.start(n2);
       await until(
@@ -109,7 +109,7 @@ describe('two of three members are lost for good (rule 10)', () => {
     expect(JSON.stringify(await clientOf(n1).configuration())).toContain('after-value');
   }, 90_000);
 
-  test('wiped and with a new token it is a member again, with a vote', async () => {
+  test('an excluded node rejoins as a voter after a wipe, with a new join token', async () => {
     rmSync(join(n2.directory, 'state'), { recursive: true, force: true });
     const reason = 'it was restarted';
     await clientOf(n1).confirmFenced({ node: 'n2', operator: 'ann', reason });
@@ -118,7 +118,7 @@ describe('two of three members are lost for good (rule 10)', () => {
     const { token } = await clientOf(n1).token({ name: 'n2' });
     await clientOf(n2).join(token, { timeoutMs: 30_000 });
     await until('n2 with a vote', 30_000, async () => {
-      // Its name had lives before: the daemon remembers that, ends once, and is started again by its supervisor.
+      // The name had earlier incarnations. The daemon records that, exits once and is restarted by its supervisor.
       cluster.supervisor.start(n2);
       const { nodes } = await clientOf(n1).status();
       return nodes.some(({ name, state, voter }) => name === 'n2' && state === 'online' && voter);

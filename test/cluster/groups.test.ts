@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('the group of the operators', () => {
+describe.runIf(UNIT_TESTS_RUN)("the operators' Unix group", () => {
   let daemon: UnitDaemon;
   afterEach(async () => {
     daemon.holdfast(['cluster', 'stop', '--all']);
@@ -15,11 +15,11 @@ describe.runIf(UNIT_TESTS_RUN)('the group of the operators', () => {
     ['the unit', undefined],
     ['a unit of before, with Group=haclient,', 'haclient'],
   ])(
-    'is with %s that of the socket and of nothing that is started',
+    'with %s owns the control socket and is not inherited by services',
     async (_, group) => {
       daemon = new UnitDaemon(group === undefined ? {} : { group });
       await daemon.found();
-      // The program gives up its user only, as careless services do.
+      // The program drops its user but keeps its groups, as careless services do.
       const seen = join(daemon.folder, 'seen');
       const command = `command=exec setpriv --reuid nobody --keep-groups sh -c 'id -G; exec sleep 1000' > ${seen}`;
       const made = daemon.holdfast([

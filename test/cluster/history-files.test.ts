@@ -5,14 +5,14 @@ import { until } from './namespaces/run-command.ts';
 import { ownAddress } from './own-places.ts';
 import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('the history on the disk of a member', () => {
+describe.runIf(UNIT_TESTS_RUN)('the history files of a node', () => {
   const LISTEN = ownAddress();
   let daemon = new UnitDaemon({ listen: LISTEN });
   const history = join(daemon.folder, 'state/history');
 
   afterAll(() => daemon.end());
 
-  /** Ends the daemon as a power failure would, and starts it again once its files are as they are to be. */
+  /** Kills the daemon as a power failure would, applies `damage` to its files and restarts it. */
   async function restart(damage: () => void): Promise<void> {
     const ended = new Promise((resolve) => daemon.process.once('exit', resolve));
     daemon.process.kill('SIGKILL');
@@ -21,11 +21,11 @@ describe.runIf(UNIT_TESTS_RUN)('the history on the disk of a member', () => {
     damage();
     daemon = new UnitDaemon({ listen: LISTEN, folder: daemon.folder });
     await daemon.ready();
-    // The plain status has the word "online" before the member is, too.
+    // Use `--wait`, because the plain status contains the word "online" before the node is online.
     expect(daemon.holdfast(['status', '--wait', 'n1=online', '--within', '30'])).toMatchObject({ code: 0 });
   }
 
-  test('is there after a restart, and damage costs only what it hit', async () => {
+  test('survive a restart, and corruption loses only the damaged records', async () => {
     await daemon.found();
     for (const value of ['10s', '20s'])
       expect(daemon.holdfast(['configure', 'property', `cluster-delay=${value}`])).toMatchObject({ code: 0 });
@@ -46,7 +46,7 @@ describe.runIf(UNIT_TESTS_RUN)('the history on the disk of a member', () => {
     );
   }, 90_000);
 
-  test('may be impossible to write: the daemon starts and works, and says so once', async () => {
+  test('can be unwritable: the daemon still starts and works, and logs a warning', async () => {
     await restart(() => {
       rmSync(history, { recursive: true });
       writeFileSync(history, 'a file');

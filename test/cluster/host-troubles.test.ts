@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { run, until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('a machine that lacks something', () => {
+describe.runIf(UNIT_TESTS_RUN)('a daemon on a host with a problem', () => {
   let daemon: UnitDaemon;
   let folder: string;
   beforeEach(() => {
@@ -18,13 +18,13 @@ describe.runIf(UNIT_TESTS_RUN)('a machine that lacks something', () => {
   });
   const log = (): string => (existsSync(daemon.logFile) ? readFileSync(daemon.logFile, 'utf8') : '');
 
-  test('room for the log: the daemon goes on, says so, and writes again once there is room', async () => {
+  test('keeps running with a full log disk, reports it, and resumes logging when there is space', async () => {
     const logFile = join(folder, 'holdfastd.log');
     symlinkSync('/dev/full', logFile);
     daemon = new UnitDaemon({ settings: { logFile } });
     await daemon.found();
     expect(daemon.holdfast(['status', '--all']).stdout).toMatch(/n1 goes on without a log: ENOSPC/);
-    // As an administrator does it, and logrotate.
+    // Remove the file and send SIGHUP, as an administrator or logrotate would.
     rmSync(logFile);
     daemon.process.kill('SIGHUP');
     await until('the log', 10_000, () => readFileSync(logFile, 'utf8').includes('"event":"log-gap"'));
@@ -32,20 +32,20 @@ describe.runIf(UNIT_TESTS_RUN)('a machine that lacks something', () => {
     rmSync(logFile);
     symlinkSync('/dev/full', logFile);
     daemon.process.kill('SIGHUP');
-    // It is noticed with the next line.
+    // The daemon notices the full disk when it writes the next log line.
     expect(daemon.holdfast(['configure', 'property', 'cluster-delay=50s'])).toMatchObject({ code: 0 });
     await until('the next trouble', 10_000, () => /ENOSPC/.test(daemon.holdfast(['status', '--all']).stdout));
     expect(await daemon.signal('SIGTERM')).toBe(0);
   }, 60_000);
 
-  test('a state directory that can be written: an error names the setting', async () => {
+  test('exits with an error that names the setting if the state directory is not writable', async () => {
     daemon = new UnitDaemon({ settings: { stateDir: '/sys/holdfast' } });
     await until('its end', 20_000, () => daemon.process.exitCode !== null);
     expect(daemon.process.exitCode).toBe(69);
     expect(log()).toMatch(/the setting \\"stateDir\\" \(\/sys\/holdfast\) cannot be used on this machine/);
   }, 30_000);
 
-  test('its address: a start waits for it, and everybody who looks is told', async () => {
+  test('waits for its link address at startup, and reports that to the log, clients and systemd', async () => {
     const listen = '10.77.9.1:7420';
     const give = 'ip address add 10.77.9.1/32 dev lo';
     const within = (also: string) => [
@@ -90,7 +90,7 @@ describe.runIf(UNIT_TESTS_RUN)('a machine that lacks something', () => {
   }, 90_000);
 });
 
-/** Prints the words of a service, as systemd takes them. */
+/** A Python program that prints the `sd_notify` messages of a service. */
 const HEAR_STATUS = `
 import socket, sys
 heard = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)

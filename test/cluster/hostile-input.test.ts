@@ -14,7 +14,7 @@ import { pause, until } from './namespaces/run-command.ts';
 const silent = { onMessage: () => undefined, onGossip: () => undefined, onLinkChange: () => undefined };
 const noRequests = { onRequest: () => Promise.reject(new Error('answers nothing')) };
 
-describe('what a member must refuse', () => {
+describe('a node rejects hostile input', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let target: DevMember;
   let stolen: DevMember;
@@ -30,7 +30,7 @@ describe('what a member must refuse', () => {
   const residentKiB = (pid: number): number =>
     Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
 
-  /** A transport that dials the target as if it were somebody. */
+  /** Starts a transport that dials the target with the given identity. */
   async function impostor(identity: Identity, listen: readonly string[]): Promise<Libp2pTransport> {
     const transport = new Libp2pTransport({ identity, listen });
     await transport.start({ ...silent, ...noRequests });
@@ -82,7 +82,7 @@ describe('what a member must refuse', () => {
     await stillAlive();
   }, 60_000);
 
-  test('malformed frames and frames of another cluster from a peer that is let in', async () => {
+  test('malformed frames and frames of another cluster from an admitted peer', async () => {
     const identity = await loadIdentity(join(stolen.directory, 'state', 'identity.key'));
     process.kill(cluster.supervisor.pidOf(stolen.name)!, 'SIGKILL');
     await until('its end', 20_000, () => cluster.supervisor.pidOf(stolen.name) === undefined);

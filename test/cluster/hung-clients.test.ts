@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { pause, until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('clients that hang', () => {
+describe.runIf(UNIT_TESTS_RUN)('hung control clients', () => {
   const daemon = new UnitDaemon();
   const hung: Socket[] = [];
 
@@ -13,7 +13,7 @@ describe.runIf(UNIT_TESTS_RUN)('clients that hang', () => {
     await daemon.end();
   });
 
-  /** Connects, says something, and never reads nor closes. */
+  /** Opens `count` connections that send `text` and then neither read nor close. */
   async function hang(count: number, text = ''): Promise<void> {
     for (let each = 0; each < count; each++) {
       const socket = connect({ path: daemon.socket, allowHalfOpen: true });
@@ -26,26 +26,26 @@ describe.runIf(UNIT_TESTS_RUN)('clients that hang', () => {
 
   const CHANGE = ['configure', 'property', 'no-quorum-policy=stop'];
 
-  test('and say nothing shut nobody out, not even their own user', async () => {
+  test('that send nothing lock out no user, not even their own', async () => {
     await hang(300);
     expect(daemon.holdfast(['status'])).toMatchObject({ code: 0 });
     expect(daemon.holdfast(['status'], { user: 'games' })).toMatchObject({ code: 0 });
   });
 
-  test('in the middle of a large body keep nobody from changing the configuration', async () => {
+  test('that stall in a large request body do not block configuration changes', async () => {
     const head = 'POST /v1/configuration HTTP/1.1\r\nhost: x\r\ncontent-length: 4194304\r\n\r\n';
     await hang(8, head + ' '.repeat(4_194_303));
     expect(daemon.holdfast(CHANGE)).toMatchObject({ code: 0 });
     expect(daemon.holdfast(CHANGE, { user: 'games' })).toMatchObject({ code: 0 });
   });
 
-  test('lose their places in time', async () => {
+  test('are disconnected after a timeout', async () => {
     const open = () =>
       Number(daemon.run(['sh', '-c', `ss -x state established | grep -c ${daemon.socket}`]).stdout);
     await until('the end of most', 30_000, () => open() < 20);
   }, 60_000);
 
-  test('while one that has only closed its own half gets its answer', async () => {
+  test('are not confused with a half-closed client, which gets its response', async () => {
     const answer = await new Promise<string>((resolve) => {
       let text = '';
       const socket = connect({ path: daemon.socket, allowHalfOpen: true });

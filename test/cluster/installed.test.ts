@@ -25,7 +25,7 @@ import { addressOf, Switch } from './namespaces/switch.ts';
 
 const SERVICE = addressOf('public', 100);
 const DOCUMENT = readFileSync(fileURLToPath(new URL('../../docs/first-cluster.md', import.meta.url)), 'utf8');
-/** The configuration of the page, with the power control and the address that there are here. */
+/** The configuration from the document, with the fence device and the virtual IP of this test. */
 const CONFIGURATION = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '')
   .replace(/fence_ipmilan params (\S+) .*/g, 'fence_rack params $1 socket=/mnt/shared/power.sock')
   .replace('192.0.2.10 ', `${SERVICE} nic=eth2 `);
@@ -33,10 +33,10 @@ const CONFIGURATION = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '
 const reason = noInstalledMachines();
 if (reason) console.warn(`the installed package: skipped, ${reason}`);
 
-describe.skipIf(reason)('the Debian package on fresh machines with systemd', () => {
+describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-installed-'));
   const shared = join(directory, 'shared');
-  // This host's own system, without what is configured and switched on in it, unless another one is named.
+  // The base system. By default it is this host's, without its configuration and enabled services.
   const base = process.env.HOLDFAST_BASE ?? '/';
   const disks: Disks = { directory: join(directory, 'disks'), base, shared };
   const network = new Switch();
@@ -59,7 +59,7 @@ describe.skipIf(reason)('the Debian package on fresh machines with systemd', () 
     await machine.powerOff();
   }
 
-  /** Types the lines of a section of the page, each on its machine. Joins go side by side, as people paste them. */
+  /** Runs the commands of a section of the document on their hosts. Joins run concurrently, as when pasted. */
   async function typeSection(title: string): Promise<string[]> {
     const section = DOCUMENT.slice(DOCUMENT.indexOf(`## ${title}`)).split('\n## ')[0]!;
     const said: string[] = [];
@@ -74,7 +74,7 @@ describe.skipIf(reason)('the Debian package on fresh machines with systemd', () 
       if (line.includes('join')) joining.push(machine.type(line));
       else {
         await Promise.all(joining);
-        // A check that finds something ends with 1.
+        // `cluster check` exits with 1 if it finds a problem.
         said.push(await machine.type(line.endsWith('check') ? `${line}; true` : line));
       }
     }
@@ -113,13 +113,13 @@ describe.skipIf(reason)('the Debian package on fresh machines with systemd', () 
       console.error(machine.name, await machine.type('journalctl -u holdfastd -n 30 -o cat').catch(String));
   });
 
-  test('three commands make a cluster', async () => {
+  test('three commands create a cluster', async () => {
     const [made = ''] = await typeSection('Three commands');
     joinLine = /^holdfast cluster join \S+$/m.exec(made)?.[0] ?? '';
     expect(made).toContain(`this machine is m1, at ${addressOf('link0', 1)}`);
     const checked = await until('all members', 60_000, async () => {
       const text = await m3.type('holdfast cluster check; true');
-      // The check asks to be repeated when a busy member has answered too slowly for a comparison of the clocks.
+      // The check must be repeated if a busy node responded too slowly for the clocks to be compared.
       const isSure = !text.includes('answered too slowly');
       if (isSure && text.includes('m1, m2 and m3: all online, with 3 votes')) return text;
       throw new Error(text);
@@ -129,7 +129,7 @@ describe.skipIf(reason)('the Debian package on fresh machines with systemd', () 
     expect(checked).toMatch(/ok +clocks/);
   }, 90_000);
 
-  test('fencing is tried for real, and a service outlives its machine', async () => {
+  test('the fencing test resets a node, and a service survives the loss of its node', async () => {
     const said = await typeSection('Power control and a service');
     expect(said.at(-1)).toContain('fencing of m3 works');
     expect(power.orders.map(({ machine }) => machine)).toEqual(['m3']);
@@ -149,7 +149,7 @@ describe.skipIf(reason)('the Debian package on fresh machines with systemd', () 
     );
   }, 150_000);
 
-  test('an upgrade leaves the daemon to the person who restarts it', async () => {
+  test('an upgrade does not restart the daemon', async () => {
     const pid = await m1.type('systemctl show -P MainPID holdfastd');
     expect(await m1.type('dpkg -i /mnt/shared/holdfast.deb')).toContain('systemctl restart holdfastd');
     expect(await m1.type('systemctl show -P MainPID holdfastd')).toBe(pid);
@@ -157,13 +157,13 @@ describe.skipIf(reason)('the Debian package on fresh machines with systemd', () 
     await m3.type('holdfast status --wait m1=online --within 30');
   }, 90_000);
 
-  test('removed and purged, nothing of it is left', async () => {
+  test('removing the node and purging the package leaves no files', async () => {
     await typeSection('Take it away again');
     expect(await m3.type(TRACES)).toBe(readFileSync(join(shared, 'before'), 'utf8'));
     expect(await m1.type('holdfast status')).toMatch(/2 (?:of 2 )?members|m1.*m2/s);
   }, 90_000);
 
-  test('installed again, it joins by the same line, under a name that is free', async () => {
+  test('a reinstalled host joins with the same join command, under an unused name', async () => {
     await m3.type('dpkg -i /mnt/shared/holdfast.deb');
     const wrong = `mkdir /etc/holdfast; echo '{ "name": "m3", "linkz": [] }' > /etc/holdfast/holdfast.json`;
     expect(await m3.type(`${wrong}; ${joinLine}; rm -r /etc/holdfast`)).toMatch(/does not answer: .*linkz/);
@@ -173,14 +173,14 @@ describe.skipIf(reason)('the Debian package on fresh machines with systemd', () 
     await m1.type('holdfast status --wait m4=online --within 30');
   }, 90_000);
 
-  test('a member that was stopped stays what it is, whatever a person says of it', async () => {
+  test('a join command does not change the identity of a stopped node', async () => {
     await m3.type('systemctl stop holdfastd');
     expect(await m3.type(`${joinLine} --node m5; true`)).toContain('already belongs to the cluster shop');
     expect(await m3.type('cat /etc/holdfast/holdfast.json')).toContain('"name": "m4"');
     await m1.type('holdfast status --wait m4=online --within 30');
   }, 90_000);
 
-  test('the RPM does the same: a member joins, and nothing is left after it', async (context) => {
+  test('the RPM also installs, joins and upgrades, and leaves no files after removal', async (context) => {
     context.skip(!existsSync(join(shared, 'holdfast.rpm')), 'rpmbuild is missing');
     await m3.type('apt-get --yes purge holdfast');
     await m3.type('rpm --install --nodeps /mnt/shared/holdfast.rpm');

@@ -10,7 +10,7 @@ import { until } from './namespaces/run-command.ts';
 
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 
-/** State of the service, by the members that are there. */
+/** Returns the leader and the state of the resource `slow`, from the first node that responds. */
 const slow = async () => {
   const answers = cluster.record.members.map((member) => clientOf(member).status({ timeoutMs: 2000 }));
   const { leader, resources } = await Promise.any(answers);
@@ -22,7 +22,7 @@ const runs = async () => {
   return role === 'Started' && disabled === false;
 };
 
-/** A restart that waits for the service to stop. */
+/** Starts `resource restart` and returns its process once it is waiting for the service to stop. */
 async function beginRestart(member = cluster.record.members[0]!): Promise<ChildProcess> {
   await until('the service', 30_000, runs);
   const program = join(ROOT, 'packages/cli/dist/bundle/holdfast');
@@ -48,19 +48,19 @@ beforeAll(async () => {
 }, 90_000);
 afterAll(() => cluster?.stop(), 30_000);
 
-test('a restart that is ended by Ctrl-C is taken back, and says so', async () => {
+test('a restart interrupted by Ctrl-C is rolled back and reports that', async () => {
   const child = await beginRestart();
   const said: string[] = [];
   child.stderr!.setEncoding('utf8').on('data', (text: string) => said.push(text));
   child.kill('SIGINT');
   expect(await once(child, 'close')).toEqual([130, null]);
   expect(said.join('')).toContain('interrupted: slow starts again');
-  // A member's status follows the commit a moment later; the stop would end by itself only after 40 s.
+  // A node's status lags slightly behind the commit. The stop would expire by itself only after 40 s.
   await until('the end of the stop', 15_000, async () => (await slow()).disabled === false);
   await until('the service again', 30_000, runs);
 }, 120_000);
 
-test('a restart whose command is killed is ended by the cluster', async () => {
+test('the cluster completes a restart whose command was killed', async () => {
   const child = await beginRestart();
   child.kill('SIGKILL');
   await once(child, 'close');
@@ -68,7 +68,7 @@ test('a restart whose command is killed is ended by the cluster', async () => {
   await until('the service again', 90_000, runs);
 }, 180_000);
 
-test('a restart goes on while the leader and the connection are lost in the middle', async () => {
+test('a restart completes when the leader and the connection are lost midway', async () => {
   const { leader } = await slow();
   const child = await beginRestart(cluster.record.members.find(({ name }) => name === leader));
   killMember(cluster.record, leader!);

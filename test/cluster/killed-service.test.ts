@@ -5,13 +5,13 @@ import { killService, processOf } from './killed-service.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
-/** No monitor of the usual kind comes up within this test. */
+/** The interval is so long that no recurring monitor runs during this test. */
 const CONFIGURATION = `
 property fencing-enabled=false
 primitive sleeper ocf:holdfast:service params command="exec sleep 1000" op monitor interval=10min timeout=30s
 `;
 
-/** From the beginning of maintenance to the end of the process. */
+/** Delays between entering maintenance mode and killing the process. */
 const DELAYS_MS = [0, 10, 30, 100, 300];
 
 describe('a service whose process is killed', () => {
@@ -42,8 +42,8 @@ describe('a service whose process is killed', () => {
     expect(failures).toMatchObject([{ resource: 'sleeper', failCount: 1 }]);
   }, 60_000);
 
-  test('is so after the daemon was started again, too', async () => {
-    // The process of the last test exists before its start has ended, and an interrupted start is another case.
+  test('is also recovered early after a restart of the daemon', async () => {
+    // The previous test returns before the start has finished, and an interrupted start is a different case.
     await recovered();
     const { node } = processOf(cluster, 'sleeper')!;
     const before = cluster.supervisor.pidOf(node);
@@ -56,8 +56,8 @@ describe('a service whose process is killed', () => {
     await killService(cluster, 'sleeper');
   }, 120_000);
 
-  // Its monitor is on its way out then, or at work because of the end, or gone.
-  test('is only told of in maintenance, however soon after its beginning', async () => {
+  // Depending on the delay, the monitor is being cancelled, is running because of the exit, or is gone.
+  test('is reported but not recovered in maintenance mode, however soon after entering it', async () => {
     const happened = (what: string, sinceMs: number, fields: Readonly<Record<string, unknown>> = {}) =>
       until(what, 30_000, async () => {
         const { events } = await client().history({ sinceMs, untilMs: Date.now() });

@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import type { DevCluster } from '../../packages/lab/src/dev-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
-/** Times after the end of a service's process, in milliseconds. */
+/** Recovery times, measured from the kill of a service's process. Milliseconds. */
 export interface Recovery {
-  /** Until its member knows that the service has failed. */
+  /** Time until the node detects the failure. */
   readonly knownMs: number;
-  /** Until the leader has a plan for it, which it carries out at once. */
+  /** Time until the leader has computed the recovery transition, which it starts at once. */
   readonly plannedMs: number;
-  /** Until the service has another process. */
+  /** Time until the service has a new process. */
   readonly runningMs: number;
 }
 
-/** The process of an `ocf:holdfast:service` in a development cluster, and the member it is on. */
+/** Returns the PID and the node of an `ocf:holdfast:service` resource in a development cluster. */
 export function processOf(cluster: DevCluster, resource: string): { node: string; pid: number } | undefined {
   for (const { name, agentsDirectory } of cluster.record.members) {
     const path = join(agentsDirectory, `service-${resource}.pid`);
@@ -39,7 +39,7 @@ export async function killService(cluster: DevCluster, resource: string): Promis
   return { knownMs: knownAtMs - killedMs, plannedMs: plannedAtMs - killedMs, runningMs };
 }
 
-/** Time of the first event about a resource after some time, by the members' logs. */
+/** Returns the time of the first event about a resource since `afterMs` in the nodes' log files. */
 function firstRecord(
   { record }: DevCluster,
   event: string,

@@ -7,9 +7,9 @@ import { largeChange } from '../bench/main-loop/large-change.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
-/** A change that large takes seconds on a busy machine; suspecting somebody over it is what must not happen. */
+/** The detection timeout. A change this large takes seconds on a busy host, and must not cause a suspicion. */
 const DETECTION_MS = 4000;
-/** Each with a description of 4.5 KB: 20 MB, as long as four requests. */
+/** With a description of 4.5 KB per resource the change is 20 MB, the size of four requests. */
 const LARGE = { resources: 4000, description: 'd'.repeat(4500) };
 
 interface LogRecord {
@@ -28,7 +28,7 @@ const ALARMS: ReadonlySet<string> = new Set([
 ]);
 
 function logOf(member: DevMember): LogRecord[] {
-  // The last line may be being written.
+  // Skip the last line, which may be incomplete.
   const lines = readFileSync(member.logFile, 'utf8').split('\n').slice(0, -1);
   return lines.map((line) => JSON.parse(line) as LogRecord);
 }
@@ -37,7 +37,7 @@ function change(resources: number, description: string): { readonly change: Conf
   return { change: largeChange(resources, description) as unknown as ConfigurationChange };
 }
 
-describe('a configuration of thousands of resources', () => {
+describe('a configuration with thousands of resources', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let members: readonly DevMember[];
 
@@ -48,14 +48,14 @@ describe('a configuration of thousands of resources', () => {
   }, 60_000);
   afterAll(() => cluster?.stop(), 60_000);
 
-  /** The leader first. */
+  /** Returns the three nodes, with the leader first. */
   async function byRole(): Promise<readonly [DevMember, DevMember, DevMember]> {
     const { leader } = await clientOf(members[0]!).status({ timeoutMs: 30_000 });
     const others = members.filter(({ name }) => name !== leader);
     return [members.find(({ name }) => name === leader)!, others[0]!, others[1]!];
   }
 
-  /** Makes a change, and returns how long main loops were busy. Nobody may come under suspicion meanwhile. */
+  /** Makes a change, checks that no node is suspected, and returns each node's longest event loop stall. */
   async function changeQuietly(via: DevMember, resources: number, description: string): Promise<number[]> {
     const before = members.map((member) => logOf(member).length);
     await clientOf(via).change(change(resources, description), { timeoutMs: 60_000 });
@@ -70,7 +70,7 @@ describe('a configuration of thousands of resources', () => {
     });
   }
 
-  test('is changed through each member, and read through the others, without anybody being suspected', async () => {
+  test('can be changed through each node and read through the others without a node being suspected', async () => {
     const [leader, ...others] = await byRole();
     for (const [at, via] of [leader, ...others].entries()) {
       const busyMs = await changeQuietly(via, 1000, `via ${via.name}`);
@@ -84,7 +84,7 @@ describe('a configuration of thousands of resources', () => {
     }
   }, 180_000);
 
-  test('of 20 MB is committed in one change through a member that does not lead', async () => {
+  test('of 20 MB is committed as one change through a follower', async () => {
     const [leader, via, reader] = await byRole();
     const beganMs = performance.now();
     const busyMs = await changeQuietly(via, LARGE.resources, LARGE.description);
@@ -94,7 +94,7 @@ describe('a configuration of thousands of resources', () => {
       const text = JSON.stringify(await clientOf(member).configuration({ timeoutMs: 30_000 }));
       expect(text.split(LARGE.description)).toHaveLength(LARGE.resources + 1);
     }
-    // A follower has the leader's last report, and reports of this size are seconds apart.
+    // A follower serves the leader's last status report, and reports of this size are seconds apart.
     const status = await until('a report with the new resources', 60_000, async () => {
       const now = await clientOf(reader).status({ timeoutMs: 30_000 });
       return now.resources.length >= LARGE.resources && now;
@@ -103,7 +103,7 @@ describe('a configuration of thousands of resources', () => {
     expect(status.resources).toHaveLength(LARGE.resources);
   }, 180_000);
 
-  test('above the limit is refused with what to do, and leaves nothing behind', async () => {
+  test('is rejected above the size limit, and nothing of it is applied', async () => {
     const [, via, reader] = await byRole();
     const codes: string[] = [];
     for (const [resources, length] of [

@@ -15,7 +15,7 @@ import {
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
-/** Services with a password each, which nobody may find in the history. */
+/** A fence device and two services that prefer different nodes. */
 const CONFIGURATION = `
 property no-quorum-policy=stop
 primitive fence stonith:fence_dev \\
@@ -41,7 +41,7 @@ afterAll(async () => {
   rmSync(example, { recursive: true, force: true });
 }, 60_000);
 
-/** The command line as an operator types it, on a member. */
+/** Runs a `holdfast` command on a node and returns its output. */
 function holdfast(line: string, member = 'n1'): string {
   const program = join(ROOT, 'packages/cli/dist/bundle/holdfast');
   const env = { ...process.env, HOLDFAST_SOCKET: findMember(cluster.record, member).socket };
@@ -50,7 +50,7 @@ function holdfast(line: string, member = 'n1'): string {
   return stdout;
 }
 
-/** Everybody is there, everything runs, and what is told next is another story. */
+/** Waits until the cluster is healthy and idle, then pauses so that later events form a separate incident. */
 async function atRest(): Promise<StatusReport> {
   const status = await until('the cluster to be at rest', 60_000, async () => {
     for (const member of cluster.record.members) {
@@ -71,7 +71,7 @@ async function atRest(): Promise<StatusReport> {
   return status;
 }
 
-/** Waits until any member's status says so: what has just been broken may look well for a while. */
+/** Waits until any quorate node's status matches. A fault may not be visible immediately. */
 async function awaitStatus(what: string, isSo: (status: StatusReport) => boolean): Promise<void> {
   await until(what, 60_000, async () => {
     const all = cluster.record.members.map((member) => clientOf(member).status({ timeoutMs: 1000 }));
@@ -80,7 +80,7 @@ async function awaitStatus(what: string, isSo: (status: StatusReport) => boolean
   });
 }
 
-/** The name was lost: the daemon that has it now is another one than in that status. */
+/** Returns a predicate that holds once the node has a newer incarnation than in `before`. */
 function isReplaced(name: string, before: StatusReport): (status: StatusReport) => boolean {
   const lifeOf = ({ nodes }: StatusReport) => nodes.find((node) => node.name === name)?.incarnation ?? 0;
   return (status) => lifeOf(status) > lifeOf(before);
@@ -90,7 +90,7 @@ function isFenced(name: string): (status: StatusReport) => boolean {
   return ({ nodes }) => nodes.some((node) => node.name === name && node.state === 'fenced');
 }
 
-/** The paragraph of the history that has this text. */
+/** Returns the paragraph of the history that matches `wanted`. */
 function paragraph(history: string, wanted: RegExp): string {
   return (
     history.split(/\n(?=\d\d-\d\d )/).find((each) => wanted.test(each)) ??
@@ -98,22 +98,22 @@ function paragraph(history: string, wanted: RegExp): string {
   );
 }
 
-test('five faults of a night are told with cause and effect, although a member was replaced since', async () => {
+test('the history shows five faults with cause and effect, even after a node was replaced', async () => {
   const { record } = cluster;
   // 1. A service dies.
   failResource(record, 'web');
   await awaitStatus('the failure', ({ failures }) => failures.some(({ resource }) => resource === 'web'));
   const whole = await atRest();
-  // 2. A machine that runs something dies.
+  // 2. A node that runs a service dies.
   killMember(record, 'n2');
   await awaitStatus('the next life of n2', isReplaced('n2', whole));
-  // 3. The leader is cut off.
+  // 3. The leader is partitioned.
   const before = await atRest();
   const leader = before.leader ?? '';
   await cutMember(record, leader);
-  // A former leader that is heard again before its successor has judged it is neither lost nor fenced.
+  // An old leader that is reachable again before the new leader declares it lost would not be fenced.
   await awaitStatus(`the fencing of ${leader}`, isFenced(leader));
-  // Its daemon may be about to start again, and the cut outlasts that.
+  // Retry, because the daemon may be about to restart, and the partition persists across restarts.
   await until('the end of the cut', 30_000, () =>
     healMember(record, leader).then(
       () => true,
@@ -122,7 +122,7 @@ test('five faults of a night are told with cause and effect, although a member w
   );
   await awaitStatus(`the next life of ${leader}`, isReplaced(leader, before));
   await atRest();
-  // 4. Somebody changes what should not have been changed.
+  // 4. An operator makes a harmful change.
   holdfast('configure property stop-all-resources=true');
   await awaitStatus(
     'the stop of everything',
@@ -131,14 +131,14 @@ test('five faults of a night are told with cause and effect, although a member w
   );
   holdfast('configure property stop-all-resources=false');
   await atRest();
-  // 5. A service that cannot start where it is sent.
+  // 5. A new service fails to start.
   holdfast(
     'configure primitive broken ocf:holdfast:service params command=/nonexistent ready_command=false op start timeout=5s',
   );
   await awaitStatus('its failure', ({ failures }) => failures.some(({ resource }) => resource === 'broken'));
   holdfast('configure delete broken');
 
-  // A member that was there is replaced by another machine.
+  // Replace the leader's node with a new host.
   const gone = (await atRest()).leader ?? '';
   const heir = record.members.find(({ name }) => name !== gone)?.name ?? '';
   await replace(gone, heir);
@@ -156,9 +156,9 @@ test('five faults of a night are told with cause and effect, although a member w
     expect(paragraph(history, /broken: start on n\d FAILED/)).toMatch(/FAILED after .*: /);
   }
 
-  // Details, replay and difference of a transition whose leader is gone.
+  // Show, replay and diff a transition whose leader no longer exists.
   const [, transition = ''] = /n2 was lost {2}\[([\d.]+)\]/.exec(holdfast('history --all', heir)) ?? [];
-  // The new machine has it on its own disk by now, for when the others are replaced.
+  // The new host copies the history to its own disk, so that it survives the replacement of the other nodes.
   const learnt = join(findMember(record, gone).directory, 'state/history');
   await until('the new machine to learn what was before it', 30_000, () =>
     readdirSync(learnt)
@@ -170,15 +170,15 @@ test('five faults of a night are told with cause and effect, although a member w
   expect(holdfast(`history diff ${transition}`, heir)).toMatch(/node n2: offline -> online/);
 }, 400_000);
 
-/** Another machine takes the name: nothing is left of what the one before had on its disk. */
+/** Replaces a node with a new host that has the same name and an empty state directory. */
 async function replace(name: string, by: string): Promise<void> {
   const member = findMember(cluster.record, name);
   const pid = cluster.supervisor.pidOf(name);
   killMember(cluster.record, name);
-  // A daemon that still runs writes new files into the folder while that is removed.
+  // A daemon that is still running would write new files into the directory while it is being removed.
   await until('the end of the old machine', 30_000, () => cluster.supervisor.pidOf(name) !== pid);
   rmSync(join(member.directory, 'state'), { recursive: true, force: true });
-  // The fencing of the old machine ends whatever daemon has its name, also one that is in the middle of joining.
+  // Fencing the old host kills any daemon with this name, including one that is joining.
   await awaitStatus(`the fencing of ${name}`, isFenced(name));
   const token = await until('a token', 30_000, async () =>
     clientOf(findMember(cluster.record, by))
@@ -194,11 +194,11 @@ async function replace(name: string, by: string): Promise<void> {
   await clientOf(member).join(token.token, { timeoutMs: 30_000 });
 }
 
-test('a change is undone by its number, in one transaction, with the plan first', async () => {
+test('configure restore reverts to a version in one transaction, and shows a preview first', async () => {
   const { version } = JSON.parse(holdfast('configure versions --json')).at(-1) as { version: number };
   holdfast('configure property cluster-delay=30s');
   holdfast('configure delete db-on-n1 web');
-  // The plan of the restore has a start only after the deleted service has stopped.
+  // The preview of the restore contains a start only once the deleted service has stopped.
   await awaitStatus(
     'the stop of web',
     ({ transition, resources }) => transition?.state === 'idle' && resources.every(({ id }) => id !== 'web'),
@@ -212,7 +212,7 @@ test('a change is undone by its number, in one transaction, with the plan first'
   await atRest();
 }, 120_000);
 
-test('a report has everything of all members and no password', async () => {
+test('a report contains the logs of all nodes and no password', async () => {
   holdfast('configure property password=hunter2 --force');
   const archive = join(cluster.directory, 'night.tar.gz');
   expect(holdfast(`report ${archive} --since 1h`)).toContain('is written');

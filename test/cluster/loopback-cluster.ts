@@ -12,7 +12,7 @@ import { OWN_PORT } from './own-places.ts';
 /** Root of the repository. */
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '');
 
-/** A cluster of real daemons on loopback addresses for one test file; needs no root. */
+/** Starts a cluster of real daemons on loopback addresses for one test file. Does not need root. */
 export async function startLoopbackCluster(
   options: Partial<DevClusterOptions> = {},
 ): Promise<DevCluster & { readonly directory: string }> {

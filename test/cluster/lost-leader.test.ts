@@ -18,8 +18,8 @@ afterAll(async () => {
   rmSync(example, { recursive: true, force: true });
 }, 60_000);
 
-// test/bench/lost-leader does this a hundred times.
-test('five members on busy processors lose their leader, and no service of those who stay stops', async () => {
+// The benchmark in test/bench/lost-leader repeats this a hundred times.
+test('five nodes under CPU load lose their leader without stopping a service on the survivors', async () => {
   const relieve = loadProcessors();
   try {
     const { interrupted } = await loseLeaders(cluster, 2, console.log);

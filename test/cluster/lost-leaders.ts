@@ -8,17 +8,17 @@ import type { DevCluster } from '../../packages/lab/src/dev-cluster.ts';
 import { clientOf, killMember } from '../../packages/lab/src/dev-faults.ts';
 import { until } from './namespaces/run-command.ts';
 
-/** Record of one cluster whose leader was killed again and again. */
+/** The results of repeatedly killing the leader of one cluster. */
 export interface LostLeaders {
-  /** From the kill to the first record of a new leader that it has judged the old one. Milliseconds. */
+  /** Times from the kill until the new leader logs the old one as lost or readmitted. Milliseconds. */
   readonly decidedMs: readonly number[];
-  /** From the kill until that leader has a plan and begins to fence the old one. Milliseconds. */
+  /** Times from the kill until the new leader has a transition and starts fencing the old one. Milliseconds. */
   readonly actedMs: readonly number[];
-  /** Services of members that stayed and were not the same process afterwards. */
+  /** The services on surviving nodes whose process changed. */
   readonly interrupted: readonly string[];
 }
 
-/** A service of its own for each of the members, and a fence device that ends daemons with all they have started. */
+/** Writes a configuration with one service per node and a fence device that kills a daemon and its children. */
 export function writeExample(directory: string, members: readonly string[]): void {
   const services = members.map(
     (name) => `
@@ -34,7 +34,7 @@ ${services.join('\n')}
   writeFileSync(join(directory, 'cluster.crm'), text);
 }
 
-/** Processes that want all the processor there is, twice. */
+/** Starts two busy loops per CPU. Returns a function that stops them. */
 export function loadProcessors(): () => void {
   const busy: ChildProcess[] = Array.from({ length: 2 * availableParallelism() }, () =>
     spawn(process.execPath, ['-e', 'for (;;) {}'], { stdio: 'ignore' }),
@@ -44,7 +44,7 @@ export function loadProcessors(): () => void {
   };
 }
 
-/** Kills the leader's daemon so many times. */
+/** Kills the leader's daemon `rounds` times. */
 export async function loseLeaders(
   { record }: Pick<DevCluster, 'record'>,
   rounds: number,
@@ -74,7 +74,7 @@ export async function loseLeaders(
   return { decidedMs, actedMs, interrupted };
 }
 
-/** The status once every member is there and each service is at home. */
+/** Returns the status once every node is online and each service runs on its preferred node. */
 async function atRest(members: readonly DevMember[]): Promise<StatusReport | undefined> {
   for (const member of members) {
     const status = await clientOf(member)
@@ -97,7 +97,7 @@ function servicePid({ name, agentsDirectory }: DevMember): string {
   return readFileSync(join(agentsDirectory, `service-s-${name}.pid`), 'utf8').split('\n')[0] ?? '';
 }
 
-/** Time at which the first of the survivors noted one of these events, as only leaders do. Epoch milliseconds. */
+/** Returns when a survivor first logged one of these events, which only leaders log. Epoch milliseconds. */
 function firstRecord(
   survivors: readonly DevMember[],
   events: readonly string[],

@@ -20,14 +20,14 @@ sql_mode = NO_BACKSLASH_ESCAPES
 ssl_cert = /srv/server.pem
 ssl_key = /srv/server.key
 `;
-/** One certificate for all servers, which is its own CA. */
+/** Creates one self-signed certificate for all servers. */
 const CERTIFICATE = `
 openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=db -keyout /srv/server.key -out /srv/server.pem \
   -addext subjectAltName=IP:10.77.0.1,IP:10.77.0.2,IP:10.77.0.3 2> /dev/null`;
 const SMALL_DISK = `
 mv /srv/mysql /srv/mysql.before && install -d -o mysql /srv/mysql &&
 mount -t tmpfs -o size=600m,uid=$(id -u mysql) tmpfs /srv/mysql && cp -a /srv/mysql.before/. /srv/mysql`;
-/** Leaves 48 MB there. */
+/** Fills the data file system until 48 MB are left. */
 const FILL = 'fallocate -l $(($(df --output=avail -B 1M /srv/mysql | tail -n 1) - 48))M /srv/mysql/full';
 
 describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
@@ -69,7 +69,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     return primary;
   };
 
-  /** Has the replicas receive commits that they cannot apply until the returned function is called. */
+  /** Blocks the replicas from applying the commits that they receive. Returns a function that unblocks them. */
   async function blockReplicas(primary: string): Promise<() => void> {
     const holders = replicasOf(primary).map((each) =>
       each.converse('mariadb', '-n', '-S/run/mysqld/mysqld.sock'),
@@ -217,7 +217,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     expect((await whole()).name).toBe(primary.name);
   }, 200_000);
 
-  test('and resumes strict commits when a replica returns', async () => {
+  test('and resumes commits with synchronous=strict when a replica returns', async () => {
     // The change restarts the servers.
     const setMode = async (mode: string) => {
       await (await whole()).holdfast(`resource param db set synchronous ${mode}`);
@@ -287,7 +287,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     }
   }, 200_000);
 
-  test('and hands over when the disk of the primary is nearly full', async () => {
+  test("and switches over when the primary's disk is nearly full", async () => {
     const [small = room.machine('m1')] = replicasOf((await whole()).name);
     await small.holdfast(`node standby ${small.name}`);
     await until('its server to stop', 60_000, async () => !(await databases.roles()).has(small.name));

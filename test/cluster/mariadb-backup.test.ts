@@ -26,7 +26,7 @@ const firewall = (rule: string) =>
   `nft 'add table inet backup; add chain inet backup in { type filter hook input priority 0; };
     add rule inet backup in tcp dport 4444 ${rule}'`;
 const NO_FIREWALL = 'nft delete table inet backup';
-/** Lets a part of a backup through. */
+/** A firewall rule that stalls a backup after its first 15 MB. */
 const STALL = firewall('quota over 15 mbytes drop');
 
 describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
@@ -39,7 +39,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
   const status = async (machine: Machine) =>
     (await machine.holdfast('db status || true')).replace(/\s+/g, ' ');
 
-  /** Waits until all replicas follow. */
+  /** Waits until all replicas are replicating, and returns the nodes by role. */
   async function nodes(): Promise<{ primary: Machine; replica: Machine; other: Machine }> {
     await databases.ready();
     await until('every node to be safe to lose', 60_000, async () =>
@@ -50,7 +50,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     return { primary, replica, other };
   }
 
-  /** Empties a replica, and returns the lines that its agent logged until it was built again. */
+  /** Wipes a replica, waits until it is rebuilt, and returns the lines that its agent logged. */
   async function rebuild(replica: Machine, meanwhile?: () => Promise<unknown>): Promise<string> {
     await replica.holdfast(`node standby ${replica.name}`);
     await until('the server to stop', 60_000, async () => !(await databases.roles()).has(replica.name));
@@ -169,14 +169,14 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     expect(log).toMatch(/on the primary, there is no mariadb-backup.*\n.*from a dump/);
   }, 300_000);
 
-  test('or from a dump when the backup holds up the primary', async () => {
+  test('or from a dump when the backup blocks the primary', async () => {
     const { primary, replica } = await nodes();
     await sql(primary, 'create table large.slow (value integer) engine=myisam');
     const log = await rebuild(replica, async () => {
       const client = primary.converse('mariadb', '-S/run/mysqld/mysqld.sock');
       client.stdin?.write("do get_lock('slow', 0);\n");
       await until('the lock', 5000, async () => (await sql(primary, "select is_free_lock('slow')")) === '0');
-      // A backup waits for a write to a table without transactions.
+      // A backup waits for a write to a non-transactional table.
       const writer = primary.converse('mariadb', '-S/run/mysqld/mysqld.sock');
       writer.stdin?.end("insert into large.slow select get_lock('slow', 100);\n");
       await until('the cancellation', 60_000, () => logOf(replica).includes('not used')).finally(() =>
@@ -187,7 +187,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
   }, 300_000);
 
   describe('that create_replica_command restores', () => {
-    /** Gives a replica a backup of its own server, and a script as its command. */
+    /** Takes a backup of the replica's own server and installs `script` as its restore command. */
     async function provide(replica: Machine, script: string): Promise<void> {
       await replica.script(`rm -rf /srv/backup && ${TAKE_BACKUP}`);
       writeFileSync(join(replica.disk, 'restore.sh'), script);
@@ -198,7 +198,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       await pause(5000);
     }, 60_000);
 
-    test('in more time than any operation has, and takes over without losing a commit', async () => {
+    test('in longer than any operation timeout, and takes over without losing a commit', async () => {
       const all = await nodes();
       const copyBack =
         'mariadb-backup --no-defaults --copy-back --target-dir=/srv/backup --datadir="$HOLDFAST_DATADIR"';

@@ -11,7 +11,7 @@ const reason =
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`failures of MariaDB: skipped, ${reason}`);
 
-/** Made by hand before there was a cluster, without a binary log. */
+/** Creates a database that predates the cluster and has no binary log. */
 const OLD_DATABASE = `
 install -d -o mysql /run/mysqld /srv/mysql &&
 mariadb-install-db --no-defaults --tmpdir=/run/mysqld --user=mysql --datadir=/srv/mysql > /srv/install.log 2>&1 &&
@@ -44,12 +44,12 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     if (context.task.result?.state === 'fail') console.error(room.logs(60));
   });
 
-  test('begins with what one machine had, and copies it to the others', async () => {
+  test('adopts the existing data of one node and copies it to the others', async () => {
     expect(await databases.ready()).toBe('m1');
     for (const { name } of room.machines) expect(await sql(name, 'select value from old.kept')).toBe('7');
   }, 150_000);
 
-  test('keeps aside what somebody wrote on a replica', async () => {
+  test('sets aside the data of a replica that was written to directly', async () => {
     const promoted = await databases.ready();
     const [stray = ''] = others(promoted);
     await sql(stray, 'set global read_only=off; insert into old.kept values (8)');
@@ -61,7 +61,7 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     expect(await sql(stray, 'select value from old.kept')).toBe('7');
   }, 240_000);
 
-  test('has writes wait without replicas where they must be strict, and else goes on', async () => {
+  test('blocks writes without replicas if synchronous=strict, and accepts them otherwise', async () => {
     const mayWrite = async (synchronous: 'strict' | 'on') => {
       const anybody = await databases.ready();
       await room.machine(anybody).holdfast(`resource param db set synchronous ${synchronous}`);
@@ -80,7 +80,7 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     expect(await mayWrite('on')).toBe(true);
   }, 300_000);
 
-  test('promotes nobody where only a machine that is gone has the last commits', async () => {
+  test('promotes no replica while only an unavailable node has the last commits', async () => {
     const promoted = await databases.ready();
     const [first = '', second = ''] = others(promoted);
     for (const name of [first, second]) await room.machine(promoted).holdfast(`node standby ${name}`);

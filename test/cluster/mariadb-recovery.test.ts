@@ -85,7 +85,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     await expect(node.exec(...client, '-e', 'select 1')).rejects.toThrow('Too many connections');
   }
 
-  /** Has the replicas miss commits, runs `damage` on the primary, and expects one rebuild after the other. */
+  /** Makes the replicas miss commits, runs `damage` on the primary, and expects one rebuild at a time. */
   async function expectRebuildsAfter(damage: () => Promise<unknown>): Promise<void> {
     await primary.holdfast('maintenance on');
     await pause(3000);
@@ -119,7 +119,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     expect(cluster.observer.overlaps()).toEqual([]);
   }, 60_000);
 
-  test('hands over when the disk of the primary has no space left', async () => {
+  test("switches over when the primary's disk is full", async () => {
     await blockBinaryLog();
     await anotherPrimary();
     await cluster.awaitCommit(30_000);
@@ -128,7 +128,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     expect(replicas.filter(isSetAside)).toEqual([]);
   });
 
-  test('keeps the replicas when space returns during that handover', async () => {
+  test('keeps the replicas when disk space is freed during the switchover', async () => {
     await blockBinaryLog();
     await until('the demotion', 30_000, async () => !(await cluster.isWritable(primary).catch(() => false)));
     await room.freeDisk(primary);
@@ -175,7 +175,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     await primary.holdfast('maintenance on');
     await pause(3000);
     await query(primary, 'set global rpl_semi_sync_master_enabled = off');
-    // After this the replicas lag and cannot vouch for their commits, so the same node is promoted again.
+    // The replicas then lag and cannot prove that they have every commit, so the same node is promoted again.
     for (const replica of replicas) await query(replica, 'stop slave');
     await cluster.awaitCommit(10_000);
     const [file = ''] = (await query(primary, 'show master status')).split('\t');
@@ -187,7 +187,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     expect(replicas.filter(isSetAside)).toEqual([]);
   });
 
-  test('leaves servers alone that have no connection left, and warns', async () => {
+  test('does not restart servers that have no free connection, and warns', async () => {
     const before = await serverPids();
     await Promise.all([primary, replicas[0]].map((node) => useUpConnections(node, 'administrator')));
     for (const { name } of [primary, replicas[0]])
@@ -199,7 +199,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     expect(await serverPids()).toEqual(before);
   });
 
-  test('does not count on a replica whose monitor has failed, before it is stopped', async () => {
+  test('reports a replica as incomplete once its monitor has failed, before it is stopped', async () => {
     const [hung] = replicas;
     const pid = await cluster.serverPid(hung.name);
     await primary.holdfast('resource unmanage db');
@@ -242,7 +242,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     await primary.holdfast('resource param db set replication_password changed');
     await pause(5000);
     await recovered();
-    // The other order: the servers learn the password from the next promotion.
+    // Now change the parameter first. The servers get the new password at the next promotion.
     await primary.holdfast('resource param db set replication_password again');
     await pause(5000);
     await query(await recovered(), 'select 1');
@@ -278,7 +278,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     rmSync(join(replica.disk, 'mysql'), { recursive: true });
     const tool = '/usr/bin/mariadb-backup';
     if (existsSync(tool)) {
-      // The agent would prefer it to a dump.
+      // Hide `mariadb-backup`, which the agent would prefer to a dump.
       await replica.exec('mount', '--bind', '/dev/null', tool);
       cleanups.push(() => replica.exec('umount', tool));
     }

@@ -26,7 +26,7 @@ const run = async (command: Runnable, ...argv: string[]) => {
 };
 const pids = () => cluster.record.members.map(({ name }) => cluster.supervisor.pidOf(name));
 
-test('a member moves to another address, and the others follow without a restart', async () => {
+test('a node changes its address, and the others reconnect without a restart', async () => {
   const [first, second, third] = cluster.record.members;
   const before = pids();
   const address = third!.addresses[0]!.replace(/\.3:/, '.33:');
@@ -46,7 +46,7 @@ test('a member moves to another address, and the others follow without a restart
   expect(pids().slice(0, 2)).toEqual(before.slice(0, 2));
 }, 90_000);
 
-test('cluster stop --all waits for a slow service, and every daemon ends in good order', async () => {
+test('cluster stop --all waits for a slow service, and every daemon exits cleanly', async () => {
   const stubborn = `command=trap 'sleep 6; exit 0' TERM; while :; do sleep 0.1; done`;
   await run(
     Configure,
@@ -63,7 +63,7 @@ test('cluster stop --all waits for a slow service, and every daemon ends in good
   expect(out).toContain('the cluster has stopped');
   expect(performance.now() - beganMs).toBeGreaterThan(5000);
   await until('the end of all', 20_000, () => pids().every((pid) => pid === undefined));
-  // The supervisor starts again what did not end with 0.
+  // The supervisor would restart a daemon that did not exit with code 0.
   await pause(1500);
   expect(pids()).toEqual([undefined, undefined, undefined]);
   expect(leader).toBeTruthy();

@@ -7,11 +7,11 @@ import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
 import { buildReleased, hasReleased } from './namespaces/released-version.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
-/** The version that wrote format 1, and 0.8.0. */
+/** The commit of the release that wrote storage format 1, and that of 0.8.0. */
 const FIRST = '92fe365';
 const LAST = '931dcd17';
 
-/** Why this cannot run here; undefined when it can. */
+/** Returns the reason to skip these tests, or undefined if they can run. */
 function missing(): string | undefined {
   if (process.getuid?.() !== 0) return 'root is needed for network namespaces';
   if (!existsSync('/usr/lib/ocf/resource.d/heartbeat/IPaddr2')) return 'resource-agents is not installed';
@@ -24,7 +24,7 @@ if (reason) console.warn(`a cluster of two versions: skipped, ${reason}`);
 
 const dummy = (name: string): string => `primitive ${name} ocf:pacemaker:Dummy op monitor interval=5s\n`;
 
-describe.skipIf(reason)('the released version and this one in one cluster', () => {
+describe.skipIf(reason)('a cluster that mixes the released version and this one', () => {
   const room = new MachineRoom();
   let released = '';
 
@@ -39,11 +39,11 @@ describe.skipIf(reason)('the released version and this one in one cluster', () =
 
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs());
-    // Every upgrade was announced: nobody had to be fenced.
+    // Every upgrade used a clean shutdown, so no node had to be fenced.
     expect(room.power.orders).toEqual([]);
   });
 
-  /** Ends a member cleanly and starts it as another version. */
+  /** Stops a daemon cleanly and starts the version that was built in `root`. */
   async function install(machine: Machine, root?: string): Promise<void> {
     await machine.signalDaemon('TERM');
     await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
@@ -52,7 +52,7 @@ describe.skipIf(reason)('the released version and this one in one cluster', () =
     await room.settled();
   }
 
-  /** A change through this member, which each member then knows. */
+  /** Adds a resource and waits until this node reports it as started. */
   async function change(machine: Machine, name: string): Promise<void> {
     await room.configure(dummy(name));
     await until(`${name} at ${machine.name}`, 60_000, async () => {
@@ -61,7 +61,7 @@ describe.skipIf(reason)('the released version and this one in one cluster', () =
     });
   }
 
-  test('rolls forward, one back, and forward to the end; changes are taken all the time', async () => {
+  test('accepts changes throughout a rolling upgrade that includes one rollback', async () => {
     const [first, second, third] = room.machines as [Machine, Machine, Machine];
     await install(third);
     await change(third, 'with-one');
@@ -77,7 +77,7 @@ describe.skipIf(reason)('the released version and this one in one cluster', () =
   }, 300_000);
 });
 
-describe.skipIf(reason)('two machines with the released version', () => {
+describe.skipIf(reason)('two nodes with the released version', () => {
   const room = new MachineRoom();
 
   beforeAll(async () => {
@@ -88,7 +88,7 @@ describe.skipIf(reason)('two machines with the released version', () => {
 
   afterAll(() => room.close(), 30_000);
 
-  test('are upgraded as docs/two-machines.md says, and clients see each service move once at most', async () => {
+  test('are upgraded as docs/two-machines.md describes, and each service moves at most once', async () => {
     const document = readFileSync(`${ROOT}/docs/two-machines.md`, 'utf8');
     const upgrades = document.slice(document.indexOf('## Upgrades'));
     const commands = [...upgrades.matchAll(/^ {4}m1 +holdfast (.*)$/gm)];
@@ -96,12 +96,12 @@ describe.skipIf(reason)('two machines with the released version', () => {
     for (const [, command = ''] of commands) await room.machine('m1').holdfast(command);
     const runner = await until('the address', 20_000, () => room.holderOf('vip'));
     const beganMs = Date.now();
-    // The idle one first: so the other one has to go on without it.
+    // Upgrade the idle node first, so that the active one has to continue without it.
     for (const machine of [...room.machines].sort((a) => (a.name === runner ? 1 : -1))) {
       await machine.holdfast('cluster stop');
       await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
       await pause(3000);
-      // The other machine serves before this one is started again, however long the handover takes.
+      // Wait for the other node to serve before restarting this one, however long the switchover takes.
       await until(`the service without ${machine.name}`, 60_000, () => {
         const { servedBy, isAway } = viewSince(room.observer!, beganMs);
         return !isAway && servedBy.at(-1) !== machine.name;
@@ -111,7 +111,7 @@ describe.skipIf(reason)('two machines with the released version', () => {
     }
     const { servedBy, awayMs } = viewSince(room.observer!, beganMs);
     expect(servedBy).toHaveLength(2);
-    // A handover takes a second; a wait for an unheard member would take 20 s.
+    // A switchover takes a second, whereas waiting for an unreachable node would take 20 s.
     expect(awayMs).toBeLessThan(15_000);
     expect(room.power.orders).toEqual([]);
   }, 300_000);

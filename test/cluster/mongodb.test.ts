@@ -29,7 +29,7 @@ storage: { wiredTiger: { engineConfig: { cacheSizeGB: 0.25 } } }
 replication: { oplogSizeMB: 50 }
 setParameter: { shutdownTimeoutMillisForSignaledShutdown: 5000 }
 `;
-/** One certificate for all servers and clients, which is its own CA. */
+/** Creates one self-signed certificate for all servers and clients. */
 const CERTIFICATE = `openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /O=test/CN=db -keyout - \
   -addext subjectAltName=DNS:m1,DNS:m2,DNS:m3,DNS:localhost`;
 const ENOUGH_WRITES = 30;
@@ -97,7 +97,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     await room.open(3, { heartbeatIntervalMs: 500, detectionTimeoutMs: 4000, stopTimeoutMs: 60_000 });
     const pem = await run('sh', ['-c', CERTIFICATE]);
     writeFileSync(certificate, pem);
-    // Several lines, as "openssl rand -base64 756" writes them.
+    // The key has several lines, as in the output of "openssl rand -base64 756".
     const key = randomBytes(756).toString('base64').replace(/.{64}/g, '$&\n');
     for (const { disk } of room.machines) {
       for (const [name, text] of Object.entries({ key, 'tls.pem': pem, 'mongod.conf': SETTINGS })) {
@@ -111,7 +111,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     if (context.task.result?.state === 'fail') console.error(room.logs(12));
   });
 
-  test('is initiated with all nodes, and not before the last one runs', async () => {
+  test('is initiated with all nodes, and not before the last one is running', async () => {
     await holdfast('node standby m3');
     await room.configure(`${roomConfiguration(room)}${CONFIGURATION}`);
     await prints('status', 'the clone needs "meta ordered=true"');
@@ -133,14 +133,14 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     console.log(await holdfast('db status'));
   }, 240_000);
 
-  test('hands over at a standby of the primary, and then warns about its majority', async () => {
+  test("steps down when the primary's node is put in standby, and then warns about its majority", async () => {
     const primary = await whole();
     const [next = primary] = othersThan(primary);
     expect(await holdfast(`node standby ${primary.name} --dry-run 2>&1`)).not.toContain(
       'no majority for writes',
     );
     await underWrites(standby);
-    // Without a handover, the new primary would have waited for its election timeout of 10 s.
+    // Without a step-down, the new primary would have waited for its election timeout of 10 s.
     const { electionCandidateMetrics } = await command({ replSetGetStatus: 1 });
     expect(electionCandidateMetrics.lastElectionReason).toMatch(/^stepUpRequest/);
     await prints('db status', /2 of 3 voting members healthy, 2 needed.*safe to lose: none/);
@@ -274,12 +274,12 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       for (const machine of room.machines) rmSync(dataOf(machine), { recursive: true });
       await holdfast('resource start mongo --wait 0');
       await prints('db status', /(it waits for a member that has the data.*){3}/);
-      // From now on the monitors of all three nodes compete.
+      // From here on, the monitors of all three nodes race to initiate the set.
       await holdfast('configure delete replication-of-mongo');
       await whole();
       const initiations = ({ disk }: Machine) =>
         readFileSync(join(disk, 'mongo.log'), 'utf8').match(/replSetInitiate admin command received/g) ?? [];
-      // The other one is that of the first start.
+      // One of the two initiations is from the first start.
       expect(room.machines.flatMap(initiations)).toHaveLength(2);
     },
     400_000,

@@ -31,8 +31,8 @@ const DOCUMENT = readFileSync(
 const WEB = addressOf('public', 100);
 const DATABASE = addressOf('public', 101);
 /**
- * Far longer than a request takes on a busy machine, and shorter than a change of the cluster manager. A restart of any
- * length shows in the processes and in the number of connections.
+ * The longest acceptable outage: far longer than a request on a busy host, and shorter than the change of cluster
+ * manager. A shorter restart would still show in the PIDs and the number of connections.
  */
 const AWAY_MS = 5000;
 
@@ -60,13 +60,13 @@ ${primitive('power', 'stonith:fence_rack', { pcmk_host_list: 'm1 m2 m3', pcmk_ho
 })}</group>
 <clone id="roles-clone"><meta_attributes id="r"><nvpair id="r-p" name="promotable" value="true"/></meta_attributes>
 ${primitive('roles', 'ocf:heartbeat:Stateful', {})}</clone>`;
-/** The database is on the disk of one machine. */
+/** Pins the database to m2, the only node that has its data. */
 const CONSTRAINTS = `<rsc_location id="data-home" rsc="data" node="m2" score="INFINITY" resource-discovery="exclusive"/>`;
 const MAKE_DATABASE = `install -d -o postgres /srv/pg && su postgres -c '${PROGRAMS}/initdb -N -D /srv/pg/data -A trust' &&
 echo "unix_socket_directories = '/srv/pg'" >> /srv/pg/data/postgresql.conf &&
 echo "listen_addresses = '*'" >> /srv/pg/data/postgresql.conf &&
 echo 'host all all 10.77.0.0/16 trust' >> /srv/pg/data/pg_hba.conf`;
-/** Asks the web server anew every 25 ms. */
+/** A client program that sends the web server a request on a new connection every 25 ms. */
 const ASK_WEB = `const { get } = require('node:http');
 const ask = () => {
   const again = () => setTimeout(ask, 25);
@@ -83,7 +83,7 @@ const missing = ['/usr/sbin/pacemakerd', '/usr/sbin/crm', '/usr/sbin/nginx', `${
 const reason = noInstalledMachines() ?? (missing && `${missing} is missing`);
 if (reason) console.warn(`moving from Pacemaker: skipped, ${reason}`);
 
-describe.skipIf(reason)('a running cluster of Pacemaker and Corosync', () => {
+describe.skipIf(reason)('migration of a running Pacemaker and Corosync cluster', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-moving-'));
   const shared = join(directory, 'shared');
   const disks: Disks = { directory: join(directory, 'disks'), base: '/', shared };
@@ -91,14 +91,14 @@ describe.skipIf(reason)('a running cluster of Pacemaker and Corosync', () => {
   const machines = ['m1', 'm2', 'm3'].map((name) => new InstalledMachine(name, disks));
   const [m1, m2] = machines as [InstalledMachine, InstalledMachine, InstalledMachine];
   const power = new PowerControl(async () => undefined);
-  /** Times at which clients were answered, in epoch milliseconds. */
+  /** The times at which the clients got responses. Epoch milliseconds. */
   const answers = { web: [] as number[], database: [] as number[] };
   let connections = 0;
   let written = 0;
   let clients: { stop(): void }[] = [];
   let before = '';
 
-  /** Types the lines of a section of the page, each on its machine. */
+  /** Runs the commands of a section of the document, each on its host. */
   async function typeSection(title: string): Promise<string[]> {
     const section = DOCUMENT.slice(DOCUMENT.indexOf(`## ${title}`)).split('\n## ')[0]!;
     const said: string[] = [];
@@ -122,7 +122,7 @@ describe.skipIf(reason)('a running cluster of Pacemaker and Corosync', () => {
     return said;
   }
 
-  /** Looks until Pacemaker has all machines, as a person does. */
+  /** Polls `crm status` until Pacemaker shows all nodes online. */
   function allOnline(machine: InstalledMachine): Promise<string> {
     return until('Pacemaker on every machine', 60_000, async () => {
       const text = await machine.type('crm status');
@@ -131,14 +131,14 @@ describe.skipIf(reason)('a running cluster of Pacemaker and Corosync', () => {
     });
   }
 
-  /** Processes of the services, which a restart would change. */
+  /** Returns the PIDs, addresses and state files of the services, which a restart would change. */
   function processes(): Promise<string> {
     const ask = `pgrep -x nginx -u root; pgrep -f '^${PROGRAMS}/postgres '; ip -brief -4 address show eth2
 cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
     return Promise.all(machines.map((machine) => machine.type(ask))).then((texts) => texts.join('\n'));
   }
 
-  /** The longest time without an answer since then, up to now. */
+  /** Returns the longest time without a response from `sinceMs` until now. */
   function longestSilenceMs(times: readonly number[], sinceMs: number): number {
     const seen = [sinceMs, ...times.filter((atMs) => atMs > sinceMs), Date.now()];
     return Math.max(...seen.slice(1).map((atMs, at) => atMs - seen[at]!));
@@ -222,7 +222,7 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
       console.error(machine.name, await machine.type('journalctl -n 60 -o cat').catch(String));
   });
 
-  test('Holdfast finds beside Pacemaker what runs, and touches nothing', async () => {
+  test('Holdfast runs beside Pacemaker, finds the running resources and does not touch them', async () => {
     const sinceMs = Date.now();
     const [list = ''] = await typeSection('Look first');
     expect(list).toMatch(/kept +cib\.xml:\d+ +primitive web \(systemd:nginx\)/);
@@ -232,7 +232,7 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
     await expectUndisturbed(sinceMs);
   }, 240_000);
 
-  test('it takes over from Pacemaker while clients go on, also what that has moved meanwhile', async () => {
+  test('Holdfast takes over without an outage, including a resource that Pacemaker has moved meanwhile', async () => {
     const [, , m3] = machines;
     const isThere = async () => (await m3!.type('ip -brief address show eth2')).includes(`${WEB}/`);
     const goal = (await isThere()) ? 'm1' : 'm3';
@@ -249,7 +249,7 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
     await expectUndisturbed(sinceMs);
   }, 240_000);
 
-  test('and gives them back, if that is wanted', async () => {
+  test('Holdfast hands the resources back to Pacemaker without an outage', async () => {
     const sinceMs = Date.now();
     await typeSection('Back to Pacemaker');
     await until('Pacemaker', 30_000, async () => {

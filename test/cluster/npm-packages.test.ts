@@ -7,7 +7,7 @@ import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 import { OWN_PORT } from './own-places.ts';
 
-/** An agent and a client as their authors write them, with nothing of this repository around. */
+/** An agent and a client as a third party would write them, outside this repository. */
 const PROGRAM = `
 import { defineAgent, parameter, runAgent } from '@holdfast/agent-sdk';
 import { ControlClient, HoldfastError, type StatusReport } from '@holdfast/client';
@@ -40,15 +40,15 @@ const TYPES = {
   types: ['node'],
 };
 
-describe('the packages for npm', () => {
+describe('the npm packages', () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
   const project = join(folder, 'project');
-  /** There while the first cluster runs. */
+  /** This file exists while the development cluster is running. */
   const record = join(project, '.holdfast/dev/cluster.json');
   const environment = {
     ...process.env,
     NODE_OPTIONS: '',
-    // As typed by a person: the tests themselves run under npm.
+    // Hide that the tests run under npm, so that commands behave as if a user typed them.
     npm_command: undefined,
     npm_config_loglevel: 'error',
   };
@@ -78,7 +78,7 @@ describe('the packages for npm', () => {
   }, 240_000);
 
   async function endCluster(): Promise<void> {
-    // Its daemons end after `npx`, which a signal ends at once.
+    // Stop the cluster explicitly, because a signal terminates `npx` at once, before the daemons exit.
     if (existsSync(record)) run('npx', 'holdfast', 'dev', 'stop');
     await until('the end of the cluster', 30_000, () => !existsSync(record));
     cluster?.kill('SIGTERM');
@@ -89,7 +89,7 @@ describe('the packages for npm', () => {
     rmSync(folder, { recursive: true, force: true });
   }, 60_000);
 
-  test('bring the commands, and the first cluster', async () => {
+  test('provide the commands and the development cluster', async () => {
     expect(run('npx', 'holdfastd', '--version')).toMatch(/^holdfastd \d/);
     expect(run('npx', 'crm', '--help')).toContain('crm');
     let printed = '';
@@ -115,14 +115,14 @@ describe('the packages for npm', () => {
     expect(run('npx', 'holdfast', 'status', ...socket)).toContain('3 of 3 members online');
   }, 240_000);
 
-  test('bring the SDK for agents of one’s own', () => {
+  test('provide the SDK for custom agents', () => {
     expect(run('npx', 'holdfast', 'agent', 'new', 'counter')).toContain('npm install');
     const made = readdirSync(join(project, 'counter'));
     expect(made).toEqual(expect.arrayContaining(['agent.ts', 'package.json']));
     expect(made.filter((name) => name.endsWith('.tgz'))).toHaveLength(1);
   }, 60_000);
 
-  test('libraries have their types, and need no workspace', () => {
+  test('include type declarations and work outside the workspace', () => {
     writeFileSync(join(project, 'program.ts'), PROGRAM);
     writeFileSync(
       join(project, 'tsconfig.json'),

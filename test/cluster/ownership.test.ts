@@ -12,7 +12,7 @@ import { until } from './namespaces/run-command.ts';
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-ownership-'));
 const CALLS = join(folder, 'calls');
 
-/** Identifies its service by the parameter `name`, and records every call that changes it. */
+/** An agent that identifies its service by the parameter `name` and records every call that changes it. */
 const AGENT = `#!/bin/sh
 state=${folder}/$HOLDFAST_NODE-$OCF_RESKEY_name
 case $1 in
@@ -47,7 +47,7 @@ function takeCalls(): string[] {
   return calls;
 }
 
-test('what a stopped daemon left running is never duplicated, whatever its name becomes', async () => {
+test('instances that a stopped daemon left running are never duplicated, even after a rename', async () => {
   const { record, supervisor } = cluster;
   const [first, second, away] = [record.members[0]!, record.members[1]!, record.members[2]!];
   const holdfast = (...args: string[]) =>

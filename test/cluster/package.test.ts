@@ -18,13 +18,13 @@ import { buildPackage } from './built-package.ts';
 import { until } from './namespaces/run-command.ts';
 import { ownAddress } from './own-places.ts';
 
-describe('the archive of npm run package', () => {
+describe('the archive built by npm run package', () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-machine-')));
   const home = join(folder, 'usr/lib/holdfast');
   const socket = join(folder, 'run/holdfast.sock');
   let daemon: ChildProcess | undefined;
 
-  /** The command line as it is installed, without anything of this repository in its surroundings. */
+  /** Runs the installed command line in an environment that contains nothing from this repository. */
   function holdfast(...args: string[]): string {
     const env = { PATH: '/usr/bin:/bin:/usr/sbin:/sbin', HOLDFAST_SOCKET: socket, HOME: folder };
     const result = spawnSync(join(folder, 'usr/bin/holdfast'), args, { cwd: '/', env, encoding: 'utf8' });
@@ -34,7 +34,7 @@ describe('the archive of npm run package', () => {
 
   beforeAll(() => {
     const { archive } = buildPackage();
-    // As on distributions that have only one folder for programs.
+    // Imitate distributions on which /usr/sbin is a link to /usr/bin.
     mkdirSync(join(folder, 'usr/bin'), { recursive: true });
     symlinkSync('bin', join(folder, 'usr/sbin'));
     execFileSync('tar', ['-C', folder, '-xzf', archive]);
@@ -45,7 +45,7 @@ describe('the archive of npm run package', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test('holds the unit, the group of the socket and licences', () => {
+  test("contains the systemd unit, the socket's group and the licences", () => {
     const unit = readdirSync(join(folder, 'usr/lib/systemd/system'));
     expect([unit, readdirSync(join(folder, 'usr/lib/sysusers.d'))]).toEqual([
       ['holdfastd.service'],
@@ -61,7 +61,7 @@ describe('the archive of npm run package', () => {
     expect(filesBelow(join(licences, 'classic-level')).join()).toMatch(/leveldb.*snappy|snappy.*leveldb/);
   });
 
-  test('replaces no folder of the system, and brings the manual and the words of crmsh', () => {
+  test('replaces no system directory, and contains the manual and the crm and pcs commands', () => {
     expect(readlinkSync(join(folder, 'usr/sbin'))).toBe('bin');
     const manual = join(folder, 'usr/share/man/man1');
     const page = gunzipSync(readFileSync(join(manual, 'holdfast-resource-move.1.gz'))).toString();
@@ -71,7 +71,7 @@ describe('the archive of npm run package', () => {
     expect(readdirSync(join(folder, 'usr/bin')).sort()).toEqual(['crm', 'holdfast', 'holdfastd', 'pcs']);
   });
 
-  test('holds no tests, and a bill of all that it is made of', () => {
+  test('contains no tests, and has a complete bill of materials', () => {
     const packages = filesBelow(join(home, 'node_modules'));
     expect(packages.filter((path) => /\/(tests?|fixtures|examples?)\/|[./]test\.|\.md$/.test(path))).toEqual(
       [],
@@ -97,7 +97,7 @@ describe('the archive of npm run package', () => {
     ).toEqual([]);
   });
 
-  test('runs a member and a service from where it was unpacked, with nothing else', async () => {
+  test('runs a node and a service from the unpacked directory, with no other dependency', async () => {
     mkdirSync(join(folder, 'run'), { recursive: true });
     const settings = {
       name: 'n1',
@@ -124,7 +124,7 @@ describe('the archive of npm run package', () => {
       if (resources[0]?.role === 'Started') return true;
       throw new Error(JSON.stringify(resources));
     });
-    // The daemon knows its caller only if the part for that came along.
+    // The daemon can identify its callers only if the component for that was packaged.
     expect(readFileSync(join(folder, 'log'), 'utf8')).not.toContain('peers-unknown');
     const ended = new Promise((resolve) => daemon?.once('exit', resolve));
     holdfast('cluster', 'stop', '--all');
@@ -132,7 +132,7 @@ describe('the archive of npm run package', () => {
   }, 90_000);
 });
 
-/** Paths of all files in a folder, from there. */
+/** Returns the relative paths of all files below a directory. */
 function filesBelow(folder: string): string[] {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true });
   return entries

@@ -16,8 +16,8 @@ import { type Outcome, type Runnable, runAt } from '../../packages/cli/test/run-
 import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 
-/** Text that a person at the command line is told before a change is made to a running cluster. */
-describe('changes of a running cluster', () => {
+/** Tests the validation and the preview that the command line shows before it changes a running cluster. */
+describe('changes to a running cluster', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let member: DevMember;
   let folder = '';
@@ -51,7 +51,7 @@ describe('changes of a running cluster', () => {
   const run = (command: Runnable, ...argv: string[]): Promise<Outcome> => runAt(member.socket, command, argv);
   const shown = async (): Promise<string> => (await run(ConfigureShow)).out;
 
-  test('a misspelt parameter does not reach the members', async () => {
+  test('a misspelled parameter is rejected before it reaches the nodes', async () => {
     const before = await shown();
     const words = 'primitive newip ocf:holdfast:vip params address=192.0.2.1 op monitor interval=10s'.split(
       ' ',
@@ -66,7 +66,7 @@ describe('changes of a running cluster', () => {
     expect([forced.code, forced.err]).toEqual([0, expect.stringContaining('forced: newip: address')]);
   });
 
-  test('the API says the same in a dry run', async () => {
+  test('the API rejects a misspelled parameter in a dry run too', async () => {
     const pairs = [{ id: 'x-p', name: 'address', value: '192.0.2.1' }];
     const value = {
       kind: 'primitive',
@@ -86,14 +86,14 @@ describe('changes of a running cluster', () => {
     await expect(clientOf(member).change({ change, dryRun: true, force: true })).resolves.toBeTruthy();
   });
 
-  test('a move to where the resource is banned is refused at once, and leaves nothing behind', async () => {
+  test('a move to a node where the resource is banned is rejected at once and leaves no constraint', async () => {
     const before = await shown();
     const { err, code } = await run(ResourceMove, 'd2', 'n2');
     expect([code, err]).toEqual([78, expect.stringContaining('d2 cannot run on n2: banned by never')]);
     expect(await shown()).toBe(before);
   });
 
-  test('a dry run tells the plan, and a script that asks is refused what hurts', async () => {
+  test('--dry-run prints a preview, and --ask rejects a disruptive change in a script', async () => {
     const plan = 'd1 stops on n1 and is started nowhere else: it is removed';
     expect((await run(ConfigureDelete, 'd1', '--dry-run')).out).toContain(`  ${plan}\n`);
     expect(await run(ConfigureDelete, 'd1', '--ask')).toMatchObject({
@@ -107,7 +107,7 @@ describe('changes of a running cluster', () => {
     expect((await run(ConfigureShow, 'd1')).code).toBe(0);
   });
 
-  test('a file is simulated in the cluster as it is now', async () => {
+  test('a file is simulated against the current state of the cluster', async () => {
     const file = join(folder, 'more.crm');
     writeFileSync(file, 'location here d1 100: n3\n');
     const { out } = await run(Simulate, file);
@@ -115,7 +115,7 @@ describe('changes of a running cluster', () => {
     expect(out).toContain('* d1 stops on n1 and starts on n3');
   });
 
-  test('what is read from a pipe without statements deletes nothing', async () => {
+  test('load replace with input that has no statements deletes nothing', async () => {
     const file = join(folder, 'empty.crm');
     writeFileSync(file, '# a failed export\n');
     expect(await run(ConfigureLoad, 'replace', file)).toMatchObject({ code: 107 });

@@ -19,9 +19,9 @@ const noChange =
 if (noChange) console.log(`another back end for a running pool: skipped, ${noChange}`);
 
 /**
- * Every machine serves and could balance: only the address has to move. It stays while it can, as in any new cluster,
- * since a move resets the connections of that moment. The balancer's monitors are rare: one that is at work when a
- * reload ends keeps the next change waiting for a minute.
+ * Every node runs a server and a balancer, so only the virtual IP has to move. It is sticky, as in any new cluster,
+ * because a move resets the open connections. The balancer's monitors are rare, because one that is running when a
+ * reload finishes delays the next change by a minute.
  */
 const CONFIGURATION = (folder: string) => `
 rsc_defaults resource-stickiness=1
@@ -38,12 +38,12 @@ group server web place
 clone servers server
 `;
 
-describe.skipIf(reason)('a pool whose servers and balancers are members', () => {
+describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes', () => {
   const room = new MachineRoom();
   const answers: string[] = [];
   let client: ChildProcess | undefined;
 
-  /** Answers from now on, once there are that many. */
+  /** Waits for `count` new responses and returns them. */
   async function next(count: number): Promise<string[]> {
     const from = answers.length;
     await until(`${count} answers`, 60_000, () => answers.length >= from + count);
@@ -58,7 +58,7 @@ describe.skipIf(reason)('a pool whose servers and balancers are members', () => 
     await room.configure(`${roomConfiguration(room)}${CONFIGURATION(room.directory)}`);
     await room.settled();
     client = askAllTheTime(room.network, `http://${VIRTUAL_ADDRESS}/`, answers);
-    // A failure is a line of its own, and must not pass for the third server.
+    // Compare the names, because a failure is also a line and must not count as the third server.
     await until(
       'answers of all',
       60_000,
@@ -75,13 +75,13 @@ describe.skipIf(reason)('a pool whose servers and balancers are members', () => 
     if (context.task.result?.state === 'fail') console.error(answers.slice(-20), room.logs());
   });
 
-  test('no request fails while a server leaves for standby and comes back', async () => {
+  test("no request fails while a server's node goes into standby and comes back", async () => {
     const since = answers.length;
     const front = await director();
     const other = room.machines.find(({ name }) => name !== front)!.name;
     await room.machine(front).holdfast(`node standby ${other}`);
     await until('the others alone', 30_000, async () => !(await next(10)).includes(other));
-    // A server gets no new clients before it has left the pool.
+    // A server stops getting new clients before it has left the pool, so poll the status.
     await expect
       .poll(() => room.machine(front).holdfast('pool status balancers'), { timeout: 60_000 })
       .toContain(`balancer on ${front}: ${VIRTUAL_ADDRESS}:80, 2 of 2 servers get clients`);
@@ -94,7 +94,7 @@ describe.skipIf(reason)('a pool whose servers and balancers are members', () => 
   }, 120_000);
 
   test.skipIf(noChange !== undefined)(
-    'no request fails while HAProxy takes over, and gives back',
+    'no request fails while the backend changes to HAProxy and back',
     async () => {
       const since = answers.length;
       const front = room.machine(await director());
@@ -112,7 +112,7 @@ describe.skipIf(reason)('a pool whose servers and balancers are members', () => 
     150_000,
   );
 
-  test('the address moves, and its machine is lost: clients go on', async () => {
+  test('clients are served again after the virtual IP moves and after its node is lost', async () => {
     const before = await director();
     const target = room.machines.find(({ name }) => name !== before)!.name;
     const since = answers.length;
@@ -122,7 +122,7 @@ describe.skipIf(reason)('a pool whose servers and balancers are members', () => 
     console.log(`planned move: ${failures(since).length} of ${answers.length - since} requests failed`);
     await room.powerOff(room.machine(target));
     await until('another balancer', 60_000, async () => (await director()) !== target);
-    // A request of before may still wait for the machine that is gone.
+    // An earlier request may still be waiting for the lost node.
     await until('answers alone', 30_000, async () =>
       (await next(40)).every((line) => !line.startsWith('failed')),
     );

@@ -12,16 +12,16 @@ const reason =
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`failures of PostgreSQL: skipped, ${reason}`);
 
-/** The log of the first machine has a small disk of its own. */
+/** Moves the WAL of the first node to a small file system of its own. */
 const SMALL_DISK = `
 install -d -o postgres /srv/pg/small && mount -t tmpfs -o size=400m tmpfs /srv/pg/small &&
 mv /srv/pg/data/pg_wal /srv/pg/small/log && ln -s ../small/log /srv/pg/data/pg_wal`;
-/** Leaves 48 MB there. */
+/** Fills the WAL file system until 48 MB are left. */
 const FILL = `
 free=$(df --output=avail -B 1M /srv/pg/small | tail -n 1) && fallocate -l $((free - 48))M /srv/pg/small/full`;
 
-/** Failures that other managers of replicated databases are known for. */
-describe.skipIf(reason)('a database with standbys', () => {
+/** These failures are known weak points of other managers of replicated databases. */
+describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
   const databases = new DatabaseRoom({
     ...ownPostgres,
     prepare: async (room) => {
@@ -34,7 +34,7 @@ describe.skipIf(reason)('a database with standbys', () => {
     room.machine(name).exec(...ownPostgres.client(), ...statements.flatMap((each) => ['-c', each]));
   const others = (promoted: string) =>
     room.machines.map(({ name }) => name).filter((name) => name !== promoted);
-  /** On a busy machine a command may take longer than is waited for; it can be said twice. */
+  /** A command may time out on a busy host. These commands are idempotent, so they are retried. */
   const tell = (name: string, command: string) =>
     until(command, 90_000, async () => {
       await room.machine(name).holdfast(command);
@@ -48,7 +48,7 @@ describe.skipIf(reason)('a database with standbys', () => {
     if (context.task.result?.state === 'fail') console.error(room.logs(60));
   });
 
-  test('is told about: roles, positions, and which machine is safe to lose', async () => {
+  test('reports roles, WAL positions and the nodes that are safe to lose', async () => {
     const promoted = await databases.ready();
     const told = await until('a safe database', 30_000, async () => {
       const text = await databaseStatus(promoted);
@@ -60,14 +60,14 @@ describe.skipIf(reason)('a database with standbys', () => {
     expect(told).toContain('0 bytes lost');
   }, 150_000);
 
-  test('goes on where the disk of its log is nearly full, until a standby is safe that has room', async () => {
+  test('keeps the primary whose WAL disk is nearly full until a standby with space can take over safely', async () => {
     const promoted = await databases.ready();
     expect(promoted).toBe('m1');
     const machine = room.machine(promoted);
     for (const name of others(promoted)) await tell(promoted, `node standby ${name}`);
     await machine.script(FILL);
     await until('word of it', 30_000, async () => (await databaseStatus(promoted)).includes('is full'));
-    // Several monitors later.
+    // Wait for several monitors.
     await pause(8000);
     expect(await databases.promoted()).toBe(promoted);
     await databases.ask('create table written_without_room (value integer);');
@@ -84,7 +84,7 @@ describe.skipIf(reason)('a database with standbys', () => {
     await databases.repair(promoted);
   }, 300_000);
 
-  test('has one primary after a standby was promoted by hand, and keeps what was written there', async () => {
+  test('has one primary after a standby was promoted by hand, and sets aside the writes made there', async () => {
     const promoted = await databases.ready();
     const [stray = ''] = others(promoted);
     const whileFollowing = async () => {
@@ -92,7 +92,7 @@ describe.skipIf(reason)('a database with standbys', () => {
       return new RegExp(`${stray}\\s+replica.*behind\\s+follows ${promoted}`).test(text) && text;
     };
     await until('the standby to follow', 60_000, whileFollowing);
-    // In one go, and without a standby: the cluster makes one of it again at its next monitor.
+    // Use one session and a local commit, because the next monitor turns this server back into a standby.
     const alone = 'set synchronous_commit = local';
     await sql(stray, 'select pg_promote()', alone, 'create table written_by_hand (value integer)');
     await databases.repair(stray);
@@ -105,7 +105,7 @@ describe.skipIf(reason)('a database with standbys', () => {
     expect(await sql(stray, `select to_regclass('written_by_hand') is null`)).toBe('t\n');
   }, 240_000);
 
-  test('promotes nobody where only a machine that is gone has the last commits', async () => {
+  test('promotes no standby while only an unavailable node has the last commits', async () => {
     const promoted = await databases.ready();
     const [first = '', second = ''] = others(promoted);
     for (const name of [first, second]) await tell(promoted, `node standby ${name}`);
@@ -136,7 +136,7 @@ describe.skipIf(reason)('a database with standbys', () => {
     await tell(promoted, `node standby ${promoted}`);
     await room.machine(promoted).holdfast('configure delete replication-of-pg');
     for (const name of standbys) await tell(promoted, `node online ${name}`);
-    // Longer than the wait for instances that have not reported at a first start.
+    // This is longer than the agent waits at a first start for instances that have not reported.
     await pause(30_000);
     expect(await databases.promoted()).toBeUndefined();
     expect(await databaseStatus(promoted)).toContain(`${promoted} may have newer commits`);

@@ -54,7 +54,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     if (context.task.result?.state === 'fail') console.error(room.logs(40));
   });
 
-  test('a standby that was away during a failover gets its WAL from the new primary', async () => {
+  test('a standby that was down during a failover gets its WAL from the new primary', async () => {
     const primary = await whole();
     const [away, heir] = standbysOf(primary) as [Machine, Machine];
     await primary.holdfast(`node standby ${away.name}`);
@@ -121,7 +121,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     await sql(primary, 'create table spaced tablespace space as select 7 as v');
     const [standby] = standbysOf(primary) as [Machine];
     await until('the table', 30_000, async () => (await sql(standby, 'select v from spaced')) === '7');
-    // What a rewind that failed halfway leaves behind.
+    // Leave the marker file of a `pg_rewind` that failed halfway.
     await standby.exec('sh', '-c', `touch /srv/pg/data.rewinding; kill -9 $(${ownPostgres.serverPid})`);
     await until('both folders set aside', 60_000, () => asidesOf(standby).length === 2);
     await until('the new replica', 120_000, async () => (await sql(standby, 'select v from spaced')) === '7');

@@ -14,13 +14,13 @@ const reason =
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`settings of PostgreSQL: skipped, ${reason}`);
 
-/** A database from before the cluster: it has an unlogged table, and was once restored to a point in time. */
+/** Imitates a database that predates the cluster, with an unlogged table and a leftover recovery target. */
 const EXISTING = `
 echo 'create unlogged table cache as select generate_series(1, 1000)' |
   su postgres -c '${PROGRAMS}/postgres --single -D /srv/pg/data postgres' > /dev/null &&
 echo "recovery_target_time = '2099-01-01 00:00:00+00'" >> /srv/pg/data/postgresql.auto.conf`;
 
-describe.skipIf(reason)('a DBA works on PostgreSQL', () => {
+describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
   const databases = new DatabaseRoom({
     ...ownPostgres,
     prepare: async (room) => {
@@ -81,7 +81,7 @@ describe.skipIf(reason)('a DBA works on PostgreSQL', () => {
     await whole();
   }, 400_000);
 
-  test('paused standbys are a warning, and the primary is not safe to lose', async () => {
+  test('paused standbys cause a warning, and the primary is not safe to lose', async () => {
     const primary = await whole();
     for (const standby of standbysOf(primary)) await sql(standby, 'select pg_wal_replay_pause()');
     await until('the warning', 60_000, async () => {
@@ -99,7 +99,7 @@ describe.skipIf(reason)('a DBA works on PostgreSQL', () => {
       room.machines.flatMap(({ disk }) => readdirSync(join(disk, 'pg'))).filter((name) => /aside/.test(name));
     const [before, path] = [asides(), fileOf(primary, 'pg_hba.conf')];
     const allowed = readFileSync(path, 'utf8');
-    // Its next attempt comes well after the next monitor.
+    // Delay each standby's next connection attempt until well after its next monitor.
     for (const standby of standbysOf(primary)) {
       await sql(standby, "alter system set wal_retrieve_retry_interval = '28s'");
       await sql(standby, 'select pg_reload_conf()');

@@ -9,11 +9,11 @@ import { TestedCluster } from './databases/random/tested-cluster.ts';
 import { noNamespaces } from './namespaces/no-namespaces.ts';
 
 const MINUTES = Number(process.env.HOLDFAST_DATABASE_MINUTES ?? 0);
-/** The default run: a switchover, then the loss of the new primary as soon as the status calls that safe. */
+/** The default run: a switchover, then the loss of the new primary as soon as the status reports it as safe. */
 const SHORT = { seed: 39, episodes: 1 };
 const SEED = Number(process.env.HOLDFAST_SEED ?? (MINUTES > 0 ? Date.now() % 1_000_000 : SHORT.seed));
 const FIRST_EPISODE = Number(process.env.HOLDFAST_DATABASE_EPISODE ?? 1);
-/** For the start of the cluster and for the last episode, if each of its waits runs out. */
+/** Extra time for the cluster's start and for the last episode, in case all its waits time out. */
 const EXTRA_MINUTES = 25;
 
 /** Checks a healthy cluster: every server has every acknowledged commit, and no two were ever writable together. */
@@ -61,7 +61,7 @@ describe.concurrent.each(ENGINES)('$name under random faults and DBA commands', 
   if (reason) console.warn(`random faults of ${engine.name}: skipped, ${reason}`);
 
   test.skipIf(reason)(
-    'keeps every acknowledged commit, has one writable server, and reports the truth',
+    'keeps every acknowledged commit, has one writable server, and reports its state correctly',
     async ({ expect }) => {
       const cluster = new TestedCluster(engine);
       const { room } = cluster;

@@ -15,10 +15,10 @@ import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { randomNumbers } from './random-numbers.ts';
 
-/** Time for which things are broken at random. */
+/** How long random faults are injected. */
 const DURATION_MS = Number(process.env.HOLDFAST_FAULT_SECONDS ?? 60) * 1000;
 
-/** The usual run has the same faults every time; a run of a chosen length explores others. */
+/** The default run always has the same faults. A run with an explicit duration explores others. */
 const SEED = Number(
   process.env.HOLDFAST_SEED ?? (process.env.HOLDFAST_FAULT_SECONDS ? Date.now() % 1_000_000 : 987_852),
 );
@@ -51,7 +51,7 @@ describe('random faults', () => {
     });
 
   test(
-    `for ${DURATION_MS / 1000} s never run two copies, stop no daemon by an error, and are healed from`,
+    `for ${DURATION_MS / 1000} s never cause two instances or a daemon failure, and the cluster recovers`,
     async () => {
       await settled(60_000);
       const random = randomNumbers(SEED);
@@ -79,7 +79,7 @@ describe('random faults', () => {
         try {
           await faults[kind]!(member.name);
         } catch (error) {
-          // The victim is down at the moment.
+          // The target of the fault is currently down.
           trail.push(`  ${error instanceof Error ? error.message : error}`);
         }
         await pause(random() * 5_000);
@@ -91,7 +91,7 @@ describe('random faults', () => {
         });
       }
       console.log(`seed ${SEED}: ${trail.filter((line) => !line.startsWith(' ')).join(', ')}`);
-      // A service that was killed while it started is tried again only after a back-off.
+      // A service that was killed during its start is retried only after a backoff.
       await settled(180_000);
       const violations = join(record.dataDirectory, 'web', 'violations');
       expect(existsSync(violations) ? readFileSync(violations, 'utf8') : '').toBe('');

@@ -1,4 +1,4 @@
-/** Small reproducible random numbers; the seed is printed with a failure. */
+/** Returns a seeded pseudorandom generator of numbers in [0, 1). */
 export function randomNumbers(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

@@ -31,7 +31,7 @@ describe.skipIf(reason).concurrent.each(SETUPS)(
     const insist = (command: string) =>
       until(command, 90_000, async () => (await pick(room.machines).holdfast(command)) !== undefined);
 
-    /** Waits until the status says that everything runs, which the locks must confirm. */
+    /** Waits until the status reports every resource as running and the kernel locks confirm it. */
     async function recover(): Promise<void> {
       await insist('ticket grant main --force');
       await room.settled(120_000);
@@ -68,7 +68,7 @@ describe.skipIf(reason).concurrent.each(SETUPS)(
     afterAll(() => room.close(), 60_000);
 
     test(
-      'nothing runs twice, no acknowledged change is lost, and maintenance resets and stops nothing',
+      'no resource runs twice, no acknowledged change is lost, and maintenance resets and stops nothing',
       async () => {
         await recover();
         const endMs = performance.now() + MINUTES * 60_000;

@@ -11,7 +11,7 @@ const missing = ['/usr/bin/redis-server', `${AGENTS}/redis`].find((path) => !exi
 const reason = noNamespaces() ?? (missing && `${missing} is not installed`);
 if (reason) console.warn(`Redis after a failure of all machines: skipped, ${reason}`);
 
-describe.skipIf(reason)('Redis after a failure of all machines', () => {
+describe.skipIf(reason)('Redis after a failure of all nodes', () => {
   const databases = new DatabaseRoom(redis);
   const { room } = databases;
 
@@ -21,10 +21,10 @@ describe.skipIf(reason)('Redis after a failure of all machines', () => {
     if (context.task.result?.state === 'fail') console.error(room.logs(60));
   });
 
-  test('waits for the copy that was promoted last, and promotes none that was away before', async () => {
+  test('waits for the last primary, and promotes no instance that was down before the failure', async () => {
     const last = await databases.ready();
     const others = room.machines.filter(({ name }) => name !== last);
-    // On a busy machine a command may take longer than is waited for; it can be said twice.
+    // A command may time out on a busy host. These commands are idempotent, so they are retried.
     const tell = (machine: Machine, command: string) =>
       until(command, 90_000, () => machine.holdfast(`${command} ${machine.name}`));
     for (const machine of others) await tell(machine, 'node standby');
@@ -34,11 +34,11 @@ describe.skipIf(reason)('Redis after a failure of all machines', () => {
     });
     await until('a write', 60_000, async () => /^[01]\n/.test(await databases.ask('sadd kept 7')));
     await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
-    // The last one comes later: the cluster resets it first.
+    // The last primary's node boots later, because the cluster fences it first.
     await Promise.all(others.map((machine) => room.boot(machine)));
     for (const machine of others) await tell(machine, 'node online');
     await databases.ready();
-    // The agent closes the connections of clients whenever a copy gets another primary.
+    // Poll, because the agent closes client connections whenever an instance gets a new primary.
     await expect.poll(() => databases.ask('smembers kept'), { timeout: 20_000 }).toBe('7\n');
   }, 500_000);
 });

@@ -13,7 +13,7 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const RELEASED = join(ROOT, '../shared/released');
 const NAMES = ['n1', 'n2', 'n3'];
 
-/** Answers like the power switch that the released configuration names. */
+/** A stub for the power switch that the released configuration refers to. */
 const POWER_SWITCH = `
 import socketserver
 class Switch(socketserver.StreamRequestHandler):
@@ -27,7 +27,7 @@ const SITE = `
 error_log /run/nginx.log; pid /run/nginx.pid; events {}
 http { access_log off; server { listen 80; location / { return 200 "shop"; } } }`;
 
-/** Why this cannot run here; undefined when it can. */
+/** Returns the reason to skip these tests, or undefined if they can run. */
 function missing(): string | undefined {
   if (process.getuid?.() !== 0) return 'root is needed for network namespaces';
   if (!existsSync(RELEASED)) return 'the state of released versions is not there';
@@ -37,7 +37,7 @@ function missing(): string | undefined {
   return existsSync('/usr/sbin/nginx') ? undefined : 'nginx is not installed';
 }
 
-/** Matches a value that has at least the fields and entries of this one. */
+/** Returns a matcher for any value that has at least the fields and entries of `value`. */
 function containing(value: unknown): unknown {
   if (Array.isArray(value)) return expect.arrayContaining(value.map(containing));
   if (typeof value !== 'object' || value === null) return value;
@@ -50,12 +50,12 @@ const reason = missing();
 if (reason) console.warn(`state of released versions: skipped, ${reason}`);
 const formats = reason ? [] : readdirSync(RELEASED).filter((name) => /^state-.+\.tar\.gz$/.test(name));
 
-// A file without any test is an error.
-test.skipIf(reason)('there are states of released versions', () =>
+// Vitest fails a file that contains no test.
+test.skipIf(reason)('the state archives of released versions exist', () =>
   expect(formats).toEqual(expect.arrayContaining(['state-format-1.tar.gz', 'state-0.9.0.tar.gz'])),
 );
 
-describe.each(formats)('a stopped cluster of a released version, %s', (archive) => {
+describe.each(formats)('a cluster started from the state of a released version, %s', (archive) => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-released-'));
   const released = join(directory, 'released');
   const network = new Switch();
@@ -106,7 +106,7 @@ describe.each(formats)('a stopped cluster of a released version, %s', (archive) 
       machines[0]!.socket,
     ]);
 
-  test('has quorum, its whole configuration, and every resource runs again that needs no ticket', async () => {
+  test('has quorum and its whole configuration, and restarts every resource that needs no ticket', async () => {
     await until('quorum', 60_000, async () => (await status()).quorate);
     const shown = await holdfast('configure', 'show');
     expect(shown.trim()).toBe(textOf('configure-show.txt').trim());
@@ -123,7 +123,7 @@ describe.each(formats)('a stopped cluster of a released version, %s', (archive) 
       if (down.length > 0) throw new Error(`not started: ${down.join(', ')}`);
       return true;
     });
-    // Resources start on two members while the third one is still being probed.
+    // Resources start on two nodes while the third is still being probed.
     const statesOf = ({ nodes }: StatusReport) => nodes.map(({ name, state }) => ({ name, state }));
     await expect.poll(async () => statesOf(await status()), { timeout: 60_000 }).toEqual(statesOf(before));
     const after = await status();
@@ -138,7 +138,7 @@ describe.each(formats)('a stopped cluster of a released version, %s', (archive) 
     await expectRecordedOutputs();
   }, 180_000);
 
-  /** Each recorded JSON output is contained in the present one. Commands that depend on the local time are left out. */
+  /** Checks that the current JSON outputs contain the recorded ones. Skips commands that depend on the time. */
   async function expectRecordedOutputs(): Promise<void> {
     const { outputs } = JSON.parse(textOf('expected.json')) as { outputs: Record<string, string[]> };
     for (const [file, words] of Object.entries(outputs)) {

@@ -7,7 +7,7 @@ import { PROGRAMS } from './databases/postgres.ts';
 import { noNamespaces } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
 
-/** Without a record, the agent promotes after 20 s. Milliseconds. */
+/** How long to watch for a wrong promotion. Without a record the agent would promote after 20 s. Milliseconds. */
 const WATCH_MS = 35_000;
 
 const reason =

@@ -18,79 +18,76 @@ const reason =
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`databases whose machines are all in trouble: skipped, ${reason}`);
 
-/** Failures that more than the machine of the promoted copy takes part in. */
-describe.skipIf(reason).each(DATABASES)(
-  '$name and clients that write all the time',
-  ({ database, server }) => {
-    const isMissing = !existsSync(server);
-    const databases = new DatabaseRoom(database);
-    const { room } = databases;
-    let observer: WriteObserver | undefined;
+/** These failures involve more than the primary's node. */
+describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ database, server }) => {
+  const isMissing = !existsSync(server);
+  const databases = new DatabaseRoom(database);
+  const { room } = databases;
+  let observer: WriteObserver | undefined;
 
-    beforeAll(async () => {
-      if (isMissing) return;
-      await databases.open();
-      observer = new WriteObserver(room.machines, database);
-    }, 180_000);
+  beforeAll(async () => {
+    if (isMissing) return;
+    await databases.open();
+    observer = new WriteObserver(room.machines, database);
+  }, 180_000);
 
-    afterAll(async () => {
-      observer?.stop();
-      if (!isMissing) await databases.close();
-    }, 90_000);
+  afterAll(async () => {
+    observer?.stop();
+    if (!isMissing) await databases.close();
+  }, 90_000);
 
-    afterEach((context) => {
-      if (context.task.result?.state === 'fail') console.error(room.logs(60));
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(room.logs(60));
+  });
+
+  function expectOneWriter(): void {
+    expect(observer?.answers).toBeGreaterThan(0);
+    expect(observer?.overlaps()).toEqual([]);
+  }
+
+  /** Waits until `db status` reports that the last promotion lost nothing, or where the lost data is kept. */
+  async function expectToldLoss(): Promise<void> {
+    const promoted = await databases.ready();
+    const wanted = new RegExp(`${promoted} promoted .* ago: (0 \\w+ lost|.* kept in )`);
+    await until('word of the promotion', 60_000, async () => {
+      const text = await room.machine(promoted).holdfast(`db status ${database.resource}`);
+      if (wanted.test(text)) return true;
+      throw new Error(text);
     });
+  }
 
-    function expectOneWriter(): void {
-      expect(observer?.answers).toBeGreaterThan(0);
-      expect(observer?.overlaps()).toEqual([]);
-    }
-
-    /** Waits until people are told how much the last promotion has lost, or where it is kept. */
-    async function expectToldLoss(): Promise<void> {
-      const promoted = await databases.ready();
-      const wanted = new RegExp(`${promoted} promoted .* ago: (0 \\w+ lost|.* kept in )`);
-      await until('word of the promotion', 60_000, async () => {
-        const text = await room.machine(promoted).holdfast(`db status ${database.resource}`);
-        if (wanted.test(text)) return true;
-        throw new Error(text);
+  test.skipIf(isMissing)(
+    'loses no write when the primary is partitioned from the cluster but not from its clients',
+    async () => {
+      let first = '';
+      const { lost } = await databases.under(async (promoted) => {
+        first = promoted;
+        await room.network.cut(room.machine(promoted), ['link0', 'link1']);
+        await until('a promoted copy elsewhere', 120_000, async () => {
+          const next = await databases.promoted();
+          return next !== undefined && next !== promoted;
+        });
       });
-    }
+      expect(lost).toEqual([]);
+      expectOneWriter();
+      await room.network.heal(room.machine(first), ['link0', 'link1']);
+      await databases.repair(first);
+      await expectToldLoss();
+    },
+    LONGEST_MS,
+  );
 
-    test.skipIf(isMissing)(
-      'lose no write where the promoted copy still answers them and no member any more',
-      async () => {
-        let first = '';
-        const { lost } = await databases.under(async (promoted) => {
-          first = promoted;
-          await room.network.cut(room.machine(promoted), ['link0', 'link1']);
-          await until('a promoted copy elsewhere', 120_000, async () => {
-            const next = await databases.promoted();
-            return next !== undefined && next !== promoted;
-          });
-        });
-        expect(lost).toEqual([]);
-        expectOneWriter();
-        await room.network.heal(room.machine(first), ['link0', 'link1']);
-        await databases.repair(first);
-        await expectToldLoss();
-      },
-      LONGEST_MS,
-    );
-
-    test.skipIf(isMissing)(
-      'lose no write where all machines lose their power at once, and have one promoted copy again',
-      async () => {
-        const { lost } = await databases.under(async () => {
-          await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
-          await Promise.all(room.machines.map((machine) => room.boot(machine)));
-        });
-        expect(lost).toEqual([]);
-        expectOneWriter();
-        await expectToldLoss();
-      },
-      LONGEST_MS,
-    );
-  },
-);
+  test.skipIf(isMissing)(
+    'loses no write when all nodes lose power at once, and has one primary again',
+    async () => {
+      const { lost } = await databases.under(async () => {
+        await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
+        await Promise.all(room.machines.map((machine) => room.boot(machine)));
+      });
+      expect(lost).toEqual([]);
+      expectOneWriter();
+      await expectToldLoss();
+    },
+    LONGEST_MS,
+  );
+});

@@ -11,6 +11,6 @@ keepsPromises('Galera with its unchanged agent', { database: galera, needs: [PRO
 keepsPromises('RabbitMQ with its unchanged agent', {
   database: rabbitmq,
   needs: ['/usr/sbin/rabbitmq-server', `${AGENTS}/rabbitmq-cluster`, '/usr/lib/python3/dist-packages/pika'],
-  // Its first start alone takes minutes.
+  // No event is tested by default, because RabbitMQ's first start alone takes minutes.
   events: [],
 });

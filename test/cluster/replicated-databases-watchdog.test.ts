@@ -19,9 +19,9 @@ const reason =
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`databases on machines with a watchdog: skipped, ${reason}`);
 
-/** The power device is dead all the time, so that the others have nothing but the watchdog's time to count on. */
+/** The fence device is down throughout, so the other nodes can rely only on the watchdog timeout. */
 describe.skipIf(reason).each(DATABASES)(
-  '$name on machines with a watchdog',
+  '$name on nodes with a watchdog',
   ({ database, server, process: program }) => {
     const isMissing = !existsSync(server);
     const databases = new DatabaseRoom({
@@ -41,7 +41,7 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
     });
     const { room } = databases;
     const devices: WatchdogDevice[] = [];
-    /** Server processes that were there when the timer was stopped, by machine. */
+    /** The server processes that were running on each node when its watchdog was disarmed. */
     const rest = new Map<string, Promise<string>>();
     let observer: WriteObserver | undefined;
 
@@ -70,7 +70,7 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
     });
 
     test.skipIf(isMissing)(
-      'is let go only after the last process of the server has ended',
+      'the watchdog is disarmed only after the last server process has exited',
       async () => {
         let first = '';
         const { lost } = await databases.under(async (promoted) => {
@@ -90,7 +90,7 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
     );
 
     test.skipIf(isMissing)(
-      'ends a machine whose daemon hangs, before another copy is promoted',
+      'the watchdog resets a node whose daemon hangs before another instance is promoted',
       async () => {
         let first = '';
         const { lost } = await databases.under(async (promoted) => {

@@ -7,7 +7,7 @@ import { randomNumbers } from './random-numbers.ts';
 
 const ROUNDS = Number(process.env.HOLDFAST_SWITCHES ?? 20);
 const LINKS = ['link0', 'link1'] as const;
-/** Between the first and the last port that passes anything again. Milliseconds. */
+/** Maximum time between the first and the last switch port coming back up. Milliseconds. */
 const APART_MS = 3000;
 
 const reason =
@@ -15,14 +15,14 @@ const reason =
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes many minutes (npm run test:soak)');
 if (reason) console.warn(`restarted switches: skipped, ${reason}`);
 
-describe.skipIf(reason).each([3, 5, 2])('%i machines on one switch, with their power control', (count) => {
+describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one switch', (count) => {
   const room = new MachineRoom();
   const seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000);
   const random = randomNumbers(seed);
 
   beforeAll(async () => {
     await room.open(count);
-    // Fence devices fail with the switch, and what runs beside them need not move for that.
+    // The fence device fails along with the switch. Stickiness keeps other resources from moving as a result.
     await room.configure(`${roomConfiguration(room)}\nrsc_defaults resource-stickiness=1`);
     await until('the virtual IP', 60_000, () => room.holderOf('vip'));
     await room.settled();
@@ -34,14 +34,14 @@ describe.skipIf(reason).each([3, 5, 2])('%i machines on one switch, with their p
 
   afterAll(() => room.close(), 30_000);
 
-  /** Something is back after a while of its own. */
+  /** Runs a repair after a random delay. */
   async function later(happen: () => Promise<void> | void): Promise<void> {
     await pause(random() * APART_MS);
     await happen();
   }
 
   test(
-    `it restarts ${ROUNDS} times, and no machine is reset`,
+    `the switch restarts ${ROUNDS} times, and no node is fenced`,
     async () => {
       for (let round = 1; round <= ROUNDS; round++) {
         const runner = await room.holderOf('vip');

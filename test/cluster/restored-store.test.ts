@@ -6,13 +6,13 @@ import { clientOf, killMember } from '../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
-describe('a member whose store is restored from a backup (rule 16)', () => {
+describe('a node whose store is restored from a backup (rule 16)', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let n1: DevMember;
   let n3: DevMember;
 
   beforeAll(async () => {
-    // It is started by hand, once its files are as they are to be.
+    // The test restarts the daemon itself, after it has replaced the files.
     cluster = await startLoopbackCluster({ restartDelayMs: 3_600_000 });
     n1 = cluster.record.members[0]!;
     n3 = cluster.record.members[2]!;
@@ -40,7 +40,7 @@ describe('a member whose store is restored from a backup (rule 16)', () => {
     });
   };
 
-  test('ends for good, and the others say why and go on without its vote', async () => {
+  test('exits at every start, and the other nodes report why and continue without its vote', async () => {
     await until('the member', 30_000, () => isOnline(1));
     killMember(cluster.record, 'n3');
     await until('its end', 10_000, () => !isUp());
@@ -48,7 +48,7 @@ describe('a member whose store is restored from a backup (rule 16)', () => {
     cluster.supervisor.start(n3);
     await until('the member again', 60_000, () => isOnline(2));
     for (let count = 0; count < 5; count++) await write(`w${count}`);
-    // Promises are on the others' disks within two seconds.
+    // Within two seconds the other nodes have persisted what this node has acknowledged.
     await pause(4000);
     killMember(cluster.record, 'n3');
     await until('its end', 10_000, () => !isUp());
@@ -59,7 +59,7 @@ describe('a member whose store is restored from a backup (rule 16)', () => {
       await until(`an end of start ${start}`, 30_000, () => endings().length === start && !isUp());
     }
     expect(endings()).toEqual(['STORE_OUTDATED', 'STORE_OUTDATED']);
-    // The member ends without waiting for the leader to commit the finding and then to take its vote away.
+    // The daemon exits without waiting for the leader to commit the finding and remove its vote.
     await expect
       .poll(() => clientOf(n1).status(), { timeout: 60_000 })
       .toMatchObject({

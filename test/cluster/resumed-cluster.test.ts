@@ -9,7 +9,7 @@ import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 import { OWN_PORT } from './own-places.ts';
 
-test('a stopped development cluster comes back with the changes made to it', async () => {
+test('a stopped development cluster resumes with its configuration changes', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-resumed-'));
   const options = {
     root: ROOT,

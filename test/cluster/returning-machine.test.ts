@@ -8,7 +8,7 @@ import { noNamespaces } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-/** A web server whose agent gives no answer where /srv/hangs is. The pid file ends with the machine. */
+/** A web server agent whose monitor hangs if /srv/hangs exists. The PID file is lost on power-off. */
 const AGENT = `#!/bin/sh
 pid=/run/site-$OCF_RESOURCE_INSTANCE.pid
 running() { [ -s $pid ] && kill -0 "$(cat $pid)" 2> /dev/null; }
@@ -38,7 +38,7 @@ const reason =
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes a minute (npm run test:soak)');
 if (reason) console.warn(`a returning machine: skipped, ${reason}`);
 
-describe.skipIf(reason)('a machine that comes back with an agent that hangs', () => {
+describe.skipIf(reason)('a node that rejoins with a hanging agent', () => {
   const room = new MachineRoom();
   const back = () => room.machine('m3');
 
@@ -67,7 +67,7 @@ location news-here news 100: m2`);
       () => undefined,
     );
 
-  test('keeps no service elsewhere from being recovered, and ends none', async () => {
+  test('neither blocks the recovery of services on other nodes nor stops any of them', async () => {
     expect(await room.holderOf('web')).toBe('m1');
     const m1 = room.machine('m1');
     const news = await pidOn(room.machine('m2'), 'news');
@@ -77,7 +77,7 @@ location news-here news 100: m2`);
       (await room.status()).nodes.some(({ state }) => state !== 'online'),
     );
     await room.boot(back());
-    // Power control may reset it meanwhile, which it survives.
+    // The fence device may reset the node meanwhile, which this wait tolerates.
     await until('its probes', 60_000, async () =>
       (
         await back()
@@ -96,7 +96,7 @@ location news-here news 100: m2`);
     const awayMs = Date.now() - killedMs;
     console.log(`the web server was away for ${(awayMs / 1000).toFixed(1)} s`);
     expect(awayMs).toBeLessThan(15_000);
-    // The probes end after their timeout of 20 s.
+    // The probes time out after 20 s.
     await until('the end of the probes', 60_000, async () =>
       (await room.status()).failures?.some(({ node }) => node === 'm3'),
     );

@@ -13,7 +13,7 @@ let poller: ServicePoller;
 
 beforeAll(async () => {
   cluster = await startLoopbackCluster({ example: join(ROOT, 'examples/first-cluster') });
-  // A client with patience, so that only an answer that never comes is lost.
+  // The timeout is long, so that only a response that never arrives counts as lost.
   poller = new ServicePoller({ endpoint: cluster.record.endpoint, intervalMs: 50, timeoutMs: 5000 });
 }, 60_000);
 
@@ -22,14 +22,14 @@ afterAll(async () => {
   await cluster?.stop();
 }, 30_000);
 
-/** A fence device is no process: in maintenance a daemon that is back does not start it, and uses it all the same. */
+/** Excludes fence devices. In maintenance a restarted daemon does not start them, but can still use them. */
 const servicesOf = ({ resources }: StatusReport) =>
   resources.filter(({ agent }) => !agent.startsWith('stonith:'));
 
 const incarnationOf = ({ nodes }: StatusReport, name: string) =>
   nodes.find((node) => node.name === name)?.incarnation ?? 0;
 
-/** Every member is there, every service runs, and nothing is left to do. */
+/** Waits until every node is online, every service is running and the cluster is idle. */
 async function atRest(): Promise<StatusReport> {
   return until('a cluster at rest', 60_000, async () => {
     const status = await clientOf(cluster.record.members[0]!).status({ timeoutMs: 5000 });
@@ -40,7 +40,7 @@ async function atRest(): Promise<StatusReport> {
   });
 }
 
-test('every daemon is restarted in maintenance, and a client that asks every 50 ms loses no answer', async () => {
+test('a rolling restart of the daemons in maintenance fails no request of a client that polls every 50 ms', async () => {
   const maintain = async (state: 'on' | 'off') => {
     const outcome = await runAt(cluster.record.members[0]!.socket, Maintenance, [state, '--yes']);
     expect(outcome).toMatchObject({ code: 0 });
@@ -60,11 +60,11 @@ test('every daemon is restarted in maintenance, and a client that asks every 50 
       60_000,
       () => cluster.supervisor.pidOf(member.name) === undefined,
     );
-    // It ended with 0: the supervisor leaves it alone.
+    // The supervisor does not restart a daemon that exited with code 0.
     await pause(200);
     expect(cluster.supervisor.pidOf(member.name)).toBeUndefined();
     cluster.supervisor.start(member);
-    // The last report that a follower has may be from before the end, and show the old incarnation online.
+    // A follower's last status report may predate the exit and still show the old incarnation as online.
     await until(`the next incarnation of ${member.name}`, 60_000, async () => {
       const status = await clientOf(cluster.record.members[0]!).status({ timeoutMs: 5000 });
       return incarnationOf(status, member.name) > incarnationOf(before, member.name);
@@ -72,7 +72,7 @@ test('every daemon is restarted in maintenance, and a client that asks every 50 
     await atRest();
   }
   await maintain('off');
-  // Time enough for every monitor to have looked.
+  // Wait until every monitor has run.
   await pause(6000);
   const after = await atRest();
   await poller.stop();

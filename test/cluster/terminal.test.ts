@@ -6,7 +6,7 @@ import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
 
-/** An agent that fails with a reason that clears the screen and writes something else there. */
+/** An agent whose exit reason contains escape sequences that clear the screen and overwrite it. */
 const HOSTILE = `#!/bin/sh
 case "$1" in
 meta-data) cat <<END
@@ -43,7 +43,7 @@ describe.runIf(UNIT_TESTS_RUN && HAS_PTY)('on a terminal', () => {
   }, 60_000);
   afterAll(() => daemon.end());
 
-  test('nothing that an agent says does anything but to be seen', () => {
+  test("control characters in an agent's output are escaped", () => {
     for (const command of ['status', 'status --json', 'resource list', 'resource why bad']) {
       const shown = onTerminal(command);
       expect({ command, shown }).not.toMatchObject({ shown: expect.stringContaining('\u001b[2J') });
@@ -51,7 +51,7 @@ describe.runIf(UNIT_TESTS_RUN && HAS_PTY)('on a terminal', () => {
     expect(onTerminal('status')).toContain('\\u001b[2J\\u001b[Hall is well');
   });
 
-  test('passwords are hidden in every form, unless they are asked for', () => {
+  test('passwords are masked in every output format unless --secrets is given', () => {
     const forms = ['configure show', 'configure show xml', 'configure show --json', 'configure show bad'];
     for (const command of [
       ...forms,
@@ -71,7 +71,7 @@ describe.runIf(UNIT_TESTS_RUN && HAS_PTY)('on a terminal', () => {
     }
   }, 60_000);
 
-  test('values that XML cannot hold are refused with the place', () => {
+  test('values that XML cannot represent are rejected with the position of the character', () => {
     const set = daemon.holdfast(['resource', 'param', 'bad', 'set', 'motto', 'a\u0001']);
     expect(set.stdout + set.stderr).toMatch(/bad .*motto.* has the character \\u0001 at position 2/);
     expect(set.code).not.toBe(0);

@@ -8,7 +8,7 @@ import { ROOT } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { OWN_PORT } from './own-places.ts';
 
-test('the tour: a killed machine is detected, fenced, replaced, and comes back, with never two copies', async () => {
+test('the tour: a killed node is detected and fenced, its service fails over, and two instances never run', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-tour-'));
   const lines: string[] = [];
   try {
@@ -22,7 +22,7 @@ test('the tour: a killed machine is detected, fenced, replaced, and comes back, 
     expect(result.violations).toEqual([]);
     expect(result.survivor).not.toBe(result.victim);
     expect(result.timeline.fencingProven).toBeLessThanOrEqual(result.timeline.started ?? 0);
-    // A failover takes 3 s; one that waited for the killed member as for an unheard one would take more than 20 s.
+    // A failover takes 3 s. If the leader waited for the killed node to report, it would take over 20 s.
     expect(result.firstNewAnswerMs).toBeLessThan(20_000);
   } finally {
     console.log(lines.join('\n'));
@@ -31,7 +31,7 @@ test('the tour: a killed machine is detected, fenced, replaced, and comes back, 
 }, 240_000);
 
 test.each(['Ctrl-C, and again', 'a reader that has seen enough'])(
-  '%s ends a tour, and all that it has started',
+  '%s stops a tour and all its daemons',
   async (how) => {
     const directory = mkdtempSync(join(tmpdir(), 'holdfast-tour-'));
     const program = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
@@ -57,7 +57,7 @@ test.each(['Ctrl-C, and again', 'a reader that has seen enough'])(
       } else tour.stdout.destroy();
       const code = await ended;
       const alive = () => pids.filter((pid) => existsSync(`/proc/${pid}/exe`));
-      // What was killed may take a moment to end.
+      // Killed processes may take a moment to exit.
       await until('the end of its daemons', 30_000, () => alive().length === 0).catch(() => undefined);
       left = alive();
       expect({ code, left }).toEqual({ code: 130, left: [] });

@@ -9,7 +9,7 @@ const directory = mkdtempSync(join(tmpdir(), 'holdfast-truthful-'));
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 let [first, second] = ['', ''];
 
-/** Keeps its state in files. An action fails while `RESOURCE.ACTION` exists. */
+/** An agent that keeps its state in files. An action fails while the file `RESOURCE.ACTION` exists. */
 const AGENT = `#!/bin/sh
 name=\${OCF_RESOURCE_INSTANCE%%:*}; state=${directory}/$HOLDFAST_NODE.$name
 case $1 in
@@ -24,7 +24,7 @@ esac
 echo "$1 $name" >> ${directory}/calls
 `;
 
-/** Runs a shell script in which `holdfast` is the command line for the first node. */
+/** Runs a shell script in which `holdfast` connects to the first node. */
 function shell(script: string): Promise<{ code: number; out: string }> {
   const PATH = `${join(ROOT, 'packages/cli/dist/bundle')}:${process.env.PATH}`;
   const env = {
@@ -100,7 +100,7 @@ test('a restart whose start fails does not exit with status 0', async () => {
   expect(out).not.toContain('web runs');
 }, 60_000);
 
-test('a runtime record survives undo and backups, and is in no diff or version', async () => {
+test('a runtime record survives undo and backups, and appears in no diff or version', async () => {
   const record = (revision: number) =>
     `holdfast tool crm_attribute --type crm_config --set-name replication-of-pg --name replication-of-pg --update revision=${revision}`;
   const out = await succeed(`${record(3)}
@@ -119,7 +119,7 @@ test('a runtime record survives undo and backups, and is in no diff or version',
   expect(await succeed('holdfast configure show')).not.toContain('replication-of');
 }, 90_000);
 
-test('a token and a key are read from a pipe that is still empty', async () => {
+test('a token and a key are read from a pipe whose input arrives late', async () => {
   const { out } = await shell(`(sleep 2; echo) | holdfast cluster join &
     (sleep 2; echo word) | holdfast cluster witness http://127.0.0.1:9/bucket/folder --key-file - & wait`);
   expect(out).toContain('there is no token to join with');

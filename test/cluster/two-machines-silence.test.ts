@@ -10,7 +10,7 @@ const reason =
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes two minutes (npm run test:soak)');
 if (reason) console.warn(`a short silence: skipped, ${reason}`);
 
-describe.skipIf(reason)('two machines with power control that takes longer than a machine to boot', () => {
+describe.skipIf(reason)('two nodes with a fence device that takes longer than a node takes to boot', () => {
   const room = new MachineRoom();
   const runner = async () => room.machine(await until('the address', 30_000, () => room.holderOf('address')));
 
@@ -36,7 +36,7 @@ rsc_defaults resource-stickiness=1`);
     [1000, 1],
     [2000, 1],
   ])(
-    'a silence of %i ms has at most %i reset',
+    'a partition of %i ms causes at most %i reset',
     async (silenceMs, atMost) => {
       const serving = await runner();
       const idle = room.machine(serving.name === 'm1' ? 'm2' : 'm1');
@@ -45,7 +45,7 @@ rsc_defaults resource-stickiness=1`);
       await room.network.cut(idle, ['link0', 'link1']);
       await pause(silenceMs);
       await room.network.heal(idle, ['link0', 'link1']);
-      // A second order would have been carried out by then.
+      // A second fencing request would have been executed within this time.
       await pause(12_000);
       await room.settled();
       const reset = room.power.orders.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);

@@ -14,14 +14,14 @@ import { type Scene, TWO_MACHINE_EVENTS } from './namespaces/two-machine-events.
 import { WatchdogDevice } from './namespaces/watchdog-device.ts';
 
 const DOCUMENT = readFileSync(fileURLToPath(new URL('../../docs/two-machines.md', import.meta.url)), 'utf8');
-/** Long enough for any member to stop something, and for a device to be asked again. Milliseconds. */
+/** Long enough for a node to stop a resource and for a fence device to be retried. Milliseconds. */
 const WATCHED_MS = 12_000;
-/** Time that the power control of most servers takes. Milliseconds. */
+/** Time that the fence device of a typical server takes. Milliseconds. */
 const POWER_MS = 1000;
 
 /**
- * Added to the times of the document, which hold for machines with processors of their own (test/bench measures them).
- * It is half of the 20 s for which a leader waits for unheard members, so one such wait too many still fails.
+ * Slack added to the documented times, which assume dedicated CPUs (test/bench measures them). It is half of the 20 s
+ * that a leader waits for unreachable nodes, so one needless wait of that kind still fails the test.
  */
 const BUSY_MS = 10_000;
 
@@ -30,14 +30,14 @@ const WITHOUT_POWER_CONTROL = ['neither', OBJECT];
 const STORE_PORT = 9000;
 const STORE = `http://${CLIENT_ADDRESS}:${STORE_PORT}/shop/ha`;
 
-/** The lines of the table of events: what happens, then a cell for each set-up. */
+/** The rows of the document's event table: the event, then one cell for each setup. */
 const [SETUPS = [], , ...EVENTS] = DOCUMENT.slice(DOCUMENT.indexOf('| event |'))
   .split('\n\n', 1)[0]!
   .split('\n')
   .map((line) => line.split('|').slice(1, -1))
   .map((cells) => cells.map((cell) => cell.trim()));
 
-/** Types the commands of the document for this set-up, one after the other. */
+/** Runs the document's commands for this setup in order. */
 async function setUp(room: MachineRoom, setup: string): Promise<void> {
   const names = room.machines.map(({ name }) => name);
   const socket = join(room.directory, 'power.sock');
@@ -65,7 +65,7 @@ async function setUp(room: MachineRoom, setup: string): Promise<void> {
   }
 }
 
-/** An object store where the clients are. */
+/** Starts an object store on the client network. */
 async function openStore({ network }: MachineRoom): Promise<ChildProcess> {
   const program = fileURLToPath(new URL('./namespaces/object-server.mjs', import.meta.url));
   const store = network.converse(process.execPath, program, CLIENT_ADDRESS, String(STORE_PORT));
@@ -73,7 +73,7 @@ async function openStore({ network }: MachineRoom): Promise<ChildProcess> {
   return store;
 }
 
-/** Has each machine reset once while it runs nothing, as the document says; m2 is the idle one there. */
+/** Fences each node once while it is idle, as the document describes. In the document m2 is the idle node. */
 async function testPowerControl(room: MachineRoom, { runner, idle }: Scene): Promise<void> {
   const named = (text: string) =>
     text.replace(/\bm[12]\b/g, (name) => (name === 'm2' ? idle.name : runner.name));
@@ -93,20 +93,20 @@ async function testPowerControl(room: MachineRoom, { runner, idle }: Scene): Pro
 const reason = noNamespaces();
 if (reason) console.warn(`two machines: skipped, ${reason}`);
 
-/** Has two machines live through every event of the document. @param setup a column of its table of events */
+/** Defines a test for every event of the document. @param setup a column of its event table */
 export function testTwoMachines(setup: string): void {
-  describe.skipIf(reason)(`two machines with ${setup}`, () => {
+  describe.skipIf(reason)(`two nodes with ${setup}`, () => {
     const room = new MachineRoom();
     const seconds: string[] = [];
     const watchdogs = new Map<Machine, WatchdogDevice>();
     let store: ChildProcess | undefined;
     let beganMs = 0;
 
-    /** The machine's own watchdog, for as long as it has power. */
+    /** Gives a node a new watchdog, which lasts until the next power loss. */
     async function equip(machine: Machine): Promise<void> {
       watchdogs.get(machine)?.stop();
       const reset = async () => {
-        // Without power there is no watchdog either.
+        // The watchdog of a host that is powered off cannot fire.
         if (!machine.poweredOn) return;
         await room.powerOff(machine);
         await room.boot(machine);
@@ -119,7 +119,7 @@ export function testTwoMachines(setup: string): void {
     async function scene(): Promise<Scene> {
       const name = await until('the address to run', 30_000, () => room.holderOf('address'));
       const idle = room.machine(name === 'm1' ? 'm2' : 'm1');
-      // One that has just come back is online a moment before it may go on alone.
+      // A node that has just rejoined is online shortly before it is allowed to continue alone.
       await pause(2000);
       return { room, runner: room.machine(name), idle };
     }
@@ -155,7 +155,7 @@ export function testTwoMachines(setup: string): void {
 
     const column = SETUPS.indexOf(setup);
     const told = EVENTS.filter((cells) => cells[column] !== '-');
-    /** Compares what the client sees with what the document says; then the event is still going on. */
+    /** Compares what the client sees with the documented outcome, before the event is repaired. */
     async function watch(claim: string, { runner, idle }: Scene): Promise<void> {
       const view = () => viewSince(room.observer!, beganMs);
       const [, atMost] = /^moves, (\d+) s$/.exec(claim) ?? [];
@@ -172,7 +172,7 @@ export function testTwoMachines(setup: string): void {
       if (claim === 'away until you confirm') await confirmOff(runner, idle);
     }
 
-    /** Types what the document says to a machine that is left. */
+    /** Runs the document's `node confirm` command on the surviving node. */
     async function confirmOff(dead: Machine, left: Machine): Promise<void> {
       const [, command = ''] = /^ {4}m1 +holdfast (node confirm .*)$/m.exec(DOCUMENT) ?? [];
       await left.holdfastByHand(command.replace('m2', dead.name));
@@ -209,7 +209,7 @@ export function testTwoMachines(setup: string): void {
     );
 
     test.runIf(setup === 'power control').each([100, 20_000])(
-      'one is reset and not both, with a power control that takes %i ms',
+      'only one of the two nodes is fenced, with a fence device that takes %i ms',
       async (delayMs) => {
         const { runner, idle } = await scene();
         room.power.delayMs = delayMs;
@@ -220,7 +220,7 @@ export function testTwoMachines(setup: string): void {
         await room.network.cut(idle, ['link0', 'link1']);
         await until('a reset', delayMs + 40_000, () => orders().length > 0);
         await until('its return', 20_000, () => idle.poweredOn);
-        // Whoever has returned would have the other one reset now; an order is pending from the moment it is given.
+        // A rebooted node that wrongly fenced its peer would do so now. A request is pending as soon as it is sent.
         await pause(8000);
         expect(room.power.pending).toBe(0);
         await room.network.heal(idle, ['link0', 'link1']);
@@ -232,7 +232,7 @@ export function testTwoMachines(setup: string): void {
     );
 
     test.runIf(setup === OBJECT)(
-      'the store is shown with what it decides, and nobody asks for fencing besides',
+      'cluster witness shows the object store and its role, and no warning demands fencing',
       async () => {
         const { runner } = await scene();
         const shown = await runner.holdfast('cluster witness');
@@ -246,7 +246,7 @@ export function testTwoMachines(setup: string): void {
     );
 
     test.runIf(setup === 'power control')(
-      'who has a machine fenced is first shown what runs there',
+      'node fence shows the affected resources before it asks for confirmation',
       async () => {
         const { runner } = await scene();
         const before = room.power.orders.length;
@@ -257,7 +257,7 @@ export function testTwoMachines(setup: string): void {
     );
 
     test.runIf(setup === 'neither')(
-      'a power control that one of them does not reach is found out before it is needed',
+      'a fence device that one node cannot reach is reported before it is needed',
       async () => {
         const { runner, idle } = await scene();
         const file = join(room.directory, 'far.crm');
@@ -282,9 +282,9 @@ export function testTwoMachines(setup: string): void {
       150_000,
     );
 
-    // It leaves one of them behind, so it comes last.
+    // This test excludes one node from the cluster, so it must run last.
     test.runIf(setup === 'neither')(
-      'who was stopped and is all that is left goes on by the command that its status prints',
+      'a stopped node that is the only survivor recovers with the command that its status prints',
       async () => {
         const { runner, idle } = await scene();
         await idle.holdfast('cluster stop');

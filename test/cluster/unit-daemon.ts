@@ -6,19 +6,19 @@ import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 import { ownAddress } from './own-places.ts';
 
-/** These tests start the daemon as root does, and come as several users. */
+/** True if tests can start the daemon as root and connect to it as other users. */
 export const UNIT_TESTS_RUN = process.getuid?.() === 0 && groupId('haclient') !== undefined;
 
 export interface UnitDaemonOptions {
   readonly name?: string;
-  /** `HOST:PORT`. @default a place on loopback that no other test has */
+  /** `HOST:PORT`. @default a loopback address that no other test uses */
   readonly listen?: string;
-  /** Group of the process, for units of before and of administrators. @default what the unit says */
+  /** The process's group, to imitate older or customized units. @default the group in the unit file */
   readonly group?: string;
   readonly settings?: Readonly<Record<string, unknown>>;
-  /** Folder with the state of an earlier one. @default a new one */
+  /** A directory with the state of an earlier daemon. @default a new directory */
   readonly folder?: string;
-  /** Command that runs it, in place of this machine: `unshare -n ...`. It must not stay between the two. */
+  /** A wrapper command such as `unshare -n ...`. It must exec the daemon rather than fork it. */
   readonly within?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -30,7 +30,7 @@ export interface Outcome {
   readonly stderr: string;
 }
 
-/** One daemon as `holdfastd.service` starts it: root, its group, its folders, nothing of this shell. */
+/** A daemon started as `holdfastd.service` starts it: as root, with its group and a clean environment. */
 export class UnitDaemon {
   readonly folder: string;
   readonly socket: string;
@@ -39,7 +39,7 @@ export class UnitDaemon {
 
   constructor(options: UnitDaemonOptions = {}) {
     this.folder = options.folder ?? mkdtempSync(join(tmpdir(), 'holdfast-unit-'));
-    // As a folder in /run: others may look for the socket in it.
+    // Like a directory in /run, this one must let other users reach the socket.
     execFileSync('chmod', ['755', this.folder]);
     const runtime = join(this.folder, 'run');
     this.socket = join(runtime, 'holdfast.sock');
@@ -75,12 +75,12 @@ export class UnitDaemon {
     });
   }
 
-  /** Waits until it answers. */
+  /** Waits until the daemon responds. */
   async ready(): Promise<void> {
     await until('the daemon', 20_000, () => this.holdfast(['status']).code !== 69 && this.isListening());
   }
 
-  /** Waits for it and founds a cluster with it. */
+  /** Waits for the daemon and initializes a cluster on it. */
   async found(): Promise<void> {
     await until('the socket', 20_000, () => this.isListening());
     const outcome = this.holdfast(['cluster', 'init', '--name', 'unit']);
@@ -92,7 +92,7 @@ export class UnitDaemon {
     return spawnSync('test', ['-S', this.socket]).status === 0;
   }
 
-  /** Runs the command line as a user, by default root; `groups` in place of the user's own. */
+  /** Runs the command line as a user, by default root. `groups` replaces the user's groups. */
   holdfast(args: readonly string[], as: { user?: string; groups?: string; input?: string } = {}): Outcome {
     return this.run([join(ROOT, 'packages/cli/dist/bundle/holdfast'), ...args], as);
   }
@@ -109,7 +109,7 @@ export class UnitDaemon {
     return { code: status, stdout, stderr };
   }
 
-  /** Sends it a signal and waits for its end. Returns the exit code; null after a signal. */
+  /** Signals the daemon and waits for it to exit. Returns the exit code, or null if a signal killed it. */
   async signal(signal: NodeJS.Signals): Promise<number | null> {
     if (this.process.exitCode === null && this.process.signalCode === null) {
       const ended = new Promise((resolve) => this.process.once('exit', resolve));
@@ -119,7 +119,7 @@ export class UnitDaemon {
     return this.process.exitCode;
   }
 
-  /** Ends it at once and removes what it kept. */
+  /** Kills the daemon and removes its files. */
   async end(): Promise<void> {
     await this.signal('SIGKILL');
     if (!process.env.HOLDFAST_KEEP) rmSync(this.folder, { recursive: true, force: true });

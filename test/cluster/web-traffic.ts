@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Switch } from './namespaces/switch.ts';
 
-/** A web server in Python that answers on port 8000 with the name of its machine. */
+/** A Python web server that responds on port 8000 with the name of its node. */
 export const WEB_SERVER = `
 import http.server, os
 class Answer(http.server.BaseHTTPRequestHandler):
@@ -24,7 +24,7 @@ while True:
     time.sleep(0.02)
 `;
 
-/** A client outside the cluster that asks 40 times a second; each answer, or why there was none, joins `answers`. */
+/** Starts an outside client that sends 40 requests a second and appends each response or error to `answers`. */
 export function askAllTheTime(network: Switch, url: string, answers: string[]): ChildProcess {
   return network.followClient('python3', ['-c', CLIENT, url], (line) => answers.push(line));
 }

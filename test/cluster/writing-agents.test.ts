@@ -16,19 +16,19 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
-/** A piece of the guide that is to be run or written, in order. */
+/** A code block of the guide, which is either run or written to a file. */
 interface Snippet {
   readonly language: string;
-  /** File that it is. */
+  /** The file to write the block to, if any. */
   readonly file: string | undefined;
   readonly text: string;
 }
 
 const FENCE = /^```(\w+)(?: (\S+))?\n([\s\S]*?)^```$/gm;
-/** Machines of the guide are members on this machine: what would go there is run here. */
+/** An `ssh` stub that runs the command locally, because all nodes of the guide are on this host. */
 const SSH = '#!/bin/sh\nshift\nexec sh -c "$*"\n';
 
-describe('the guide for authors of agents', () => {
+describe('the guide for agent authors', () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-guide-'));
   const written = join(folder, 'ticker-time');
   let project = folder;
@@ -62,7 +62,7 @@ describe('the guide for authors of agents', () => {
     });
   }
 
-  test('leads to a promotable agent that works, as it is written', async () => {
+  test('produces a working promotable agent when followed literally', async () => {
     const guide = readFileSync(join(ROOT, 'docs/writing-agents.md'), 'utf8')
       .replaceAll('/usr/lib/ocf', join(folder, 'ocf'))
       .replaceAll('/tmp/ticker-time', written);
@@ -83,7 +83,7 @@ describe('the guide for authors of agents', () => {
     await until('the time', 10_000, () => existsSync(written));
   }, 300_000);
 
-  test('that writes again when its promoted process was killed', async () => {
+  test('produces an agent that resumes writing after its promoted process is killed', async () => {
     const pid = await until('the promoted copy', 10_000, () => promotedProcess());
     process.kill(pid, 'SIGKILL');
     await until('another one', 60_000, () => ![undefined, pid].includes(promotedProcess()));
@@ -91,7 +91,7 @@ describe('the guide for authors of agents', () => {
     await until('the time again', 10_000, () => statSync(written).mtimeMs > killedMs);
   }, 90_000);
 
-  /** Files of the agent's run folder, as the guide has them. */
+  /** Returns the PID of the promoted instance from the files that the guide's agent keeps in its run directory. */
   function promotedProcess(): number | undefined {
     for (const { agentsDirectory } of cluster.record.members) {
       const mark = readdirSync(agentsDirectory).find((name) => /^ticker-.*\.pid\.writes$/.test(name));

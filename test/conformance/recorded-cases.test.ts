@@ -4,10 +4,10 @@ import { expect, it } from 'vitest';
 import { KINDS, SHARED } from './crm-syntax/cases.ts';
 import { CASE_FOLDERS, listCases } from './scheduler/case-files.ts';
 
-/** Elsewhere the tests of recorded cases are skipped where there are none; `.ci/run` demands them. */
+/** Tests of recorded cases are normally skipped if the cases are missing. `.ci/run` requires them. */
 const required = process.env['HOLDFAST_CASES'] === 'required';
 
-it.runIf(required)('the recorded cases of the scheduler and of crm are there', () => {
+it.runIf(required)('the recorded scheduler and crmsh cases are available', () => {
   const missing = [
     ...CASE_FOLDERS.filter((folder) => !listCases(folder)?.length),
     ...KINDS.map((kind) => join('crm-cases', `crmsh-${kind}.jsonl`)).filter(

@@ -7,16 +7,19 @@ import { expect, test } from 'vitest';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const RELEASED = join(ROOT, '../shared/released');
 
-/** Commands, flags, routes, exports, error and exit codes, parameters of agents: what programs were written against. */
-test.skipIf(!existsSync(RELEASED))('everything that a released version offered is still there', () => {
-  const program = [join(RELEASED, 'surface.mjs'), join(RELEASED, 'surface.json')];
-  const node = join(ROOT, 'node_modules/node/bin/node');
-  let missing = '';
-  try {
-    execFileSync(node, ['--conditions=source', ...program], { cwd: ROOT, encoding: 'utf8' });
-  } catch (error) {
-    const { stdout, stderr } = error as { stdout: string; stderr: string };
-    missing = `${stdout}${stderr}`;
-  }
-  expect(missing).toBe('');
-});
+/** The public interface consists of commands, flags, routes, exports, error and exit codes, and agent parameters. */
+test.skipIf(!existsSync(RELEASED))(
+  'the public interface of every released version is still available',
+  () => {
+    const program = [join(RELEASED, 'surface.mjs'), join(RELEASED, 'surface.json')];
+    const node = join(ROOT, 'node_modules/node/bin/node');
+    let missing = '';
+    try {
+      execFileSync(node, ['--conditions=source', ...program], { cwd: ROOT, encoding: 'utf8' });
+    } catch (error) {
+      const { stdout, stderr } = error as { stdout: string; stderr: string };
+      missing = `${stdout}${stderr}`;
+    }
+    expect(missing).toBe('');
+  },
+);

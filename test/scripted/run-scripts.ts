@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 
-/** State of a script under way, with the output of the present command. */
+/** The state of a running script, including the output of the current command. */
 interface ScriptContext {
   lines: string[];
 }
 
-/** Commands of a package's scripts by name, and where one begins. */
+/** The commands of a package's test scripts by name, and a factory for a script's initial state. */
 export interface ScriptLanguage<Context extends ScriptContext> {
   readonly commands: ReadonlyMap<
     string,
@@ -16,8 +16,8 @@ export interface ScriptLanguage<Context extends ScriptContext> {
 }
 
 /**
- * Runs a script and returns it with the present output in place of the old. `#` begins a comment, `>` a
- * command; everything else is output of the command above it.
+ * Runs a script and returns its text with the recorded output replaced by the actual output. `#` starts a comment and
+ * `>` a command. Every other line is output of the preceding command.
  */
 function runScript<Context extends ScriptContext>(
   text: string,
@@ -40,7 +40,7 @@ function runScript<Context extends ScriptContext>(
   return result.join('\n');
 }
 
-/** One test for each script of a folder: it has to give the output that is written in it. */
+/** Defines one test per script in a directory. Each script must produce the output recorded in it. */
 export function testScripts<Context extends ScriptContext>(
   folder: URL,
   language: ScriptLanguage<Context>,

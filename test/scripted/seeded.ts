@@ -1,4 +1,4 @@
-/** A small seeded generator (mulberry32): the same seed always gives the same numbers in [0, 1). */
+/** Returns a small seeded generator (mulberry32) of reproducible numbers in [0, 1). */
 export function seeded(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

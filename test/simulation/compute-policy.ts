@@ -2,7 +2,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import { failedPolicyAnswer, type PolicyAnswer, policyAnswer } from '@holdfast/node';
 import { computeLasting } from '@holdfast/simulate';
 
-/** The policy engine as the daemon's worker runs it. */
+/** Runs the policy engine as the daemon's worker thread does. */
 export function computePolicy(input: ClusterInformation): PolicyAnswer {
   try {
     return policyAnswer(computeLasting(input));

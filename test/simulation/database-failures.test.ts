@@ -2,7 +2,7 @@ import { Scenario } from '@holdfast/simulator';
 import { describe, expect, it } from 'vitest';
 import { computePolicy } from './compute-policy.ts';
 
-/** The promoted copy of the simulator's database. */
+/** The promoted instance of the simulator's database. */
 const PRIMARY = 'db#promoted';
 const SEEDS = [1, 2];
 const PLAIN = { slow: 0, lifelike: true, watchdogMs: 0, database: true };
@@ -20,11 +20,11 @@ function primariesOf({ world }: Scenario): string[] {
   return world.design.hostNames.filter((name) => world.services.get(name)?.isActive(PRIMARY));
 }
 
-describe('a database whose cluster cannot decide anything', () => {
+describe('a database in a cluster without quorum', () => {
   it.each([
     ['no daemon runs', 0],
     ['its own daemon alone runs', 1],
-  ])('goes on while %s, and is left alone afterwards', { timeout: 120_000 }, (_, left) => {
+  ])('keeps running while %s, and is not disturbed afterwards', { timeout: 120_000 }, (_, left) => {
     for (const seed of SEEDS) {
       const run = cluster(seed);
       const { world } = run;
@@ -35,7 +35,7 @@ describe('a database whose cluster cannot decide anything', () => {
         wasAway ||= primariesOf(run).join() !== primary;
         return wasAway;
       };
-      // The machines and their services go on.
+      // Only the daemons die. The hosts and their services keep running.
       for (const name of names.slice(left)) world.host(name).endDaemon('killed', false);
       run.run(60_000, look);
       for (const name of names) world.startDaemon(name);
@@ -47,7 +47,7 @@ describe('a database whose cluster cannot decide anything', () => {
   });
 });
 
-describe('a database on machines that have a watchdog and no power device', () => {
+describe('a database on nodes with a watchdog and no fence device', () => {
   it.each([
     { cause: 'daemon hangs', disturb: (run: Scenario, name: string) => run.world.host(name).pause() },
     {
@@ -59,7 +59,7 @@ describe('a database on machines that have a watchdog and no power device', () =
       },
     },
   ])(
-    'is promoted elsewhere only after the watchdog has ended the machine whose $cause',
+    'is promoted elsewhere only after the watchdog has reset the node whose $cause',
     ({ disturb }) => {
       for (const seed of SEEDS) {
         const run = cluster(seed, { fencing: false, watchdogMs: 3000 });

@@ -4,7 +4,7 @@ import { computePolicy } from './compute-policy.ts';
 
 const SERVICES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
-/** Three hosts with services that nothing ties to a place, so that the plan after a loss balances them. */
+/** Returns three nodes with unconstrained services, which the transition after a loss would rebalance. */
 function balancedCluster(seed: number): Scenario {
   return new Scenario({
     seed,
@@ -22,17 +22,20 @@ function balancedCluster(seed: number): Scenario {
   });
 }
 
-it.each([1, 2])('L3: while a machine cannot be fenced, what runs elsewhere goes on (seed %i)', (seed) => {
-  const run = balancedCluster(seed);
-  const { world } = run;
-  const { hostNames } = world.design;
-  const placesOf = (id: string) => hostNames.filter((name) => world.services.get(name)?.isActive(id));
-  const before = SERVICES.map(placesOf);
-  expect(before.flat()).toEqual(['n1', 'n2', 'n3', 'n1', 'n2', 'n3']);
-  world.fencing.faults = { ...world.fencing.faults, failure: 1 };
-  world.observeQuorum();
-  world.powerOff('n3', 'power loss');
-  run.run(60_000);
-  expect(world.checkers.findings).toEqual([]);
-  expect(SERVICES.map(placesOf)).toEqual(before.map((places) => places.filter((name) => name !== 'n3')));
-});
+it.each([1, 2])(
+  'L3: services on other nodes keep running while a node cannot be fenced (seed %i)',
+  (seed) => {
+    const run = balancedCluster(seed);
+    const { world } = run;
+    const { hostNames } = world.design;
+    const placesOf = (id: string) => hostNames.filter((name) => world.services.get(name)?.isActive(id));
+    const before = SERVICES.map(placesOf);
+    expect(before.flat()).toEqual(['n1', 'n2', 'n3', 'n1', 'n2', 'n3']);
+    world.fencing.faults = { ...world.fencing.faults, failure: 1 };
+    world.observeQuorum();
+    world.powerOff('n3', 'power loss');
+    run.run(60_000);
+    expect(world.checkers.findings).toEqual([]);
+    expect(SERVICES.map(placesOf)).toEqual(before.map((places) => places.filter((name) => name !== 'n3')));
+  },
+);

@@ -1,23 +1,23 @@
 import { Scenario } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 
-/** Result of a run of the script. */
+/** The result of `electByForgottenVote`. */
 export interface ForgottenVote {
   readonly findings: readonly string[];
-  /** True if the member whose disk went back has found that out. */
+  /** True if the node whose disk was rolled back has detected the rollback. */
   readonly isOutdated: boolean;
-  /** Members that led while the old leader was gone. */
+  /** The nodes that became leader while the old leader was down. */
   readonly ledMeanwhile: readonly string[];
-  /** Voters at the end, as the leader counts them. */
+  /** The final voter list, according to the leader. */
   readonly voters: readonly string[];
 }
 
 /**
- * Of three voters one does not get what the two others commit. Then the leader is gone, and the disk of the other
- * one of those two goes back to before those commits: what is left is a majority of votes, and no member that has the
- * commits.
+ * Runs a scenario with three voters, one of which misses entries that the other two commit. The leader then dies, and
+ * the disk of the up-to-date follower is rolled back to before those commits. This leaves a majority in which no node
+ * has the committed entries.
  *
- * @param livesBetween times that the member's daemon was started again between the copy and its restore
+ * @param restartsBetween how often the follower's daemon restarts between the backup and the restore
  */
 export function electByForgottenVote(livesBetween: number): ForgottenVote {
   const design = { shape: 'plain', hosts: 3, fencing: false, linkCount: 1 } as const;
@@ -38,7 +38,7 @@ export function electByForgottenVote(livesBetween: number): ForgottenVote {
     world.startDaemon(forgetful);
     run.run(8000);
   }
-  // The one that is left behind hears the other follower, but gets nothing from the leader.
+  // The lagging node can reach the other follower but not the leader.
   world.observeQuorum();
   for (const [from, to] of [
     [leader, behind],
@@ -54,7 +54,7 @@ export function electByForgottenVote(livesBetween: number): ForgottenVote {
   kill(leader);
   kill(forgetful);
   host.disk.restore(copy);
-  // Its own past does not bind it any more; what the others know of it does.
+  // Reset the log checker for this node. Only what the other nodes remember of it still constrains it.
   world.checkers.log.wiped(forgetful);
   world.startDaemon(forgetful);
   const ledMeanwhile = new Set<string>();

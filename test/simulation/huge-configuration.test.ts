@@ -4,7 +4,7 @@ import { computePolicy } from './compute-policy.ts';
 
 const COUNT = 1000;
 
-/** One change that adds a thousand services, each watched. */
+/** Returns one change that adds a thousand services, each with a monitor. */
 function manyServices(): unknown {
   const operations = Array.from({ length: COUNT }, (_, at) => {
     const id = `many${at}`;
@@ -18,7 +18,7 @@ function manyServices(): unknown {
   return { operations };
 }
 
-it('a thousand services start, and each runs once again after the loss of a member', {
+it('a thousand services start, and each runs exactly once after the loss of a node', {
   timeout: 240_000,
 }, () => {
   const design = { shape: 'plain', hosts: 5, fencing: true, linkCount: 1 } as const;
@@ -39,7 +39,7 @@ it('a thousand services start, and each runs once again after the loss of a memb
   expect(active()).toHaveLength(wanted);
 });
 
-it('the leader is lost while half of a thousand services are deleted: one election, and the others run on', {
+it('losing the leader while half of a thousand services are deleted takes one election, and the rest keep running', {
   timeout: 240_000,
 }, () => {
   const design = { shape: 'plain', hosts: 5, fencing: true, linkCount: 1 } as const;

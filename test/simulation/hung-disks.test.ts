@@ -5,8 +5,8 @@ import { computePolicy } from './compute-policy.ts';
 const three = { shape: 'plain', hosts: 3, fencing: true, linkCount: 1 } as const;
 const five = { shape: 'plain', hosts: 5, fencing: true, linkCount: 1 } as const;
 
-describe('disks that take in nothing for a while, and refuse nothing', () => {
-  it('cost neither a machine nor a service, one after the other for a minute each', {
+describe('disks that hang temporarily without returning errors', () => {
+  it('cause no node loss or fencing when each hangs for a minute in turn', {
     timeout: 120_000,
   }, () => {
     const run = new Scenario({ seed: 11, computePolicy, design: five });
@@ -22,15 +22,15 @@ describe('disks that take in nothing for a while, and refuse nothing', () => {
     expect([...hosts.values()].every((host) => host.node?.inspect().authority)).toBe(true);
   });
 
-  it('break no promise beside other troubles', { timeout: 120_000 }, () => {
+  it('violate no invariant in combination with other faults', { timeout: 120_000 }, () => {
     const faults = ['hungDisk', 'killDaemon', 'powerLoss', 'partition', 'pause', 'configuration'] as const;
     const { findings } = runSeed({ seed: 4_710_002, computePolicy, minutes: 6, faults });
     expect(findings).toEqual([]);
   });
 
-  // Members stood anew before a vote could be on any disk: no leader for a minute, and longer.
+  // If candidates campaigned again before any vote could be persisted, there would be no leader for a minute or more.
   it.each([1, 2, 3])(
-    'elect a leader although a write takes seconds (seed %i)',
+    'allow a leader to be elected even if a write takes seconds (seed %i)',
     { timeout: 120_000 },
     (seed) => {
       const run = new Scenario({ seed, computePolicy, design: three });

@@ -1,7 +1,7 @@
 import { Scenario } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 
-/** A cluster of three in which everything runs on one member that does not lead, and another one is free. */
+/** A cluster of three in which all resources run on one follower, and the other follower is idle. */
 interface Stage {
   readonly run: Scenario;
   readonly leader: string;
@@ -34,7 +34,7 @@ function stage(seed: number): Stage {
   return { run, leader, home, spare };
 }
 
-/** Orders of a start wait in the network until the member they are for has a new life. */
+/** Delays start commands in the network until their target has a new incarnation. Returns the findings. */
 export function ordersForAnEarlierLife(seed: number): readonly string[] {
   const { run, leader, home, spare } = stage(seed);
   const { world } = run;
@@ -51,14 +51,14 @@ export function ordersForAnEarlierLife(seed: number): readonly string[] {
   return world.checkers.findings.map(({ checker }) => checker);
 }
 
-/** Orders of a start wait in the network until the member they are for has obeyed newer ones. */
+/** Delays start commands in the network until their target has executed newer ones. Returns the findings. */
 export function ordersThatWereOvertaken(seed: number): readonly string[] {
   const { run, leader, home, spare } = stage(seed);
   const { world } = run;
   world.network.quality(leader, spare, 0).clogged = true;
   standby({ run, leader }, home, true);
   run.run(500);
-  // Frames from here on take the other link.
+  // From here on, frames take the other link.
   world.observeQuorum();
   world.network.setCut(leader, spare, 0, true);
   run.run(5000);

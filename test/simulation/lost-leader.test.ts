@@ -16,9 +16,13 @@ const CASES: readonly (readonly [string, Hardship, number])[] = [
 ];
 
 describe('a majority that loses its leader', () => {
-  it.each(CASES)('%s goes on, and has another one soon', { timeout: 120_000 }, (_, hardship, boundMs) => {
-    const outcomes = SEEDS.map((seed) => loseLeader(seed, hardship));
-    expect(outcomes.flatMap(({ findings }) => findings)).toEqual([]);
-    expect(Math.max(...outcomes.map(({ electedMs }) => electedMs))).toBeLessThan(boundMs);
-  });
+  it.each(CASES)(
+    '%s keeps running and soon elects a new leader',
+    { timeout: 120_000 },
+    (_, hardship, boundMs) => {
+      const outcomes = SEEDS.map((seed) => loseLeader(seed, hardship));
+      expect(outcomes.flatMap(({ findings }) => findings)).toEqual([]);
+      expect(Math.max(...outcomes.map(({ electedMs }) => electedMs))).toBeLessThan(boundMs);
+    },
+  );
 });

@@ -1,19 +1,19 @@
 import { Scenario } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 
-/** Trouble that the members that stay have to cope with while they elect a new leader. */
+/** Adverse conditions under which the surviving nodes elect a new leader. */
 export interface Hardship {
-  /** Part of the messages that every link loses. */
+  /** The fraction of messages that every link drops. */
   readonly loss?: number;
   /** Mean time of a synced write. Milliseconds. */
   readonly diskMs?: number;
-  /** Each member gets the processor for so long, and then not for as long. Milliseconds. */
+  /** Each follower alternately runs and is suspended for this long. Milliseconds. */
   readonly starveMs?: number;
 }
 
-/** Record of how a cluster of five came over the end of its leader's daemon. */
+/** The result of killing the leader's daemon in a cluster of five. */
 export interface Outcome {
-  /** Until there was another leader. Milliseconds. */
+  /** Time until a new leader was elected. Milliseconds. */
   readonly electedMs: number;
   readonly findings: readonly string[];
 }
@@ -22,7 +22,7 @@ function leaderOf({ world }: Scenario) {
   return [...world.hosts.values()].find((host) => host.node?.inspect().role === 'leader' && !host.paused);
 }
 
-/** One seed's cluster of five loses its leader while the others have a hard time. */
+/** Kills the leader of a simulated five-node cluster under adverse conditions. */
 export function loseLeader(seed: number, { loss = 0, diskMs = 1, starveMs = 0 }: Hardship): Outcome {
   const design = { shape: 'plain', hosts: 5, fencing: true, linkCount: 1, noQuorumPolicy: 'stop' } as const;
   const run = new Scenario({ seed, computePolicy, design });

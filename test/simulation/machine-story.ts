@@ -3,18 +3,18 @@ import { computePolicy } from './compute-policy.ts';
 
 type Options = ConstructorParameters<typeof Scenario>[0];
 
-/** Five hosts and a virtual machine that is where it is sent, once it has arrived there. */
+/** Five nodes and a virtual machine that a location constraint pins to one of them. */
 export interface MachineStory {
   readonly run: Scenario;
   readonly leader: string;
-  /** The hosts that do not lead. */
+  /** The followers. */
   readonly others: readonly string[];
-  /** Says where the machine belongs from now on. */
+  /** Changes the location constraint to the given node. */
   readonly move: (host: string) => void;
   readonly isOn: (host: string) => boolean;
 }
 
-/** Starts a story about one virtual machine; it is on the first of the others. */
+/** Starts a scenario with one virtual machine, which runs on the first follower. */
 export function startMachineStory(options: {
   readonly seed: number;
   readonly design: Partial<NonNullable<Options['design']>>;

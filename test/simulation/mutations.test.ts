@@ -27,13 +27,13 @@ import { fallSilentBeforeStaleList } from './stale-list.ts';
 import { sendToOneCutOff } from './unheard-arrival.ts';
 
 /**
- * A checker that never fires proves nothing. Each test here breaks one rule on purpose, in this process only, and
- * expects the checkers to see it: in a scripted story where the break needs a certain course of things, else within a
- * few seeds, most of which would show it.
+ * A checker that never fires proves nothing. Each test here deliberately breaks one rule, in this process only, and
+ * expects the checkers to notice. It uses a scripted scenario if the violation needs a particular sequence of events,
+ * and otherwise a few seeds, most of which would show it.
  */
 
 interface Broken {
-  /** Checkers of which one has to fire. */
+  /** The checkers of which one must fire. */
   readonly by: readonly string[];
   readonly seeds: number;
   readonly faults?: readonly FaultKind[];
@@ -43,7 +43,7 @@ interface Broken {
   readonly computePolicy?: (input: ClusterInformation) => PolicyAnswer;
 }
 
-/** Runs seeds until something fires; what fired, and in which seed. */
+/** Runs seeds until a checker fires, and returns the name of that checker. */
 function firstFinding(broken: Broken): string {
   const { seeds, design = {}, wide = false, hanging = false } = broken;
   for (let seed = 1; seed <= seeds; seed++) {
@@ -60,14 +60,14 @@ function expectCaught(broken: Broken): void {
   expect(broken.by).toContain(firstFinding(broken));
 }
 
-/** Faults that make members suspect each other and fence devices fail. */
+/** Faults that make nodes suspect each other and make fence devices fail. */
 const FENCING: readonly FaultKind[] = ['partition', 'powerLoss', 'fenceFailure', 'fenceHang'];
 const CRASHES: readonly FaultKind[] = ['killDaemon', 'powerLoss'];
 const LONG = { timeout: 180_000 };
 
 const restorers: (() => void)[] = [];
 
-/** Puts another method in the place of one, until the test ends. (A spy would keep millions of calls.) */
+/** Replaces a method until the end of the test. A spy would record millions of calls. */
 function replace<Part extends object, Name extends keyof Part>(part: Part, name: Name, by: Part[Name]): void {
   const before = part[name];
   part[name] = by;
@@ -80,46 +80,46 @@ afterEach(() => {
   for (const restore of restorers.splice(0)) restore();
 });
 
-describe('a member that breaks a rule is caught', () => {
-  it('rule 15: without quorum everything goes on', LONG, () => {
+describe('the checkers catch a node that breaks a rule', () => {
+  it('rule 15: resources keep running without quorum', LONG, () => {
     replace(QuorumLoss.prototype, 'advance', () => undefined);
     replace(QuorumLoss.prototype, 'nextDeadlineMs', () => Number.POSITIVE_INFINITY);
     const design = { shape: 'plain', noQuorumPolicy: 'stop', fencing: false } as const;
     expectCaught({ by: ['S8-losing-side'], seeds: 4, faults: ['partition', 'isolate'], design });
   });
 
-  it('large changes whose clients hang are kept for ever', LONG, () => {
+  it('staged changes of hung clients never expire', LONG, () => {
     replace(StagedCare.prototype, 'advance', () => undefined);
     expectCaught({ by: ['L5-clients'], seeds: 3, faults: [], hanging: true });
   });
 
-  it('rule 6 alone: of two voters one that was restarted counts as caught up', LONG, () => {
+  it('rule 6 alone: one of two voters counts as caught up after a restart', LONG, () => {
     expect(fallSilentBeforeStaleList(1)).toEqual({ findings: [], hasFenced: false });
     replace(LocalMember.prototype, 'startsRefused', function (this: LocalMember, nowMs) {
       return this.lease.holds(nowMs) ? null : 'this member has lost its authority';
     });
-    // A life that has not caught up fences the other one and goes on alone, by a list that does not count any more.
+    // An incarnation that has not caught up fences its peer and continues alone with a stale voter list.
     const { findings, hasFenced } = fallSilentBeforeStaleList(1);
     expect(hasFenced).toBe(true);
     expect(findings).toContain('S5-log');
   });
 
-  it('rules 6 and 7: orders to an earlier life are obeyed by one that is not acknowledged', LONG, () => {
+  it('rules 6 and 7: an unacknowledged incarnation executes commands meant for an earlier one', LONG, () => {
     expect(ordersForAnEarlierLife(1)).toEqual([]);
     replace(CommandGuard.prototype, 'refuse', () => null);
     replace(LocalMember.prototype, 'startsRefused', () => null);
-    // Starts that its own log does not grant to it a member would refuse even so.
+    // The node still refuses a start for which its own log has no grant.
     expect(ordersForAnEarlierLife(1)).toEqual([]);
     replace(LocalMember.prototype, 'notGranted', () => null);
     expect(ordersForAnEarlierLife(1)).toContain('S9-zero-authority');
   });
 
-  it('rule 7: orders are obeyed that newer ones have overtaken', LONG, () => {
+  it('rule 7: a node executes commands that newer ones have overtaken', LONG, () => {
     expect(ordersThatWereOvertaken(1)).toEqual([]);
     replace(CommandGuard.prototype, 'refuse', () => null);
     expect(ordersThatWereOvertaken(1)).toEqual([]);
     replace(LocalMember.prototype, 'notGranted', () => null);
-    // A command that was carried out once would only be answered again.
+    // For a command that it has already executed, the node would only repeat its response.
     expect(ordersThatWereOvertaken(1)).toEqual([]);
     replace(CommandIntake.prototype, 'answerKnown', () => undefined);
     const caught = ordersThatWereOvertaken(1);
@@ -127,7 +127,7 @@ describe('a member that breaks a rule is caught', () => {
     expect(caught).toContain('S2-fence-before-recover');
   });
 
-  it('rule 8: any answer of a fence agent counts as proof', LONG, () => {
+  it('rule 8: any result of a fence agent counts as a fencing confirmation', LONG, () => {
     const { result } = FenceExecutor.prototype;
     replace(FenceExecutor.prototype, 'result', function (this: FenceExecutor, answer) {
       return result.call(this, { ...answer, rcCode: 0, timedOut: false });
@@ -136,7 +136,7 @@ describe('a member that breaks a rule is caught', () => {
     expectCaught({ by, seeds: 20, faults: FENCING, design: { shape: 'plain', fencing: true } });
   });
 
-  it('rule 9 (ii): of two voters one goes on without proof', LONG, () => {
+  it('rule 9 (ii): one of two voters continues alone without a fencing confirmation', LONG, () => {
     const { result } = TieBreak.prototype;
     replace(TieBreak.prototype, 'result', function (this: TieBreak, answer) {
       return result.call(this, { ...answer, rcCode: 0, timedOut: false });
@@ -151,32 +151,36 @@ describe('a member that breaks a rule is caught', () => {
     expectCaught({ by: ['S10-proof'], seeds: 4, faults: ['partition', 'isolate'], design, wide: true });
   });
 
-  it('S2: what is promoted is not in the log', LONG, () => {
+  it('S2: promotions are not recorded in the log', LONG, () => {
     replace(ConfigurationFacts.prototype, 'promotedRole', () => undefined);
     const design = { shape: 'plain', noQuorumPolicy: 'freeze', fencing: false } as const;
     const faults = ['partition', 'isolate', 'killDaemon'] as const;
     expectCaught({ by: ['S2-fence-before-recover'], seeds: 6, faults, design, wide: true });
   });
 
-  it('rules 11 and 15: a live migration to one that has not heard of it', LONG, () => {
+  it('rules 11 and 15: a live migration starts before its target knows of it', LONG, () => {
     const seeds = [4, 5, 8];
     expect(seeds.flatMap((seed) => sendToOneCutOff(seed))).toEqual([]);
     replace(Arrivals.prototype, 'isAnnounced', () => true);
     expect(seeds.flatMap((seed) => sendToOneCutOff(seed))).toContain('S10-proof');
   });
 
-  it('S1: what the target of a live migration knew before counts as proof', LONG, () => {
-    // The time of the first half is drawn: in some of these seeds it is over too soon, or too late, to show it.
-    const seeds = [5, 6, 7, 8];
-    for (const seed of seeds) {
-      const { findings, places } = recoverByOldProbe(seed);
-      expect({ findings, copies: places.length }).toEqual({ findings: [], copies: 1 });
-    }
-    replace(Arrivals.prototype, 'isFresh', () => true);
-    expect(seeds.flatMap((seed) => recoverByOldProbe(seed).findings)).toContain('S1-exclusive');
-  });
+  it(
+    "S1: a stale probe of a live migration's target counts as proof that the resource is not there",
+    LONG,
+    () => {
+      // The duration of `migrate_to` is random. In some of these seeds it is too short or too long to show the bug.
+      const seeds = [5, 6, 7, 8];
+      for (const seed of seeds) {
+        const { findings, places } = recoverByOldProbe(seed);
+        expect({ findings, copies: places.length }).toEqual({ findings: [], copies: 1 });
+      }
+      replace(Arrivals.prototype, 'isFresh', () => true);
+      expect(seeds.flatMap((seed) => recoverByOldProbe(seed).findings)).toContain('S1-exclusive');
+    },
+  );
 
-  it('rule 16: what a restored store has forgotten is not looked for', LONG, () => {
+  it('rule 16: the rollback of a restored store is not detected', LONG, () => {
     replace(LifeCheck.prototype, 'hears', () => 'all');
     replace(LifeCheck.prototype, 'receive', (_from, _life, { kind }) => kind === 'remembered');
     replace(LifeCheck.prototype, 'watchOwnRecord', () => undefined);
@@ -185,7 +189,7 @@ describe('a member that breaks a rule is caught', () => {
     expect(['S3-acknowledged-survives', 'S5-log', 'assertion']).toContain(findings[0]);
   });
 
-  it('S5: one member applies something else', LONG, () => {
+  it('S5: one node applies different commands', LONG, () => {
     const { apply } = ReplicatedState.prototype;
     let odd: ReplicatedState | undefined;
     replace(ReplicatedState.prototype, 'apply', function (this: ReplicatedState, index, commands) {
@@ -197,8 +201,8 @@ describe('a member that breaks a rule is caught', () => {
   });
 });
 
-describe('an answer that is wrong', () => {
-  it('S3 and S4: a configuration that each member reads from its own state', LONG, () => {
+describe('the checkers catch a wrong response', () => {
+  it('S3 and S4: each node serves the configuration from its local state', LONG, () => {
     const { step } = ClusterNode.prototype;
     replace(ClusterNode.prototype, 'step', function (this: ClusterNode, input) {
       const own = this.configuration();
@@ -211,7 +215,7 @@ describe('an answer that is wrong', () => {
     expectCaught({ by, seeds: 5, faults: ['isolate', 'partition'] });
   });
 
-  it('S4: a status that says it is new and is not', LONG, () => {
+  it('S4: a stale status claims to be current', LONG, () => {
     const { latest } = StatusBoard.prototype;
     replace(
       StatusBoard.prototype,
@@ -224,8 +228,8 @@ describe('an answer that is wrong', () => {
   });
 });
 
-describe('an engine that is wrong', () => {
-  /** Plans as if every lost member had stopped: without fencing, and without waiting for anything. */
+describe('a faulty policy engine', () => {
+  /** Computes a transition without fencing or ordering, as if every lost node had stopped cleanly. */
   const careless = (input: ClusterInformation): PolicyAnswer => {
     const answer = computePolicy(input);
     const synapses = answer.graph.synapses
@@ -234,7 +238,7 @@ describe('an engine that is wrong', () => {
     return { ...answer, graph: { ...answer.graph, synapses } };
   };
 
-  it('is caught when it forgets the order of things', LONG, () => {
+  it('is caught when it omits the ordering of actions', LONG, () => {
     expectCaught({
       by: ['S7-order', 'S2-fence-before-recover'],
       seeds: 5,
@@ -243,22 +247,22 @@ describe('an engine that is wrong', () => {
     });
   });
 
-  it('is caught when it forgets fencing and the release gate is open', LONG, () => {
+  it('is caught when it omits fencing and the ownership check is disabled', LONG, () => {
     replace(OwnershipDesk.prototype, 'rivals', () => []);
     const by = ['S1-exclusive', 'S2-fence-before-recover', 'S7-order'];
     expectCaught({ by, seeds: 5, faults: CRASHES, computePolicy: careless });
   });
 });
 
-describe('a world that breaks a promise is caught', () => {
-  it('rule 3: a disk that confirms a write before it has it', LONG, () => {
+describe('the checkers catch an environment that breaks an assumption', () => {
+  it('rule 3: a disk that acknowledges a write before it is durable', LONG, () => {
     const late = new WeakMap<WriteQueue, Parameters<WriteQueue['add']>[0][]>();
     const { add, crash } = WriteQueue.prototype;
     replace(WriteQueue.prototype, 'add', function (this: WriteQueue, batch, done) {
       const held = late.get(this) ?? [];
       late.set(this, held);
       held.push(batch);
-      // Writes confirmed now reach the disk a few writes later.
+      // An acknowledged write reaches the disk only a few writes later.
       add.call(this, held.length > 5 ? (held.shift() ?? []) : [], done);
     });
     replace(WriteQueue.prototype, 'crash', function (this: WriteQueue) {
@@ -276,7 +280,7 @@ describe('a world that breaks a promise is caught', () => {
     expectCaught({ by, seeds: 5, faults: CRASHES });
   });
 
-  it('rule 3: a disk that forgets votes', LONG, () => {
+  it('rule 3: a disk that loses votes', LONG, () => {
     const { load } = SimulatedDisk.prototype;
     replace(SimulatedDisk.prototype, 'load', function (this: SimulatedDisk) {
       const stored = load.call(this);
@@ -288,19 +292,19 @@ describe('a world that breaks a promise is caught', () => {
     expectCaught({ by: ['S5-log', 'S6-one-leader', 'assertion'], seeds: 5, faults: CRASHES });
   });
 
-  it('S10: a fence device that says done and does nothing', LONG, () => {
+  it('S10: a fence device that reports success and does nothing', LONG, () => {
     replace(FenceDevice.prototype, 'cut', () => undefined);
     const by = ['S10-proof', 'S2-fence-before-recover', 'S1-exclusive'];
     expectCaught({ by, seeds: 5, faults: FENCING, design: { shape: 'plain', fencing: true } });
   });
 
-  it('L1: monitors that are not repeated', LONG, () => {
+  it('L1: monitors that do not recur', LONG, () => {
     replace(RecurringDesk.prototype, 'takeDue', function* () {});
     replace(RecurringDesk.prototype, 'nextDeadlineMs', () => Number.POSITIVE_INFINITY);
     expectCaught({ by: ['L1-settles'], seeds: 1, faults: [] });
   });
 
-  it('L1: a network that is not mended', LONG, () => {
+  it('L1: a partition that never heals', LONG, () => {
     replace(SimulatedNetwork.prototype, 'heal', () => undefined);
     replace(SimulatedNetwork.prototype, 'setCut', function (this: SimulatedNetwork, from, to, link) {
       this.quality(from, to, link).cut = true;

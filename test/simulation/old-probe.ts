@@ -1,16 +1,16 @@
 import { startMachineStory } from './machine-story.ts';
 
-/** Result of a run of the script. */
+/** The result of `recoverByOldProbe`. */
 export interface OldProbe {
   readonly findings: readonly string[];
-  /** Nodes where the virtual machine is at the end. */
+  /** The nodes on which the virtual machine runs at the end. */
   readonly places: readonly string[];
 }
 
 /**
- * A virtual machine is on its way from one host to another when it is decided that it belongs on a third one. Before it
- * has arrived the leader dies, and when it has the source loses its power, so that nobody is left who knows; what the
- * target knows is its probe from before.
+ * Runs a scenario in which a virtual machine is sent to a third node during a live migration. The leader dies before
+ * the machine arrives, and the source loses power afterwards, so no surviving node knows of the migration. The target
+ * has only its earlier probe result.
  */
 export function recoverByOldProbe(seed: number): OldProbe {
   const { run, leader, others, move, isOn } = startMachineStory({

@@ -2,7 +2,7 @@ import { runOperatorSeed, type SeedResult } from '@holdfast/simulator';
 import { refuseNeedlessRecovery } from '../../packages/daemon/src/lifecycle/recovery.ts';
 import { computePolicy } from './compute-policy.ts';
 
-/** Runs one seed of the operator mode with the policy engine and the guard of forced recovery that the daemon uses. */
+/** Runs one seed of the operator mode with the daemon's policy engine and its guard against forced recovery. */
 export function operatorSeed(seed: number, traceLines = 0): SeedResult {
   return runOperatorSeed({
     seed,

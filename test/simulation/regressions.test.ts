@@ -6,22 +6,22 @@ import { operatorSeed } from './operator-seed.ts';
 interface Regression {
   readonly seed: number;
   readonly allFaults: boolean;
-  /** In a wide world; see the simulator's README. */
+  /** Enables the wide mode; see the simulator's README. */
   readonly wide?: boolean;
-  /** Agents come and go. */
+  /** Agents are uninstalled and reinstalled. */
   readonly byHand?: boolean;
   /** Resources are added, renamed and deleted. */
   readonly changing?: boolean;
-  /** Trouble strikes at the worst moment. */
+  /** Faults are injected at the worst moments. */
   readonly aimed?: boolean;
-  /** Virtual minutes, where the bug shows early. @default 10 */
+  /** The duration in virtual minutes, for bugs that show early. @default 10 */
   readonly minutes?: number;
-  /** Parts of the cluster that were not drawn. */
+  /** The parts of the cluster design that are fixed rather than random. */
   readonly design?: FixedDesign;
   readonly bug: string;
 }
 
-/** Seeds that once showed a bug, with the bug. They stay here for good. */
+/** Seeds that once exposed a bug, with a description of the bug. They are kept permanently. */
 const REGRESSIONS: readonly Regression[] = [
   {
     seed: 80,
@@ -234,7 +234,7 @@ const REGRESSIONS: readonly Regression[] = [
   },
 ];
 
-describe('seeds that once showed a bug', () => {
+describe('regression seeds', () => {
   for (const {
     seed,
     allFaults,
@@ -246,7 +246,7 @@ describe('seeds that once showed a bug', () => {
     bug,
     ...more
   } of REGRESSIONS) {
-    // Others are from before it was drawn whether a configuration names its policy.
+    // The seeds without `changing` were recorded with `namesPolicy` always true, so it is fixed for them.
     const design: FixedDesign = changing ? {} : { namesPolicy: true, ...more.design };
     it(`${seed}: ${bug}`, () => {
       expect(
@@ -256,7 +256,7 @@ describe('seeds that once showed a bug', () => {
   }
 });
 
-describe('seeds with an operator that once showed a bug', () => {
+describe('regression seeds of the operator mode', () => {
   it.each([
     [22042, 'in maintenance, the status recommended a cleanup that cannot clear a failed migration'],
     [25766, 'a leader left with its vote while its only peer had just reconnected'],

@@ -6,7 +6,7 @@ const run = (seed: number, options: { codec?: boolean; traceLines?: number } = {
   runSeed({ seed, computePolicy, minutes: 4, allFaults: true, ...options });
 
 describe('replay of a seed', () => {
-  it.each([1, 2, 3])('seed %i tells the same story twice, whether its lines are kept or not', (seed) => {
+  it.each([1, 2, 3])('seed %i produces the same trace twice, with or without recording its lines', (seed) => {
     const first = run(seed);
     const second = run(seed, { traceLines: 100 });
     expect(first.findings).toEqual([]);
@@ -14,11 +14,11 @@ describe('replay of a seed', () => {
     expect(second.events).toBe(first.events);
   });
 
-  it('different seeds tell different stories', () => {
+  it('different seeds produce different traces', () => {
     expect(run(4).digest).not.toBe(run(5).digest);
   });
 
-  it.each([6, 7, 8])('seed %i does not change when everything goes through bytes and JSON', (seed) => {
+  it.each([6, 7, 8])('seed %i produces the same trace when all data is serialized and parsed', (seed) => {
     const plain = run(seed, { codec: false });
     const coded = run(seed, { codec: true });
     expect(coded.findings).toEqual([]);

@@ -6,11 +6,11 @@ const five = { shape: 'plain', hosts: 5 } as const;
 const witness = { shape: 'witness' } as const;
 const pair = { shape: 'pair' } as const;
 
-/** Whoever came last was fenced by the first two that had found each other. */
+/** The first two nodes that reconnect must not fence the node whose port comes back last. */
 const RESTARTS: readonly (readonly [string, SwitchRestart])[] = [
   ['three members', { design: three, darkMs: 10_000, backMs: [0, 400, 3000] }],
   ['three, after a short time', { design: three, darkMs: 1500, backMs: [3000, 0, 200] }],
-  // Whoever was about to lose its lead wrote that the others were lost, and was elected again.
+  // A leader that is about to step down must not log the others as lost, since it may be reelected.
   ['three members, again and again', { design: three, darkMs: 5000, backMs: [1500, 0, 400], times: 4 }],
   ['two and a witness', { design: witness, darkMs: 10_000, backMs: [3000, 0, 200] }],
   [
@@ -18,7 +18,7 @@ const RESTARTS: readonly (readonly [string, SwitchRestart])[] = [
     { design: witness, darkMs: 8000, backMs: [0, 3000, 900], powerMs: 0 },
   ],
   ['five members', { design: five, darkMs: 10_000, backMs: [2900, 0, 300, 900, 2000] }],
-  // They were given no lease before their links had proved themselves, and fed their watchdogs no more.
+  // The nodes need leases before their links have proved stable, or they would stop feeding their watchdogs.
   [
     'three members with watchdogs alone',
     { design: three, darkMs: 3000, backMs: [700, 0, 1400], watchdogMs: 10_000 },
@@ -26,13 +26,13 @@ const RESTARTS: readonly (readonly [string, SwitchRestart])[] = [
   ['two members, with power control', { design: pair, darkMs: 10_000, backMs: [100, 3000], powerMs: 0 }],
 ];
 
-describe('a switch restarts, and its ports come back one after the other', () => {
-  it.each(RESTARTS)('%s: nobody is lost', { timeout: 60_000 }, (_, restart) => {
+describe('a switch restarts, and its ports come back one at a time', () => {
+  it.each(RESTARTS)('%s: no node is declared lost', { timeout: 60_000 }, (_, restart) => {
     for (const seed of [1, 2, 3])
       expect(restartSwitch(seed, restart)).toEqual({ findings: [], lost: [], reset: [], resetMs: undefined });
   });
 
-  it('a machine that died meanwhile is fenced once the others had their time', { timeout: 60_000 }, () => {
+  it('a node that died during the restart is fenced after the grace period', { timeout: 60_000 }, () => {
     for (const seed of [1, 2, 3]) {
       const restart = { design: three, darkMs: 10_000, backMs: [0, 400, 3000], dead: 2 };
       const { findings, lost, resetMs = 0 } = restartSwitch(seed, restart);
@@ -42,7 +42,7 @@ describe('a switch restarts, and its ports come back one after the other', () =>
     }
   });
 
-  it('a machine that dies while the others hear each other is fenced at once', { timeout: 60_000 }, () => {
+  it('a node that dies while the others can reach each other is fenced at once', { timeout: 60_000 }, () => {
     for (const seed of [1, 2, 3])
       for (const dead of [0, 1, 2]) {
         const { findings, resetMs } = restartSwitch(seed, {

@@ -1,38 +1,38 @@
 import { type FixedDesign, Scenario } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 
-/** A switch restarts that carries all links between the members. Times in milliseconds. */
+/** A restart of the switch that carries all links between the nodes. Times are in milliseconds. */
 export interface SwitchRestart {
   readonly design: FixedDesign;
-  /** Nothing passes for so long. */
+  /** How long the switch passes no traffic. */
   readonly darkMs: number;
-  /** From there until the port of each host passes anything, in order of names; null: it is on another one. */
+  /** The further delay until each host's port is up, in name order. Null: the host is on another switch. */
   readonly backMs: readonly (number | null)[];
-  /** The same of power control; absent: it is on another switch. */
+  /** The further delay until the fence device is reachable. If absent, the device is on another switch. */
   readonly powerMs?: number;
-  /** Place of a host that loses its power in the first moment, and stays off. */
+  /** The index of a host that loses power when the restart starts, and stays off. */
   readonly dead?: number;
-  /** Watchdogs that this time arms stand for fencing; absent: there are none. */
+  /** The timeout of the watchdogs that replace the fence device. If absent, there are no watchdogs. */
   readonly watchdogMs?: number;
-  /** It restarts so many times. Default: once. */
+  /** The number of restarts. Default: 1. */
   readonly times?: number;
 }
 
-/** From the last port of one restart to the next one: links have not proved themselves yet. Milliseconds. */
+/** Time from the last port coming up to the next restart, too short for links to prove stable. Milliseconds. */
 const APART_MS = 4000;
 
-/** Record of such a restart, seen from outside. Times in milliseconds. */
+/** The outcome of a switch restart, observed from outside. Times are in milliseconds. */
 export interface RestartOutcome {
   readonly findings: readonly string[];
-  /** Hosts that were well and lost their power. */
+  /** The healthy hosts that were reset. */
   readonly reset: readonly string[];
-  /** From the first moment until power control obeys. */
+  /** Time from the start of the restart until the fence device first acts. */
   readonly resetMs: number | undefined;
-  /** Members that were declared lost. */
+  /** The nodes that were declared lost. */
   readonly lost: readonly string[];
 }
 
-/** Has the switch of one seed's cluster restart. */
+/** Restarts the switch of a simulated cluster and returns the outcome. */
 export function restartSwitch(seed: number, restart: SwitchRestart): RestartOutcome {
   const { darkMs, backMs, powerMs, dead, watchdogMs = 0, times = 1 } = restart;
   const design = { fencing: watchdogMs === 0, linkCount: 1, ...restart.design };

@@ -5,9 +5,9 @@ import { electByForgottenVote } from './forgotten-vote.ts';
 
 const LONG = { timeout: 120_000 };
 
-describe('rule 16: a disk that was restored from an old copy', () => {
+describe('rule 16: a node whose disk was restored from a backup', () => {
   it.each([0, 1, 3])(
-    'does not help to elect one who lacks what was committed (%i lives between)',
+    'does not help to elect a candidate that lacks committed entries (%i restarts in between)',
     LONG,
     (lives) => {
       const { findings, isOutdated, ledMeanwhile } = electByForgottenVote(lives);
@@ -17,7 +17,7 @@ describe('rule 16: a disk that was restored from an old copy', () => {
     },
   );
 
-  it('ends its member, takes its vote, and it may join anew', LONG, () => {
+  it('exits, loses its vote and does not rejoin by itself', LONG, () => {
     const design = { shape: 'plain', hosts: 3, fencing: true, linkCount: 1 } as const;
     const run = new Scenario({ seed: 1, computePolicy, design });
     const { world } = run;
@@ -41,7 +41,7 @@ describe('rule 16: a disk that was restored from an old copy', () => {
     expect(leader?.node?.status()?.warnings.join()).toContain(
       `The store of ${name} is older than what it has promised`,
     );
-    // It does not come back by itself, however often it is started.
+    // The node does not rejoin by itself, however often it is started.
     world.startDaemon(name);
     run.run(60_000);
     expect(host.node).toBeNull();

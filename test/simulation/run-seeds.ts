@@ -1,11 +1,11 @@
 /**
- * Runs simulated seeds on several processes and prints what they found.
+ * Runs simulation seeds on several worker threads and prints their findings.
  *
  *   node --conditions=source test/simulation/run-seeds.ts [--seeds N] [--first SEED] [--minutes M] [--all]
  *     [--wide] [--by-hand] [--changing] [--hanging] [--aimed] [--shape pair|witness|...] [--trace LINES]
  *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--trace LINES]
  *
- * Exits 1 when a checker fired. One seed alone (`--seeds 1 --first N --trace 400`) prints its story.
+ * Exits with 1 if a checker fired. A single seed (`--seeds 1 --first N --trace 400`) prints its trace.
  */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
@@ -68,7 +68,7 @@ function runWorker(): Promise<void> {
   return new Promise((resolve, reject) => {
     const worker = new Worker(new URL('./seed-worker.ts', import.meta.url), {
       execArgv: ['--conditions=source'],
-      // A world lives for a second: with room for its youth hardly anything of it is copied by the collector.
+      // A simulation lasts about a second, so with a large young generation the collector copies very little.
       resourceLimits: { maxYoungGenerationSizeMb: 192 },
     });
     const feed = () => {
@@ -102,7 +102,7 @@ function runWorker(): Promise<void> {
 await Promise.all(Array.from({ length: workerCount }, runWorker));
 const seconds = (performance.now() - startedAt) / 1000;
 const perCore = finished / seconds / workerCount;
-// On a machine shared with others this tells more than the clock on the wall.
+// On a shared host, CPU time is more meaningful than wall-clock time.
 const { user, system } = process.cpuUsage(cpuBefore);
 const cpuSeconds = (user + system) / 1e6;
 if (coverage.length > 1) {

@@ -24,25 +24,27 @@ function runSeeds(...more: readonly string[]): void {
 }
 
 describe('simulated clusters', () => {
-  it(`${PLAIN_SEEDS} seeds of ten virtual minutes end without a finding`, { timeout: 1_500_000 }, () => {
+  it(`${PLAIN_SEEDS} seeds of ten virtual minutes produce no finding`, { timeout: 1_500_000 }, () => {
     runSeeds('--seeds', String(PLAIN_SEEDS));
   });
 
-  it(`${OPERATOR_SEEDS} seeds in which an operator works during the faults do`, {
+  it(`${OPERATOR_SEEDS} seeds with an operator working during the faults produce no finding`, {
     timeout: 1_500_000,
   }, () => {
     runSeeds('--seeds', String(OPERATOR_SEEDS), '--operator');
   });
 
-  it(`${WIDE_SEEDS} seeds in which clients hang do`, { timeout: 600_000 }, () => {
+  it(`${WIDE_SEEDS} seeds with hanging clients produce no finding`, { timeout: 600_000 }, () => {
     runSeeds('--seeds', String(WIDE_SEEDS), '--hanging');
   });
 
-  it(`${WIDE_SEEDS} seeds of wide worlds, with every fault, do`, { timeout: 600_000 }, () => {
+  it(`${WIDE_SEEDS} seeds in wide mode with all faults produce no finding`, { timeout: 600_000 }, () => {
     runSeeds('--seeds', String(WIDE_SEEDS), '--all', '--wide', '--by-hand', '--changing');
   });
 
-  it(`${OBJECT_SEEDS} seeds of two machines with a witness object do`, { timeout: 600_000 }, () => {
+  it(`${OBJECT_SEEDS} seeds of two nodes with a witness object produce no finding`, {
+    timeout: 600_000,
+  }, () => {
     runSeeds('--seeds', String(OBJECT_SEEDS), '--shape', 'object', '--all', '--wide');
   });
 });

@@ -2,14 +2,14 @@ import type { Envelope } from '@holdfast/protocol';
 import { Scenario } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 
-/** Result of a run of the script. */
+/** The result of `fallSilentBeforeStaleList`. */
 export interface StaleList {
   readonly findings: readonly string[];
-  /** True if the member that was left behind has fenced the other one. */
+  /** True if the lagging node has fenced the leader. */
   readonly hasFenced: boolean;
 }
 
-/** True if a frame carries entries of the log, or a part of what stands for them. */
+/** Returns true if a frame carries log entries or a part of a snapshot. */
 function carriesEntries(frame: unknown): boolean {
   const { parts } = (frame as { readonly content: Envelope }).content;
   const types = ['append', 'snapshot-part'];
@@ -20,10 +20,10 @@ function carriesEntries(frame: unknown): boolean {
 }
 
 /**
- * Of two voters one loses its power. The other one proves that, goes on alone and writes (rule 9). Then the first one
- * is back: heartbeats and leases reach it, entries of the log do not, so that by its own list there are still two
- * voters. At last the one that leads falls silent, and all it has committed is on its own disk. It must not be fenced
- * by the other one, whose present life has not caught up (rule 6).
+ * Runs a scenario with two voters, one of which loses power. The other fences it, continues alone and commits writes
+ * (rule 9). The first node returns and receives heartbeats and leases but no log entries, so its voter list still has
+ * two voters. The leader, which alone has the new commits, is then paused. The lagging node must not fence it, because
+ * its current incarnation has not caught up (rule 6).
  */
 export function fallSilentBeforeStaleList(seed: number): StaleList {
   const design = { shape: 'pair', fencing: true, linkCount: 1 } as const;
@@ -49,7 +49,7 @@ export function fallSilentBeforeStaleList(seed: number): StaleList {
   const fencedBefore = world.fencing.executed;
   world.observeQuorum();
   world.host(leader).pause();
-  // Longer than one waits for power control that was never used on it.
+  // This is longer than a node waits before it uses a fence device that has never fenced its peer.
   run.run(60_000);
   world.host(leader).resume();
   run.run(20_000);

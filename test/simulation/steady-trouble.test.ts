@@ -9,13 +9,13 @@ function cluster(seed: number): Scenario {
   return new Scenario({ seed, computePolicy, design: five });
 }
 
-/** A leader may be the one in trouble or not; both have to come out right. */
+/** Returns the leader, so that tests can apply a fault both to the leader and to a follower. */
 function leaderOf({ world }: Scenario): string {
   return [...world.hosts.values()].find((host) => host.node?.inspect().role === 'leader')?.name ?? '';
 }
 
-describe('L3: trouble that lasts removes nobody without cause', () => {
-  it('10 % loss on all links for an hour removes nobody', { timeout: 120_000 }, () => {
+describe('L3: a persistent fault removes no node without cause', () => {
+  it('10 % packet loss on all links for an hour removes no node', { timeout: 120_000 }, () => {
     const run = cluster(1);
     const sinceMs = run.nowMs;
     run.lose(() => 0.1);
@@ -26,7 +26,7 @@ describe('L3: trouble that lasts removes nobody without cause', () => {
   });
 
   it.each([1, 2, 3])(
-    '80 % inbound loss removes exactly that member, once (seed %i)',
+    '80 % inbound packet loss removes exactly the affected node, once (seed %i)',
     { timeout: 120_000 },
     (seed) => {
       const run = cluster(seed);
@@ -44,7 +44,7 @@ describe('L3: trouble that lasts removes nobody without cause', () => {
     },
   );
 
-  it('80 % inbound loss on the leader removes at most that member, once', { timeout: 120_000 }, () => {
+  it('80 % inbound packet loss on the leader removes only that node, once', { timeout: 120_000 }, () => {
     const run = cluster(4);
     const deaf = leaderOf(run);
     const sinceMs = run.nowMs;
@@ -57,22 +57,26 @@ describe('L3: trouble that lasts removes nobody without cause', () => {
   it.each([
     { runMs: 200, everyMs: 1000 },
     { runMs: 2000, everyMs: 10_000 },
-  ])('a starved member ($runMs of $everyMs ms) removes nobody else', { timeout: 120_000 }, (times) => {
-    for (const leading of [true, false]) {
-      const run = cluster(5);
-      const leader = leaderOf(run);
-      const starved = leading ? leader : (run.world.design.hostNames.find((name) => name !== leader) ?? '');
-      const sinceMs = run.nowMs;
-      run.starve(starved, { ...times, untilMs: sinceMs + 10 * MINUTE_MS });
-      run.run(10 * MINUTE_MS);
-      expect(run.world.checkers.findings).toEqual([]);
-      expect(run.world.checkers.removals.since(sinceMs).filter((name) => name !== starved)).toEqual([]);
-    }
-  });
+  ])(
+    'a CPU-starved node ($runMs of $everyMs ms) causes no other node to be removed',
+    { timeout: 120_000 },
+    (times) => {
+      for (const leading of [true, false]) {
+        const run = cluster(5);
+        const leader = leaderOf(run);
+        const starved = leading ? leader : (run.world.design.hostNames.find((name) => name !== leader) ?? '');
+        const sinceMs = run.nowMs;
+        run.starve(starved, { ...times, untilMs: sinceMs + 10 * MINUTE_MS });
+        run.run(10 * MINUTE_MS);
+        expect(run.world.checkers.findings).toEqual([]);
+        expect(run.world.checkers.removals.since(sinceMs).filter((name) => name !== starved)).toEqual([]);
+      }
+    },
+  );
 });
 
-describe('L2: trouble that lasts changes the member list once', () => {
-  it('a link cut in one direction between two members', { timeout: 120_000 }, () => {
+describe('L2: a persistent fault changes the member list at most once', () => {
+  it('a one-way link failure between two nodes removes at most one', { timeout: 120_000 }, () => {
     const run = cluster(6);
     const leader = leaderOf(run);
     const [a = '', b = ''] = run.world.design.hostNames.filter((name) => name !== leader);

@@ -1,20 +1,21 @@
 /**
- * Every state that two voters can get into, with the rules by which one of them goes on alone: by a device's proof or a
- * person's word (rule 9), and by the other one's goodbye (rule 13). What runs is never stopped here for want of a quorum
- * (rule 15), so a second copy would be found. No clocks: whatever may happen in some order is tried in that order.
+ * A model of every reachable state of two voters, with the rules that let one continue alone: after fencing is
+ * confirmed by a device or an operator (rule 9), and after the other leaves cleanly (rule 13). Resources are never
+ * stopped on quorum loss here (rule 15), so a second instance would be found. There are no clocks, and every possible
+ * order of events is explored.
  *
- * Left out: services of members without a vote, and time as proof (rule 11), which never counts between two voters.
+ * Not modelled: services on non-voting nodes, and watchdog fencing (rule 11), which never counts between two voters.
  */
 
-/** Rules that can be left out, to see that the model notices. */
+/** Rules that can be disabled, to check that the model then finds a violation. */
 export interface ModelRules {
-  /** Rule 6: a new life has no authority before it has joined. */
+  /** Rule 6: a new incarnation has no authority before it has joined. */
   readonly zeroAuthority: boolean;
-  /** Rule 9 ii: a proof is about the newest life that the other one joined with, or a later one. */
+  /** Rule 9 ii: a fencing confirmation must cover the peer's last joined incarnation or a later one. */
   readonly targetLife: boolean;
-  /** Rule 13: who has the list without itself on disk breaks no tie any more. */
+  /** Rule 13: a node that has persisted a voter list without itself no longer breaks ties. */
   readonly leaverYields: boolean;
-  /** Rule 13: the list of one counts once both have it. */
+  /** Rule 13: the single-voter list takes effect only once both nodes have it. */
   readonly bothHaveTheList: boolean;
 }
 
@@ -25,31 +26,31 @@ export const ALL_RULES: ModelRules = {
   bothHaveTheList: true,
 };
 
-/** Result of the search. `violation`: the first broken promise, with the shortest way to it. */
+/** The result of the search. `violation` is the first violated invariant, `steps` the shortest path to it. */
 export interface ModelResult {
   readonly states: number;
   readonly violation: string | undefined;
   readonly steps: readonly string[];
 }
 
-/** The voter list a log ends with. `only0?`: the list of member 0 alone, not known to be committed. */
+/** The last voter list in a log. `only0?` is the list of node 0 alone, not known to be committed. */
 const LISTS = ['both', 'only0?', 'only1?', 'only0', 'only1'] as const;
 type List = (typeof LISTS)[number];
 
 interface Member {
   up: boolean;
   life: number;
-  /** Had authority together with the other one in this life, or is the sole voter. */
+  /** True if this incarnation has had authority together with its peer, or is the sole voter. */
   joined: boolean;
   list: List;
-  /** Acknowledged writes in its log, as bits. */
+  /** The acknowledged writes in the node's log, as a bit mask. */
   log: number;
   active: boolean;
-  /** The newest life of the other one that this one joined with. */
+  /** The peer's newest incarnation that this node has joined with. */
   otherLife: number;
 }
 
-/** An attempt to prove the other one off: `proven` once the answer is on its way back. */
+/** An attempt to fence the peer. `proven` is true once the confirmation is in flight. */
 interface Proof {
   readonly by: number;
   readonly byLife: number;
@@ -60,17 +61,17 @@ interface Proof {
 interface State {
   members: [Member, Member];
   linked: boolean;
-  /** Writes that somebody was told are made, as bits. */
+  /** The writes that have been acknowledged to a client, as a bit mask. */
   acknowledged: number;
   proofs: Proof[];
-  /** A start under way to a life of a member. */
+  /** A start command in flight to one incarnation of a node. */
   order: { readonly to: number; readonly life: number } | undefined;
 }
 
 const MAX_LIVES = 3;
 const MAX_PROOFS = 2;
 
-/** One number per state: 12 bits for a member, 3 for link and writes, 7 for a proof, 4 for the order. */
+/** Packs a state into a number: 12 bits per node, 3 for link and writes, 7 per fencing, 4 for the command. */
 function pack({ members, linked, acknowledged, proofs, order }: State): number {
   let low = 0;
   for (const { up, life, joined, list, log, active, otherLife } of members) {
@@ -144,7 +145,7 @@ function isSole(member: Member, at: number): boolean {
   return member.list === `only${at}`;
 }
 
-/** Both have authority, each in the life that the other one knows. */
+/** Returns true if both nodes have authority and each knows the other's current incarnation. */
 function areTogether([a, b]: State['members']): boolean {
   return a.up && b.up && a.joined && b.joined && a.otherLife === b.life && b.otherLife === a.life;
 }
@@ -157,7 +158,7 @@ function nextWrite(state: State): number {
   return state.acknowledged === 0 ? 1 : state.acknowledged === 1 ? 2 : 0;
 }
 
-/** Steps that a member does, or that happen to it, without the other one. */
+/** Emits the steps that involve only one node. */
 function stepsOfOne(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): void {
   const member = state.members[at];
   const { up, life, joined, list, active } = member;
@@ -201,7 +202,7 @@ function stepsOfOne(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): voi
     });
 }
 
-/** Fence devices act at any time, answer at any time, or never. */
+/** Emits the steps of the fence devices, which may act and respond at any time, or never. */
 function stepsOfProofs(state: State, rules: ModelRules, emit: Emit): void {
   state.proofs.forEach((proof, index) => {
     const { by, byLife, proven, targetLife } = proof;
@@ -229,13 +230,13 @@ function stepsOfProofs(state: State, rules: ModelRules, emit: Emit): void {
   });
 }
 
-/** Two that hear each other, under a list in which both vote. */
+/** Emits the steps of two connected nodes that are both voters. */
 function stepsTogether(state: State, emit: Emit): void {
   const [a, b] = state.members;
   const isCommon = (list: List) => list === 'both' || list.endsWith('?');
   if (!isCommon(a.list) || !isCommon(b.list)) return;
   if (!areTogether(state.members)) {
-    // The longer log wins: a list that only one has is not committed, and is given to the other one.
+    // The longer log wins. A list that only one node has is uncommitted, and is replicated to the other.
     const list = a.list === 'both' ? b.list : a.list;
     if (a.list !== 'both' && b.list !== 'both' && a.list !== b.list) return;
     emit('they join', ({ members }) => {
@@ -258,7 +259,7 @@ function stepsTogether(state: State, emit: Emit): void {
       });
 }
 
-/** Rule 13: the leader writes the list without the other one; both have it on disk; then it is committed. */
+/** Emits the steps of rule 13: the leader appends a list without its peer, both persist it, and it commits. */
 function stepsOfGoodbye(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): void {
   const other = 1 - at;
   const stays = state.members[at];
@@ -328,12 +329,12 @@ function stepsFrom(state: State, rules: ModelRules, emit: Emit): void {
   });
 }
 
-/** Numbers above 0 that were seen; a `Set` of millions of them takes most of the time of a search. */
+/** A hash set of positive numbers. A `Set` with millions of entries would dominate the search time. */
 class SeenStates {
   readonly #slots = new Float64Array(2 ** 22);
   size = 0;
 
-  /** Returns whether it is new. */
+  /** Adds a key and returns true if it is new. */
   add(key: number): boolean {
     const mask = this.#slots.length - 1;
     let slot = (Math.imul(key % 2 ** 26, 0x9e3779b1) ^ Math.imul(key / 2 ** 26, 0x85ebca6b)) >>> 0;
@@ -345,7 +346,7 @@ class SeenStates {
   }
 }
 
-/** Visits every state that can be reached, nearest first, until a promise is broken. */
+/** Searches all reachable states breadth-first until an invariant is violated. */
 export function searchTwoNodeModel(rules: ModelRules = ALL_RULES): ModelResult {
   const fresh = (): Member => ({
     up: true,

@@ -1,11 +1,11 @@
 import { startMachineStory } from './machine-story.ts';
 
 /**
- * A virtual machine is to move to a host that has just been cut off from all members but the one that has it. It hears
- * of nothing, and its watchdog is all that could end what arrives there. In some seeds other things run on it, which
- * keep its watchdog from being fed anyway.
+ * Live-migrates a virtual machine to a node that has just been partitioned from all nodes except the source. The target
+ * does not learn of the migration, so only its watchdog could stop the arriving machine. In some seeds the target runs
+ * other resources, which stop it from feeding its watchdog anyway.
  *
- * @returns what the checkers found
+ * @returns the findings of the checkers
  */
 export function sendToOneCutOff(seed: number): readonly string[] {
   const design = { fencing: false, noQuorumPolicy: 'freeze' } as const;

@@ -4,13 +4,13 @@ import { searchWitnessModel } from './witness-object-model.ts';
 const SOUND = { markers: true, atomic: true, deletes: false, restores: false };
 
 describe('every interleaving of two claims on a witness object', () => {
-  it('has at most one winner, also if objects are deleted and a create is not atomic', () => {
+  it('has at most one winner, even if objects are deleted and a create is not atomic', () => {
     const { states, winners, splitBrain } = searchWitnessModel({ ...SOUND, atomic: false, deletes: true });
     expect({ winners, splitBrain }).toEqual({ winners: ['n1', 'n2'], splitBrain: undefined });
     expect(states).toBeGreaterThan(10_000);
   });
 
-  it('needs no markers in a sound store', () => {
+  it('needs no markers in a correct object store', () => {
     expect(searchWitnessModel({ ...SOUND, markers: false }).splitBrain).toBeUndefined();
   });
 

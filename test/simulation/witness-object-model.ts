@@ -1,20 +1,20 @@
 import { type StoreReply, type StoreRequest, witnessExchange } from '@holdfast/node';
 
 /**
- * Every interleaving of two nodes that claim one witness object (rule 19). The nodes run the protocol of the product;
- * the model supplies the store. Any request may be lost, or take effect at any time after its sender has given up or
- * crashed, and each node tries again once.
+ * A model of every interleaving of two nodes that claim one witness object (rule 19). The nodes run the real protocol,
+ * and the model supplies the object store. Any request may be lost, or take effect at any time after its sender has
+ * given up or crashed. Each node retries once.
  *
- * That one winner per object is enough across changes of the voter list is checked in the tests of `consensus`.
+ * The tests of `consensus` check that one winner per object is sufficient across changes of the voter list.
  */
 export interface WitnessModel {
-  /** False: an object of feature level 6. */
+  /** If false, the witness object has no markers, as at feature level 6. */
   readonly markers: boolean;
-  /** False: a create checks its condition, and writes at any later time. */
+  /** If false, a create checks its condition first and writes at any later time. */
   readonly atomic: boolean;
-  /** Any object may be deleted at any time. */
+  /** If true, any object may be deleted at any time. */
   readonly deletes: boolean;
-  /** The store may go back to its state before the tie. */
+  /** If true, the object store may be rolled back to its state before the tie. */
   readonly restores: boolean;
 }
 
@@ -22,7 +22,7 @@ export interface WitnessModelResult {
   readonly states: number;
   /** The nodes that can win in some run. */
   readonly winners: readonly string[];
-  /** The shortest way to two winners; undefined: there is none. */
+  /** The shortest path to two winners, or undefined if there is none. */
   readonly splitBrain: readonly string[] | undefined;
 }
 
@@ -30,9 +30,9 @@ type Write = Extract<StoreRequest, { body: string }>;
 
 interface Claimant {
   readonly attempt: number;
-  /** The replies so far in this attempt, which determine where the protocol stands. */
+  /** The replies so far in this attempt, which determine the state of the protocol. */
   readonly replies: readonly StoreReply[];
-  /** The condition of its present create has been checked, and the write is still to come. */
+  /** True if the current create has passed its condition check but has not written yet. */
   readonly checked: boolean;
   readonly won: boolean;
 }

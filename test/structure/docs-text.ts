@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CATALOGUE, type CatalogueEntry, EXIT } from '@holdfast/model';
 import { ROOT } from './source-files.ts';
 
-/** Text that docs/errors.md must have: the catalogue as a table for people. */
+/** Generates the content of docs/errors.md from the error catalogue. */
 export function errorsText(): string {
   const names = new Map<number, string>(Object.entries(EXIT).map(([name, code]) => [code, name]));
   const entries = Object.entries(CATALOGUE) as [string, CatalogueEntry][];
@@ -23,7 +23,7 @@ API answers the same. Codes do not change; texts may. This file is checked again
 ${blocks.join('\n')}`;
 }
 
-/** Facts that oclif knows of a command; read from the class itself. */
+/** The static properties of an oclif command class. */
 interface CommandClass {
   readonly summary?: string;
   readonly description?: string;
@@ -47,7 +47,7 @@ interface Flag {
 
 const COMMANDS = 'packages/cli/src/commands';
 
-/** Name of every command -> its class. The path of a file is the name of its command. */
+/** Loads every command class, keyed by its name, which is derived from the path of its file. */
 export async function loadCommands(): Promise<Map<string, CommandClass>> {
   const paths = readdirSync(join(ROOT, COMMANDS), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts'))
@@ -62,7 +62,7 @@ export async function loadCommands(): Promise<Map<string, CommandClass>> {
   return found;
 }
 
-/** Text that docs/cli.md must have: every command with its arguments and flags. */
+/** Generates the content of docs/cli.md: every command with its arguments and flags. */
 export function cliText(commands: ReadonlyMap<string, CommandClass>): string {
   const list = [...commands].map(
     ([name, { summary = '' }]) => `| [\`${name}\`](#${name.replaceAll(' ', '-')}) | ${summary} |`,

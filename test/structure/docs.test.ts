@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { cliText, errorsText, loadCommands } from './docs-text.ts';
 import { ROOT } from './source-files.ts';
 
-/** HOLDFAST_REWRITE=1 writes the documents instead of comparing them. */
+/** Compares a document with its expected content. With HOLDFAST_REWRITE=1, writes it first. */
 function compare(path: string, wanted: string): void {
   const file = join(ROOT, path);
   if (process.env.HOLDFAST_REWRITE === '1') writeFileSync(file, wanted);
@@ -12,8 +12,8 @@ function compare(path: string, wanted: string): void {
   expect(existsSync(file) ? readFileSync(file, 'utf8') : '', hint).toBe(wanted);
 }
 
-describe('documents that list what the code has', () => {
-  it('docs/errors.md is the error catalogue', () => {
+describe('generated documents', () => {
+  it('docs/errors.md matches the error catalogue', () => {
     compare('docs/errors.md', errorsText());
   });
 
@@ -23,7 +23,7 @@ describe('documents that list what the code has', () => {
     compare('docs/cli.md', cliText(commands));
   });
 
-  it('every command says what it does', async () => {
+  it('every command has a summary', async () => {
     const silent = [...(await loadCommands())].filter(([, { summary }]) => !summary);
     expect(silent.map(([name]) => name)).toEqual([]);
   });

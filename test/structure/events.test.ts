@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { sourceFiles } from './source-files.ts';
 
-it('events with typed fields are told by the node core only, where the compiler checks them', () => {
+it('only the node core emits events with typed fields, so that the compiler checks them', () => {
   const files = sourceFiles('packages').filter(({ path }) => path.includes('/src/'));
   const list = files.find(({ path }) => path === 'packages/protocol/src/cluster-event.ts')?.text ?? '';
   const names = [...list.matchAll(/^ {2}'?([a-z-]+)'?: true,$/gm)].map((match) => match[1]);
   expect(names.length).toBeGreaterThan(10);
-  // Drills are no matter of the node core; their one event is made where its fields are.
+  // Drills are outside the node core, and their one event is emitted where its fields are computed.
   const own = /^packages\/((node|protocol|client)\/|observe\/src\/drills\/)/;
   const others = files.filter(({ path }) => !own.test(path));
   const found = others.flatMap(({ path, text }) =>

@@ -7,7 +7,7 @@ const EXPORTED =
   /^export (?:declare )?(?:abstract )?(?:async )?(?:function\*?|class|interface|type|const) (\w+)/;
 const REEXPORT = /export\s+(?:type\s+)?(\*|\{[^}]*\})\s+from\s+'\.\/([^']+)'/g;
 
-/** Public files of a package: path -> the names its index exports from there, or all. */
+/** Maps each file that a package's index re-exports to the exported names, or to 'all'. */
 function publicFiles(name: string): Map<string, Set<string> | 'all'> {
   const index = readFileSync(join(ROOT, 'packages', name, 'src', 'index.ts'), 'utf8');
   const files = new Map<string, Set<string> | 'all'>();
@@ -24,7 +24,7 @@ describe('exports', () => {
       expect(existsSync(join(ROOT, 'packages', name, 'README.md'))).toBe(true);
     });
 
-    it(`${name} names no file in its README that is gone`, () => {
+    it(`${name} mentions only existing files in its README`, () => {
       const text = readFileSync(join(ROOT, 'packages', name, 'README.md'), 'utf8');
       const named = [...text.matchAll(/`([\w./-]+\.ts)`/g)].map(([, path]) => path as string);
       const tests = existsSync(join(ROOT, 'packages', name, 'test')) ? [`packages/${name}/test`] : [];

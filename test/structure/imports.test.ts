@@ -21,7 +21,7 @@ describe('imports', () => {
       expect(wrong).toEqual([]);
     });
 
-    it(`${name} stays inside its own folder with relative imports`, () => {
+    it(`${name} has no relative import that leaves its own directory`, () => {
       const wrong = sourceFiles(`packages/${name}/src`).flatMap((file) =>
         importsOf(file.text)
           .filter((target) => target.startsWith('.'))
@@ -31,7 +31,7 @@ describe('imports', () => {
       expect(wrong).toEqual([]);
     });
 
-    it(`${name} declares what it imports`, () => {
+    it(`${name} declares every dependency that it imports`, () => {
       const manifest = JSON.parse(readFileSync(join(ROOT, 'packages', name, 'package.json'), 'utf8'));
       const declared = new Set(Object.keys({ ...manifest.dependencies, ...manifest.devDependencies }));
       const missing = new Set(

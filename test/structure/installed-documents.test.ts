@@ -8,7 +8,7 @@ const { writeDocuments } = (await import(join(ROOT, 'scripts/documents.mjs'))) a
   writeDocuments: (folder: string) => void;
 };
 
-it('every link in the documents of an installed machine leads somewhere', () => {
+it('every relative link in the installed documents resolves', () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-documents-'));
   try {
     writeDocuments(folder);

@@ -1,6 +1,6 @@
 /**
- * The layer table: what each package may import of the others. Imports point down only. `test/structure` holds the code
- * against it, and ARCHITECTURE.md explains it.
+ * The layer table: the packages that each package may import. Imports only point downwards. `test/structure` enforces
+ * the table, and ARCHITECTURE.md explains it.
  */
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   model: [],
@@ -83,13 +83,13 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'policy-engine',
     'transition',
     'fencing',
-    // Its operator edits the configuration and reads the status with the code that the command line uses.
+    // The simulated operator edits the configuration and reads the status with the command line's code.
     'formats',
     'client',
   ],
 };
 
-/** L0 to L2: pure and deterministic. */
+/** The packages of layers L0 to L2, which are pure and deterministic. */
 export const PURE_PACKAGES = [
   'model',
   'formats',

@@ -4,7 +4,7 @@ import { CLUSTER_OPTIONS, OPTION_DEFAULTS, RENAMED_OPTIONS } from '@holdfast/mod
 import { describe, expect, it } from 'vitest';
 import { ROOT } from './source-files.ts';
 
-/** First cells of the rows of all tables in a document, without their code marks. */
+/** Returns the first cell of every table row in a document, without the backticks. */
 function listed(path: string): string[] {
   const rows = readFileSync(join(ROOT, path), 'utf8').matchAll(/^\| `([^`]+)` \|/gm);
   return [...rows].map((row) => row[1] ?? '').sort();

@@ -4,7 +4,7 @@ import { importsOf, sourceFiles } from './source-files.ts';
 
 const ENGINE = join('packages', 'policy-engine', 'src');
 
-/** Folders of the policy engine from the bottom up; its README draws the stages from `unpack` on. */
+/** The policy engine's directories from the bottom up. Its README shows the stages from `unpack` on. */
 const ORDER = [
   'rules',
   'state',
@@ -19,13 +19,13 @@ const ORDER = [
   'explain',
 ];
 
-/** The folder a file of the engine is in; undefined for the files that join the stages. */
+/** Returns the directory of an engine file, or undefined for the top-level files that connect the stages. */
 function folderOf(path: string): string | undefined {
   const [folder, ...rest] = path.slice(ENGINE.length + 1).split('/');
   return rest.length === 0 ? undefined : folder;
 }
 
-it('stages of the policy engine use what comes before them, never what follows', () => {
+it('a stage of the policy engine imports only earlier stages', () => {
   const files = sourceFiles(ENGINE);
   expect([...new Set(files.map(({ path }) => folderOf(path)))].filter(Boolean).sort()).toEqual(
     [...ORDER].sort(),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { PURE_PACKAGES } from './layers.ts';
 import { sourceFiles } from './source-files.ts';
 
-/** Things that a pure package must not touch, and why. */
+/** Patterns that a pure package must not contain, each with the reason. */
 const BANNED: readonly (readonly [RegExp, string])[] = [
   [/\bDate\s*\.\s*now\b|\bnew Date\(\s*\)/, 'reads the clock'],
   [/\bperformance\s*\.\s*now\b/, 'reads the clock'],

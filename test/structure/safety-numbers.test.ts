@@ -4,12 +4,12 @@ import { expect, test } from 'vitest';
 import { packageNames, ROOT, sourceFiles } from './source-files.ts';
 
 const PAGE = 'docs/safety.md';
-/** `rule 7`, `rules 11, 17`, `rules 4 and 13`. */
+/** Matches `rule 7`, `rules 11, 17` and `rules 4 and 13`. */
 const RULES = /\b[Rr]ules? (\d+(?:(?:, | and |, and | or | to )\d+)*)\b/g;
-/** S1 and L4; a layer is an L as well, of which there is one numbered 0. */
+/** Matches invariants such as S1 and L4. Layers are also written with an L, so L0 is excluded. */
 const CHECKS = /\b([SL][1-9]\d?)\b/g;
 
-/** Numbers that a text cites, in the page's own spelling: `7`, `S4`. */
+/** Returns the rules and invariants that a text cites, spelled as in docs/safety.md: `7`, `S4`. */
 function cited(text: string): string[] {
   // A comment may break the line between the word and its number.
   const flat = text.replace(/\n\s*(?:\*|\/\/)?\s*/g, ' ');

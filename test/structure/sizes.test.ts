@@ -14,7 +14,7 @@ describe('sizes and shape of files', () => {
     expect(long.map((file) => `${file.path}: ${file.lines.length}`)).toEqual([]);
   });
 
-  it(`no line is longer than ${LONGEST_LINE} characters outside of texts`, () => {
+  it(`no line without a string literal is longer than ${LONGEST_LINE} characters`, () => {
     const long = files.flatMap((file) =>
       file.lines
         .map((line, index) => ({ line, index }))
@@ -24,7 +24,7 @@ describe('sizes and shape of files', () => {
     expect(long).toEqual([]);
   });
 
-  it('file names are kebab-case and say what is inside', () => {
+  it('file names are kebab-case and not generic', () => {
     const wrong = files
       .map((file) => file.path)
       .filter((path) => /(^|\/)(utils?|helpers?|misc|common)(\/|\.)/.test(path) || /[A-Z_ ]/.test(path));
@@ -41,7 +41,7 @@ describe('sizes and shape of files', () => {
     ).toEqual([]);
   });
 
-  it('no check is silenced and nothing is left unfinished', () => {
+  it('no type check is suppressed and no marker of unfinished work is left', () => {
     const pattern = /@ts-(ignore|nocheck|expect-error)|\bas any\b|\b(TODO|FIXME|XXX)\b/;
     const wrong = files
       .filter((file) => !file.path.startsWith('test/structure/'))

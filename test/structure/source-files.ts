@@ -14,12 +14,12 @@ export interface SourceFile {
 
 const SKIPPED = new Set(['node_modules', 'dist', 'testdata', '.git']);
 
-/** Every TypeScript source below the given folders. */
+/** Returns every TypeScript or .mjs source file below the given directories. */
 export function sourceFiles(...folders: string[]): SourceFile[] {
   return folders.flatMap((folder) => walk(join(ROOT, folder))).map(read);
 }
 
-/** Names of the packages. */
+/** Returns the sorted names of the packages. */
 export function packageNames(): string[] {
   return readdirSync(join(ROOT, 'packages'), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
@@ -53,7 +53,7 @@ function read(path: string): SourceFile {
 
 const IMPORT = /(?:\bfrom|\bimport)\s+'([^']+)'|\bimport\(\s*'([^']+)'/g;
 
-/** Modules that a source file imports, dynamically too. */
+/** Returns the modules that a source file imports, statically or dynamically. */
 export function importsOf(text: string): string[] {
   return [...text.matchAll(IMPORT)].map((match) => match[1] ?? match[2] ?? '');
 }

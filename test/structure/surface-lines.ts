@@ -16,8 +16,8 @@ const LIBRARIES = {
 const AGENTS = join(ROOT, 'resource-agents');
 
 /**
- * All that a person or a program can use of this version, one line each: commands with their arguments and flags,
- * routes of the control API, what the libraries export, settings, options, agents with their parameters, errors.
+ * Lists the public surface of this version, one item per line: commands with their arguments and flags, control API
+ * routes, library exports, settings, options, agents with their parameters, and errors.
  */
 export async function surfaceLines(): Promise<string[]> {
   const lines = [

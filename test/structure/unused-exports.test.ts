@@ -4,7 +4,7 @@ import { sourceFiles } from './source-files.ts';
 const EXPORTED = /^export (?:abstract )?(?:async )?(?:function\*?|class|const) (\w+)/;
 const COMMENT = /\/\*[\s\S]*?\*\/|\/\/[^\n]*/g;
 
-/** Commands and hooks are loaded by their path; what an agent's author or a client's user imports is for others. */
+/** Exempt paths: commands and hooks are loaded by path, and the SDK and client are imported by third parties. */
 const LOADED_BY_OTHERS = /^packages\/(?:cli\/src\/(?:commands|hooks)|agent-sdk|client)\//;
 
 it('every exported function, class and constant is used by another file', () => {

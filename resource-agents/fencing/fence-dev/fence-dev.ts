@@ -48,10 +48,10 @@ type Context = FenceContext<typeof PARAMETERS>;
 const MARK = 'HOLDFAST_DEV_NODE';
 const TIMEOUT_MS = 15_000;
 const POLL_MS = 20;
-/** Scans in a row that must find nothing: one alone could miss a process between its fork and its first instruction. */
+/** Consecutive empty scans required, because a single scan can miss a process that was just forked. */
 const EMPTY_SCANS = 3;
 
-/** Switches a development node off by killing its daemon and everything that daemon ever started. */
+/** Fence agent that powers off a development node by killing its daemon and all that it started. */
 export const fenceDev = defineFenceAgent({
   name: 'fence_dev',
   shortText: 'Fence agent for development clusters',
@@ -73,7 +73,7 @@ export const fenceDev = defineFenceAgent({
     for (let empty = 0; empty < EMPTY_SCANS; ) {
       const living = processesOf(context, node);
       empty = living.size === 0 ? empty + 1 : 0;
-      // Stopped ones cannot start others while the rest is being killed.
+      // Send SIGSTOP first, so that no process can fork while the others are being killed.
       for (const signal of ['SIGSTOP', 'SIGKILL'] as const) send(living, signal);
       if (performance.now() > endMs)
         throw new AgentError(`of ${node} there still live: ${[...living].join(' ')}`);
@@ -99,7 +99,7 @@ export const fenceDev = defineFenceAgent({
   async monitor(context) {
     const { directory } = context.parameters;
     if (!existsSync(directory)) throw new AgentError(`${directory} does not exist`);
-    // Without a way to see all processes, off could never be proven.
+    // Fencing cannot be confirmed unless all processes can be listed.
     if (findProcess(process.pid) === undefined)
       throw new AgentError('processes of this host cannot be listed');
   },
@@ -112,7 +112,7 @@ export const fenceDev = defineFenceAgent({
   },
 });
 
-/** Gives an order to the machines' switchboard. @throws AgentError unless it was carried out */
+/** Sends a power command to the `switchboard` socket. @throws AgentError unless it succeeds */
 function order(path: string, action: 'on' | 'off' | 'status', node: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let answer = '';
@@ -137,7 +137,7 @@ function nodeFolder(context: Context, node: string): string {
   return join(context.parameters.directory, node);
 }
 
-/** A machine that loses power loses /run, and with it what agents take for proof that they run. Logs are kept. */
+/** Clears the agents' state, except logs, just as a power loss clears /run. */
 function forgetState(folder: string): void {
   const names = existsSync(folder) ? readdirSync(folder) : [];
   for (const name of names) {
@@ -145,7 +145,7 @@ function forgetState(folder: string): void {
   }
 }
 
-/** A misspelled name must not be taken for a node that is off. */
+/** Rejects unknown nodes, so that a misspelled name is not reported as powered off. */
 function requireNode(context: Context, node: string): void {
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(node)) throw new AgentError(`"${node}" is not the name of a node`);
   if (!existsSync(nodeFolder(context, node))) {
@@ -153,7 +153,7 @@ function requireNode(context: Context, node: string): void {
   }
 }
 
-/** Pids of everything that belongs to a node. */
+/** Returns the pids of all processes that belong to a node. */
 function processesOf(context: Context, node: string): Set<number> {
   const { directory, marker, pid_file, agent_state } = context.parameters;
   const found = new Set(findByEnvironment(MARK, fill(marker, node)));
@@ -163,7 +163,7 @@ function processesOf(context: Context, node: string): Set<number> {
   const all = listProcesses();
   for (let before = -1; before !== found.size; ) {
     before = found.size;
-    // A session has no members of strangers, and what a member started belongs to the node as well.
+    // The children and session members of a node's process belong to that node too.
     for (const each of all) if (found.has(each.parentPid) || found.has(each.sessionId)) found.add(each.pid);
   }
   found.delete(process.pid);
@@ -171,8 +171,9 @@ function processesOf(context: Context, node: string): Set<number> {
 }
 
 /**
- * The daemon's pid. The file outlives a kill and the pid may be another's by now: that is so if its environment can be
- * read and lacks the mark. One that cannot be read counts as the daemon, so that its node is not taken for off.
+ * Returns the daemon's pid. The pid file survives a kill, so a process whose environment lacks the marker has merely
+ * reused the pid. If the environment is unreadable, the process counts as the daemon, so that the node is not wrongly
+ * reported as off.
  */
 function daemonPid(path: string, marked: ReadonlySet<number>): number | undefined {
   const pid = Number(readText(path).trim());
@@ -186,7 +187,7 @@ function daemonPid(path: string, marked: ReadonlySet<number>): number | undefine
   }
 }
 
-/** PID files of our agents hold the start time too, so that a reused pid is recognised. */
+/** Returns the live pids from the agents' pid files, which include the start time to detect pid reuse. */
 function recordedPids(folder: string): number[] {
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const files = names.filter((name) => name.endsWith('.pid'));
@@ -210,7 +211,7 @@ function send(pids: ReadonlySet<number>, signal: NodeJS.Signals): void {
     try {
       process.kill(pid, signal);
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
   }
 }

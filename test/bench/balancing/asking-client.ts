@@ -1,6 +1,6 @@
 /**
- * A client that asks for a page again and again, by a connection each, until it is ended. One line for each request:
- * when it began and what it took (epoch and plain milliseconds), and `ok` or why there was no page.
+ * An HTTP client that requests a URL at a fixed rate, each time on a new connection, until it is killed. It prints a
+ * line per request: the start time (epoch milliseconds), the duration (milliseconds), and `ok` or the error.
  *
  *   node asking-client.ts URL REQUESTS_PER_SECOND
  */

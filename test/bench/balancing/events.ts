@@ -5,9 +5,9 @@ import { CLIENT_ADDRESS } from '../../cluster/namespaces/switch.ts';
 import type { Front } from './fronts.ts';
 import { endProgram, GATEWAY, type Machines, runAgent, SERVICE, startServer } from './machines.ts';
 
-/** Time that a cluster takes to notice a loss, to fence the machine and to decide (`crash` in README.md). */
+/** Time that a cluster takes to detect a loss, fence the node and compute a transition (`crash` in README.md). */
 const DECISION_MS = 1000;
-/** Long enough for the slowest to have found out and settled. */
+/** Long enough for the slowest load balancer to detect an event and settle. */
 const AFTER_MS = 6000;
 
 interface Answer {
@@ -16,18 +16,18 @@ interface Answer {
   readonly isOk: boolean;
 }
 
-/** Requests that fail in each event, through all fronts at the same time. @returns the lines of a table */
+/** Counts the failed requests in each event, for all load balancers at once. @returns the lines of a table */
 export async function measureEvents(options: {
   readonly machines: Machines;
   readonly fronts: readonly Front[];
-  /** Requests a second through each front. */
+  /** Requests per second through each load balancer. */
   readonly rate: number;
 }): Promise<string[]> {
   const { machines, fronts } = options;
   const { directors, servers } = machines;
   const [one, two] = directors as [Machine, Machine];
   const [first, ...others] = servers as [Machine, ...Machine[]];
-  // Where servers see the client, answers go back through whichever machine has the address.
+  // Without masquerading, responses must return through the host that has the virtual IP.
   for (const each of servers) await each.exec('ip', 'route', 'add', `${CLIENT_ADDRESS}/32`, 'via', GATEWAY);
   for (const director of directors) for (const { start } of fronts) await start(director);
   await hold(one, 'start');
@@ -71,13 +71,13 @@ export async function measureEvents(options: {
   return [`| ${head.join(' | ')} |`, `| --- |${' --: |'.repeat(fronts.length)}`, ...rows];
 }
 
-/** Gives a machine the addresses that move, or takes them away. */
+/** Starts or stops the service and gateway virtual IPs on a host. */
 async function hold(director: Machine, action: 'start' | 'stop'): Promise<void> {
   for (const ip of [SERVICE, GATEWAY])
     await runAgent(director, ['vip', action], `vip-${ip}`, { ip, nic: 'eth2' });
 }
 
-/** Clients that ask all the time, one through each front. */
+/** Starts one continuously requesting client for each load balancer. */
 function askThrough({ machines, fronts, rate }: Parameters<typeof measureEvents>[0]): {
   readonly answers: readonly (readonly Answer[])[];
   readonly end: () => void;

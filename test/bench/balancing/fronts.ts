@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import type { Machine } from '../../cluster/namespaces/machine.ts';
 import { endProgram, runAgent, SERVICE, serverPlace, startProgram } from './machines.ts';
 
-/** One way to balance, on a port of its own at the service address. */
+/** A load balancer under test, with its own port on the service address. */
 export interface Front {
   readonly name: string;
   readonly port: number;
   readonly start: (director: Machine) => Promise<void>;
   readonly stop: (director: Machine) => Promise<void>;
-  /** Gives new requests to these servers alone, while it runs. */
+  /** Reconfigures the running load balancer to send new requests to these servers only. */
   readonly serveBy: (director: Machine, servers: readonly Machine[]) => Promise<void>;
 }
 
@@ -19,7 +19,7 @@ interface FrontOptions {
   readonly servers: readonly Machine[];
 }
 
-/** Our pool. `more`: parameters. */
+/** Returns a load balancer that uses `ocf:holdfast:pool`. `more` holds additional agent parameters. */
 export function poolFront(options: FrontOptions, more: Readonly<Record<string, string>> = {}): Front {
   const { name, port, servers } = options;
   const run = (director: Machine, action: string, list = servers) => {
@@ -35,7 +35,7 @@ export function poolFront(options: FrontOptions, more: Readonly<Record<string, s
   };
 }
 
-/** HAProxy for connections that it does not read, with checks and a second try. */
+/** Returns HAProxy in TCP mode, with health checks and retries. */
 export function haproxyFront({ name, port, servers }: FrontOptions): Front {
   const lines = servers.map(
     (each) => `  server ${each.name} ${serverPlace(each)} check inter 1s fall 2 rise 2`,
@@ -73,7 +73,7 @@ while s.recv(999): pass`;
   };
 }
 
-/** nginx, which reads requests. */
+/** Returns nginx as an HTTP reverse proxy. */
 export function nginxFront({ name, port, servers }: FrontOptions): Front {
   const write = (director: Machine, list: readonly Machine[]) => {
     const file = join(director.options.directory, 'nginx.conf');

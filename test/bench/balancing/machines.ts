@@ -9,12 +9,12 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** Port on which the servers listen. */
 const SERVER_PORT = 8000;
 
-/** Address that clients ask. */
+/** The virtual IP that clients connect to. */
 export const SERVICE = addressOf('public', 100);
-/** Address by which servers answer clients that they see; it moves with that of the service. */
+/** The servers' gateway for responses to unmasqueraded clients. It moves with the service address. */
 export const GATEWAY = addressOf('public', 101);
 
-/** Two machines that balance, two web servers and a client, each with a network and processes of its own. */
+/** Two load balancer hosts, two web servers and a client, each in its own namespaces. */
 export class Machines {
   readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-balancing-'));
   readonly network = new Switch();
@@ -45,7 +45,7 @@ export class Machines {
   }
 }
 
-/** Starts a web server that answers at once, without reading anything from a disk. */
+/** Starts a web server that responds at once, without reading from disk. */
 export async function startServer(machine: Machine): Promise<void> {
   const file = join(machine.options.directory, 'web.conf');
   const page = `server { listen ${SERVER_PORT} backlog=4096; location / { return 200 "${machine.name}"; } }`;
@@ -61,7 +61,7 @@ export function serverPlace(server: Machine): string {
   return `${server.options.addresses[0]}:${SERVER_PORT}`;
 }
 
-/** Starts a program that stays, under a name by which it is ended. */
+/** Starts a background program and records its PID under `name` for `endProgram`. */
 export async function startProgram(machine: Machine, name: string, command: string): Promise<void> {
   const start = `setsid --fork sh -c 'echo $$ > /run/${name}; exec ${command}' < /dev/null > /dev/null 2>&1`;
   await machine.script(`${start}; until [ -s /run/${name} ]; do sleep 0.02; done; sleep 0.5`);
@@ -75,7 +75,7 @@ export async function endProgram(
   await machine.script(`kill -${signal} "$(cat /run/${name})"; rm /run/${name}`);
 }
 
-/** Runs an action of one of our agents, as a cluster does. */
+/** Runs an action of a Holdfast agent as the cluster would. */
 export async function runAgent(
   machine: Machine,
   [type, action]: readonly [type: string, action: string],

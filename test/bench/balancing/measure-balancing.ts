@@ -1,8 +1,8 @@
 /**
- * Our pool beside HAProxy and nginx, in one run: two machines balance, two web servers answer, and a client asks. First
- * what a new connection costs the machine that balances, then how many requests fail while a server is killed, drained
- * and added, while the service address moves, and while the machine that has it loses its power. As root; needs
- * haproxy, nginx, nftables and wrk.
+ * Compares the pool agent with HAProxy and nginx, with two load balancer hosts, two web servers and a client. It first
+ * measures the balancer's CPU time per new connection. It then counts the failed requests while a server is killed,
+ * drained and added, while the virtual IP moves, and while the active balancer loses power. Needs root, haproxy, nginx,
+ * nftables and wrk.
  *
  *   node --conditions=source test/bench/balancing/measure-balancing.ts [--rounds 3] [--seconds 4] [--rate 40]
  */

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { Machine } from '../../cluster/namespaces/machine.ts';
 import type { Machines } from './machines.ts';
 
-/** Gives each network card a thread of the kernel for the packets that it receives (`napi/eth2-8193`). */
+/** Gives each network interface its own kernel thread for received packets (`napi/eth2-8193`). */
 const OWN_THREADS = `
 mount -t sysfs sysfs /sys
 python3 - <<'END'
@@ -18,8 +18,8 @@ with socket.socket() as control:
 END`;
 
 /**
- * Counts the processor time of one machine alone: of its processes, and of what its kernel does with packets. That is
- * otherwise done in the time of whoever sends them, on whatever machine of this host.
+ * Measures the CPU time of one simulated host: its processes and its kernel packet processing. Without threaded NAPI
+ * the kernel would charge that processing to the sender, on whichever simulated host it runs.
  */
 export class ProcessorTime {
   readonly #machine: Machine;
@@ -30,7 +30,7 @@ export class ProcessorTime {
     this.#threads = threads;
   }
 
-  /** Counts for one machine, after it has its network. The others get threads too, or it would do their work. */
+  /** Starts measuring a connected host. The other hosts get NAPI threads too, or it would do their work. */
   static async of(machine: Machine, { network, directors, servers }: Machines): Promise<ProcessorTime> {
     const before = new Set(receivers());
     await machine.exec('unshare', '-m', 'sh', '-c', OWN_THREADS);
@@ -42,7 +42,7 @@ export class ProcessorTime {
     return new ProcessorTime(machine, threads);
   }
 
-  /** Microseconds that whatever runs now has used. */
+  /** Returns the CPU time of the host's current processes and NAPI threads. Microseconds. */
   used(): number {
     const namespace = namespaceOf(String(this.#machine.pid));
     const own = processes().filter((pid) => namespaceOf(pid) === namespace);
@@ -64,7 +64,7 @@ function namespaceOf(pid: string): string | undefined {
   return ifThere(() => readlinkSync(`/proc/${pid}/ns/pid`));
 }
 
-/** All threads of a process; `schedstat` begins with nanoseconds on a processor. */
+/** Returns the CPU microseconds of all threads of a process. `schedstat` starts with nanoseconds on a CPU. */
 function usedBy(pid: string): number {
   const folder = `/proc/${pid}/task`;
   const times = (ifThere(() => readdirSync(folder)) ?? []).map((thread) =>
@@ -73,7 +73,7 @@ function usedBy(pid: string): number {
   return times.reduce((sum, each) => sum + each, 0) / 1000;
 }
 
-/** Processes end while one reads. */
+/** Returns undefined if `read` throws, because a process may exit while /proc is being read. */
 function ifThere<T>(read: () => T): T | undefined {
   try {
     return read();

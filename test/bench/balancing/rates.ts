@@ -3,17 +3,17 @@ import type { Front } from './fronts.ts';
 import { type Machines, SERVICE } from './machines.ts';
 import { ProcessorTime } from './processor-time.ts';
 
-/** Enough that packets wait for each other, as in front of a busy balancer. */
+/** Enough concurrent clients for packets to queue, as they do at a busy load balancer. */
 const CLIENTS = 256;
-/** Time in which a program that has just started comes to rest. */
+/** Time for a program to become idle after its start. */
 const SETTLE_MS = 2000;
 
 interface Sample {
-  /** Requests a second, by a connection each, from many clients at once. */
+  /** Requests per second from many concurrent clients, each on a new connection. */
   readonly rate: number;
-  /** Processor time of the machine that balances, for one of them. Microseconds. */
+  /** The load balancer host's CPU time per request. Microseconds. */
   readonly costUs: number;
-  /** The same without clients. Milliseconds a second. */
+  /** The load balancer host's CPU time without clients. Milliseconds per second. */
   readonly restMs: number;
 }
 
@@ -25,14 +25,14 @@ interface RateOptions {
 }
 
 /**
- * New connections that one processor balances in a second, by each front in turns. One runs at a time, since the rules
- * of a pool would slow the others down. @returns the lines of a table
+ * Measures the new connections per second that one CPU can balance. The load balancers run one at a time, because a
+ * pool's rules would slow the others down. @returns the lines of a table
  */
 export async function measureRates(options: RateOptions): Promise<string[]> {
   const { machines, fronts, rounds } = options;
   const director = machines.directors[0]!;
   const time = await ProcessorTime.of(director, machines);
-  // All fronts ask from one address: a port that one has just used would keep the next one waiting for a second.
+  // All load balancers connect from one address, so a port in TIME_WAIT would delay the next by a second.
   for (const each of machines.servers) await each.exec('sysctl', '-qw', 'net.ipv4.tcp_max_tw_buckets=0');
   await director.exec('ip', 'address', 'add', `${SERVICE}/24`, 'dev', 'eth2');
   const samples = new Map(fronts.map(({ name }): [string, Sample[]] => [name, []]));
@@ -55,7 +55,7 @@ async function measureOnce(
   time: ProcessorTime,
 ): Promise<Sample> {
   await pause(SETTLE_MS);
-  // A pool looks after its servers all the time, however many clients there are.
+  // Measure the idle cost, because a pool checks its servers regardless of the number of clients.
   const restFrom = time.used();
   await pause(seconds * 1000);
   const restUs = time.used() - restFrom;

@@ -1,7 +1,7 @@
 /**
- * Kills the promoted server of a replicated database, and its machine, under clients that write: on Holdfast and on
- * Pacemaker, with the same unchanged agent, configuration, machines and clients. Both sides run all the time, and one
- * kill on the one follows one on the other. Prints how long nobody could write.
+ * Kills the primary of a replicated database, and then its node, while clients write, and prints the time without
+ * writes. Holdfast and Pacemaker get the same unmodified agent, configuration, hosts and clients. Both clusters run
+ * throughout, and the kills alternate between them.
  *
  *   node --conditions=source test/bench/databases/measure-databases.ts
  *     [--database postgres,mariadb] [--side holdfast,pacemaker] [--kills 5]
@@ -14,7 +14,7 @@ import { postgres } from '../../cluster/databases/postgres.ts';
 import type { ReplicatedDatabase } from '../../cluster/databases/replicated-database.ts';
 import { PacemakerDatabaseRoom } from './pacemaker-room.ts';
 
-/** Both sides call a machine lost after a second of silence; it is our default. */
+/** Both clusters declare a node lost after one second without heartbeats, which is Holdfast's default. */
 const DETECTION_MS = 1000;
 const DATABASES = { postgres, mariadb };
 const SIDES = {
@@ -31,7 +31,7 @@ const { values } = parseArgs({
   },
 });
 
-/** The entries with these names. */
+/** Returns the entries that a comma-separated option names. */
 function chosen<T>(all: Readonly<Record<string, T>>, option: string): [string, T][] {
   return option.split(',').map((name) => {
     const found = all[name];
@@ -45,14 +45,14 @@ function seconds(all: readonly number[]): string {
   return `${sorted[Math.floor((sorted.length - 1) / 2)]} s (${sorted[0]} to ${sorted.at(-1)})`;
 }
 
-/** One side with a database: times without writes for each kind of loss, and acknowledged writes that were lost. */
+/** One cluster manager with a database, and its results: the outages by kind of failure and the lost writes. */
 class MeasuredSide {
   readonly #name: string;
   readonly #databases: DatabaseRoom;
   readonly #awayMs = { server: [] as number[], machine: [] as number[] };
   readonly #loads: number[] = [];
   #lost = 0;
-  /** True after the first failure: its machines are not as they should be any more. */
+  /** True after the first error, which leaves the hosts in an unknown state. */
   #hasFailed = false;
 
   constructor(name: string, databases: DatabaseRoom) {

@@ -9,11 +9,11 @@ import { cibOf, corosyncConf } from '../../cluster/namespaces/pacemaker-machines
 import { until } from '../../cluster/namespaces/run-command.ts';
 import { addressOf } from '../../cluster/namespaces/switch.ts';
 
-/** Programs by which databases under test ask their cluster; on our machines they are where our daemon has them. */
+/** The cluster commands that the database fixtures call. They are linked to where Holdfast installs them. */
 const COMMANDS = ['crm_attribute', 'crm_resource'];
 /**
- * In the place of `crm_attribute`: after `-p` that of Pacemaker 2.1.5 takes `-INFINITY` for options, and `pgsql`, which
- * says it so, would never start.
+ * A wrapper for `crm_attribute`. After `-p`, Pacemaker 2.1.5 parses `-INFINITY` as options, so the `pgsql` agent, which
+ * passes that value, would never start.
  */
 const ATTRIBUTE_PROGRAM = `#!/bin/sh
 before=
@@ -24,7 +24,7 @@ for word do
 done
 exec /run/unchanged/crm_attribute "$@"
 `;
-/** Words: folder of the machine's state, folder of the fence agents. */
+/** Starts Corosync and Pacemaker. Arguments: the host's state directory and the fence agent directory. */
 const START = `
 set -e
 # Pacemaker ends a machine in need by the kernel's emergency keys, which are this host's.
@@ -41,7 +41,7 @@ install -d -m 770 -o hacluster -g haclient /var/log/pacemaker
 setsid --fork corosync -f > "$0/corosync.log" 2>&1 < /dev/null
 until corosync-cfgtool -s > /dev/null 2>&1; do sleep 0.1; done
 setsid --fork pacemakerd -f > "$0/pacemakerd.log" 2>&1 < /dev/null`;
-/** Folders of Pacemaker's state, with their first content. */
+/** Creates Pacemaker's state directories and installs the initial CIB. */
 const PREPARE = `
 set -e
 mkdir -p "$0/corosync" "$0/etc/uidgid.d"
@@ -49,13 +49,13 @@ install -d -m 750 -o hacluster -g haclient "$0/pacemaker"
 for name in blackbox cib cores pengine; do install -d -m 750 -o hacluster -g haclient "$0/pacemaker/$name"; done
 install -m 600 -o hacluster -g haclient "$0/cib.xml" "$0/pacemaker/cib/cib.xml"`;
 
-/** A machine of the room that runs Corosync and Pacemaker in the place of our daemon. */
+/** A host that runs Corosync and Pacemaker instead of the Holdfast daemon. */
 class PacemakerMachine extends Machine {
   get #state(): string {
     return join(this.options.directory, 'state');
   }
 
-  /** Writes what an installation would have. */
+  /** Writes the files that an installation would have. */
   async install(corosync: string, cib: string): Promise<void> {
     mkdirSync(join(this.#state, 'commands'), { recursive: true });
     for (const name of COMMANDS) symlinkSync(join('/usr/sbin', name), join(this.#state, 'commands', name));
@@ -67,7 +67,7 @@ class PacemakerMachine extends Machine {
   }
 
   override startDaemon(): void {
-    // A machine that loses its power meanwhile does not get there.
+    // The script fails if the host loses power meanwhile.
     this.script(START, this.#state, this.options.fenceAgents).catch(() => undefined);
   }
 
@@ -75,7 +75,7 @@ class PacemakerMachine extends Machine {
     return this.poweredOn;
   }
 
-  /** The two commands that databases under test give. */
+  /** Translates `node standby` and `node online`, the two commands that the database fixtures use. */
   override holdfast(command: string): Promise<string> {
     const [, state, name = ''] = command.match(/^node (standby|online) (\S+)$/) ?? [];
     if (state === undefined) throw new Error(`Pacemaker is not told "${command}"`);
@@ -83,7 +83,7 @@ class PacemakerMachine extends Machine {
   }
 }
 
-/** The machine room with Pacemaker on its machines: the same network, power control, disks and clients. */
+/** The test cluster with Pacemaker on its hosts and the same network, fence device, disks and clients. */
 class PacemakerRoom extends MachineRoom {
   readonly #tokenMs: number;
 
@@ -128,7 +128,7 @@ class PacemakerRoom extends MachineRoom {
     await this.#ask('crm', '-F', 'configure', 'load', 'update', file);
   }
 
-  /** The part of it that databases under test look at. */
+  /** Returns the part of the status that the database fixtures read. */
   override async status(): Promise<StatusReport> {
     const [text, idle] = await Promise.all([
       this.#ask('crm_mon', '-1', '--output-as=xml', '--inactive'),
@@ -159,7 +159,7 @@ class PacemakerRoom extends MachineRoom {
     return (await this.#ask('crmadmin', '-S', controller)).includes('S_IDLE');
   }
 
-  /** Asks the first machine that answers. */
+  /** Runs a command on the first host on which it succeeds. */
   async #ask(command: string, ...args: string[]): Promise<string> {
     let last: unknown;
     for (const machine of this.machines.filter(({ poweredOn }) => poweredOn))
@@ -172,13 +172,13 @@ class PacemakerRoom extends MachineRoom {
   }
 }
 
-/** A replicated database on three machines with Pacemaker. */
+/** A replicated database on three nodes under Pacemaker. */
 export class PacemakerDatabaseRoom extends DatabaseRoom {
   declare readonly room: PacemakerRoom;
 
   constructor(database: ReplicatedDatabase, tokenMs: number) {
     super(database);
-    // Nobody enters the other one.
+    // The base class's cluster is never opened, so remove its directory.
     rmSync(this.room.directory, { recursive: true });
     this.room = new PacemakerRoom(tokenMs);
   }

@@ -1,6 +1,6 @@
 /**
- * How early, and how often in vain, do early warnings come? Replays a recording of a busy machine, healthy and with
- * degradations put on top of it.
+ * Measures the lead time and the false alarm rate of early warnings. Replays a recording of a busy host, both unchanged
+ * and with degradations added.
  *
  *   node --conditions=source test/bench/early-warning/run.ts [--days N] [--runs N]
  */
@@ -14,7 +14,7 @@ const { values } = parseArgs({
 });
 const MINUTE_MS = 60_000;
 const PER_MINUTE = 6;
-/** Recorded values that stay together, so that busy times stay busy times. */
+/** Number of consecutive samples that are replayed together, so that busy periods are preserved. */
 const BLOCK = 30;
 
 const recorded = readFileSync(new URL('./recording.csv', import.meta.url), 'utf8')
@@ -23,12 +23,12 @@ const recorded = readFileSync(new URL('./recording.csv', import.meta.url), 'utf8
   .map((line) => line.split(',').map(Number));
 const COLUMNS: Partial<Record<MeasuredKind, number>> = { agent: 0, write: 1, late: 2, memory: 3, disk: 4 };
 
-/** A value as it is measured: times vary by a factor, what is full by what comes and goes. */
+/** Applies noise to a value: multiplicative for durations, additive for memory and disk usage. */
 function measured(kind: MeasuredKind, usual: number, noise: number): number {
   return kind === 'memory' || kind === 'disk' ? usual + noise : usual * noise;
 }
 
-/** Minutes of noise like that of the recorded machine. */
+/** Generates one noise value per minute, resampled from the recording. */
 function* minutes(kind: MeasuredKind, random: SeededRandom): Generator<number> {
   const column = COLUMNS[kind] ?? 0;
   const all = recorded.map((row) => row[column] ?? 0);
@@ -48,7 +48,7 @@ function* minutes(kind: MeasuredKind, random: SeededRandom): Generator<number> {
   }
 }
 
-/** Warnings that begin on a healthy machine whose usual value is this part of the limit. */
+/** Counts the warnings raised on a healthy host whose usual value is the fraction `usual` of the limit. */
 function falseAlarms(kind: MeasuredKind, usual: number, seed: number, days: number): number {
   const trend = new Trend(MEASURED[kind]);
   const source = minutes(kind, new SeededRandom(seed));
@@ -63,7 +63,7 @@ function falseAlarms(kind: MeasuredKind, usual: number, seed: number, days: numb
   return alarms;
 }
 
-/** Minutes between the first warning and the limit, when it gets there in so many; undefined: it came too late. */
+/** Returns the minutes from the first warning until the limit is reached, or undefined if none came in time. */
 function lead(
   kind: MeasuredKind,
   usual: number,

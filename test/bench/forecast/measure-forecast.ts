@@ -1,5 +1,5 @@
-// How long the forecast of a large cluster takes ("what can I lose"), one question for each member to the daemon's policy
-// thread, and how long its main loop is held up by each. No root, no peer. Usage:
+// Measures how long the node loss forecast of a large cluster takes, with one request per node to the daemon's policy
+// thread, and how long each request blocks the event loop. Needs neither root nor Pacemaker. Usage:
 //   HOLDFAST_SHARED=../shared node --conditions=source test/bench/forecast/measure-forecast.ts
 //        [--members N] [--resources N] [--questions N]
 import { spawnSync } from 'node:child_process';
@@ -20,7 +20,7 @@ const { values: flags } = parseArgs({
   },
 });
 
-/** A cluster that has nothing to do, as plain objects, which is what reports of members are. */
+/** Generates an idle cluster. It consists of plain objects, as the reports of real nodes do. */
 function steadyCluster(): ClusterInformation {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-forecast-'));
   try {
@@ -36,7 +36,7 @@ function steadyCluster(): ClusterInformation {
   }
 }
 
-/** The member as the leader imagines it lost, its end being proven. */
+/** Returns the state that the leader simulates for a node that is lost and fenced. */
 const ended = ({ id, name }: NodeState): NodeState => ({
   id,
   name,
@@ -65,7 +65,7 @@ const thread = new PolicyThread({
   onKept: () => undefined,
 });
 
-/** Milliseconds until the answer, and those of them in which the main loop was busy with asking. */
+/** Returns the total time until the response, and how long sending the request blocked the event loop. */
 async function time(ask: () => void): Promise<{ readonly wholeMs: number; readonly mainMs: number }> {
   const answer = new Promise<void>((resolve) => {
     answered = resolve;

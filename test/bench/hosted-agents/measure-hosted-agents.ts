@@ -1,5 +1,5 @@
-// Processor time of monitors of an SDK agent, each in a process of its own and answered by one that stays, in turn. No
-// root, no cluster: the executor alone, as the daemon has it. Usage, after `npm run build`:
+// Compares the CPU time of an SDK agent's monitors with one process per monitor and with one long-lived host process.
+// It runs only the daemon's executor, and needs neither root nor a cluster. Usage, after `npm run build`:
 //   node --conditions=source test/bench/hosted-agents/measure-hosted-agents.ts
 //     [--monitors 1000] [--seconds 10] [--rounds 3]
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,9 +11,9 @@ import { parseArgs } from 'node:util';
 import { createHostExecutor, type HostExecutor } from '../../../packages/executor/src/index.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
-/** Clock ticks of /proc/PID/stat. */
+/** The unit of the times in /proc/PID/stat. */
 const TICKS_PER_SECOND = 100;
-/** Monitors after which a process that stays is worth it. */
+/** Number of monitors after which the executor starts a long-lived host process. */
 const FIRST = 65;
 const { values: flags } = parseArgs({
   options: {
@@ -27,7 +27,7 @@ const folder = mkdtempSync(join(tmpdir(), 'holdfast-hosted-'));
 const waiting = new Map<number, (rcCode: number) => void>();
 let nextRunId = 1;
 
-/** Services that all have this process: only the monitors are of interest. */
+/** Runs one monitor. Every service's PID file names this process, since only the monitors matter. */
 function monitor({ agentRunner }: HostExecutor, resource: string, hosted: boolean): Promise<number> {
   const runId = nextRunId++;
   const pidfile = join(folder, 'service.pid');
@@ -38,7 +38,7 @@ function monitor({ agentRunner }: HostExecutor, resource: string, hosted: boolea
     type: 'service',
     resource,
     operation: 'monitor',
-    // Only what is repeated is hosted.
+    // Only recurring operations are hosted.
     intervalMs: hosted ? 10_000 : 0,
     timeoutMs: 60_000,
     attributes: { command: 'true', pidfile },
@@ -46,7 +46,7 @@ function monitor({ agentRunner }: HostExecutor, resource: string, hosted: boolea
   return new Promise((resolve) => waiting.set(runId, resolve));
 }
 
-/** Seconds of processor time of all that the spawner is and has started, ended or not. */
+/** Returns the CPU seconds of the spawner and all its descendants, including those that have exited. */
 function spentSeconds(): number {
   const stats = readdirSync('/proc').flatMap((pid) => {
     try {
@@ -68,7 +68,7 @@ function spentSeconds(): number {
   return ticks.reduce((sum, each) => sum + each, 0) / TICKS_PER_SECOND;
 }
 
-/** All monitors once, spread over the interval. Returns seconds of processor time. */
+/** Runs every monitor once, spread over the interval. Returns the CPU seconds used. */
 async function measure(executor: HostExecutor, hosted: boolean): Promise<number> {
   const own = process.cpuUsage();
   const before = spentSeconds();
@@ -109,7 +109,7 @@ try {
   console.log(`${monitors} monitors of ocf:holdfast:service, due within ${flags.seconds} s`);
   const sums = { hosted: 0, forked: 0 };
   for (let round = 0; round < Number(flags.rounds); round++) {
-    // These let the agent's process begin, as there are enough of them in a minute.
+    // This many monitors within a minute make the executor start the host process.
     for (let each = 0; each < FIRST; each++) await monitor(executor, 'first', true);
     await sleep(2000);
     sums.hosted += await measure(executor, true);

@@ -1,8 +1,6 @@
-// Processor time and memory that three real daemons take when nothing happens. No root, no peer. Usage:
+// Measures the CPU time and memory of three idle daemons. Needs neither root nor Pacemaker. Usage:
 //   node --conditions=source test/bench/idle/measure-idle.ts [--settle SECONDS] [--seconds N] [--dummies N]
-//        [ROOT ...]
-// Several roots (other built trees) run side by side in the same minutes: only so do figures compare on a
-// machine on which other work runs.
+//        [ROOT ...] Several roots (other built checkouts) run concurrently, because only then are the figures comparable on a busy host.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +11,7 @@ import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
 
 const OWN_ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
-/** Clock ticks of /proc/PID/stat. */
+/** The unit of the times in /proc/PID/stat. */
 const TICKS_PER_SECOND = 100;
 
 const { values: flags, positionals } = parseArgs({
@@ -35,12 +33,12 @@ function readNumber(path: string, pattern: RegExp): number {
   try {
     return Number(pattern.exec(readFileSync(path, 'utf8'))?.[1] ?? 0);
   } catch {
-    // The thread has ended.
+    // The thread has exited.
     return 0;
   }
 }
 
-/** Of all threads: milliseconds they ran, and how often they were woken. */
+/** Returns the CPU milliseconds and the wake-ups of a process, summed over its threads. */
 function threadsOf(pid: number): { readonly ranMs: number; readonly wakes: number } {
   let ranMs = 0;
   let wakes = 0;
@@ -62,7 +60,7 @@ function childrenOf(pid: number): number[] {
   );
 }
 
-/** Milliseconds of the daemon's children (the spawner) and of the agents that have ended. */
+/** Returns the CPU milliseconds of the daemon's children (the spawner) and of the agents that have exited. */
 function agentsMs(pid: number): number {
   let ticks = 0;
   for (const child of childrenOf(pid)) {
@@ -74,7 +72,7 @@ function agentsMs(pid: number): number {
   return (ticks / TICKS_PER_SECOND) * 1000;
 }
 
-/** MiB of the daemon and its children; pages that processes share count in parts. */
+/** Returns the proportional set size (PSS) of the daemon and its children in MiB. */
 function memoryMib(pid: number): number {
   const kib = [pid, ...childrenOf(pid)].map((each) =>
     readNumber(`/proc/${each}/smaps_rollup`, /^Pss:\s+(\d+)/m),

@@ -1,4 +1,5 @@
-// Time from the end of a service's process until three real daemons begin to recover it. No root, no peer. Usage:
+// Measures the time from the death of a service's process until three real daemons start its recovery. Needs neither
+// root nor Pacemaker. Usage:
 //   node --conditions=source test/bench/killed-service/measure-killed-service.ts [--kills N]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +13,7 @@ import { loadConfiguration } from '../../../packages/lab/src/load-configuration.
 import { killService } from '../../cluster/killed-service.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
-/** Of the service's monitor. A few deaths in one interval are found at once, so it is waited for between them. */
+/** The monitor interval. Only a few exits per interval are detected at once, so kills are an interval apart. */
 const INTERVAL_S = 5;
 const CONFIGURATION = `
 property fencing-enabled=false
@@ -29,7 +30,7 @@ try {
   const planned: number[] = [];
   const running: number[] = [];
   for (let kill = 0; kill < Number(flags.kills); kill++) {
-    // At different times between two monitors.
+    // Kill at a random point between two monitors.
     await sleep(INTERVAL_S * 1000 + Math.random() * 2000);
     const recovery = await killService(cluster, 'sleeper');
     known.push(recovery.knownMs);

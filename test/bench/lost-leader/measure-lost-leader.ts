@@ -1,7 +1,7 @@
 /**
- * Kills the leader of five real daemons again and again while twice as many processes as there are processors want them
- * all, and prints how long it took until a new leader had judged the old one, until it began to fence it by its first
- * plan, and which services of the others stopped.
+ * Repeatedly kills the leader of five real daemons while two busy loops per CPU run. Prints the time until a new leader
+ * declares the old one lost, the time until its first transition starts the fencing, and any services that stopped on
+ * the other nodes.
  *
  *   node --conditions=source test/bench/lost-leader/measure-lost-leader.ts [--rounds 100]
  */

@@ -1,7 +1,7 @@
 /**
- * Kills the promoted copy of a replicated database again and again while clients write: its server and its machine in
- * turn. Prints for each how long nobody could write, and every acknowledged write that was lost or written beside
- * another writable server.
+ * Repeatedly kills the primary of a replicated database while clients write, alternating between its server and its
+ * node. Prints the time without writes for each kill, the acknowledged writes that were lost, and any time at which two
+ * servers were writable.
  *
  *   node --conditions=source test/bench/lost-writes/measure-lost-writes.ts
  *     [--database postgres|own-postgres|mariadb|own-mariadb] [--kills 20]
@@ -14,7 +14,7 @@ import { ownPostgres } from '../../cluster/databases/own-postgres.ts';
 import { postgres } from '../../cluster/databases/postgres.ts';
 import { WriteObserver } from '../../cluster/databases/write-observer.ts';
 
-/** `own-`: with our agent, else with the unchanged one. */
+/** The `own-` entries use Holdfast's agents, and the others use Debian's unmodified ones. */
 const DATABASES = { postgres, 'own-postgres': ownPostgres, mariadb, 'own-mariadb': ownMariadb };
 const { values } = parseArgs({
   options: {

@@ -1,4 +1,4 @@
-/** Thousands of probes are another matter. */
+/** Disables startup probes, because thousands of probes are not what is measured here. */
 const WITHOUT_PROBES = {
   kind: 'put',
   entity: {
@@ -11,7 +11,7 @@ const WITHOUT_PROBES = {
   },
 };
 
-/** A change that puts so many primitives with parameters and a monitor: some 400 bytes each. */
+/** Returns a change that puts `resources` primitives with parameters and a monitor, about 400 bytes each. */
 export function largeChange(resources: number, value = 'a'): { readonly operations: readonly unknown[] } {
   const operations = Array.from({ length: resources }, (_, at) => ({
     kind: 'put',

@@ -1,4 +1,4 @@
-// Synchronous work on the main loop that grows with the configuration, in processor time of one piece.
+// Measures the CPU time of each synchronous step on the event loop that grows with the configuration.
 //   node --conditions=source test/bench/main-loop/measure-main-loop.ts [RESOURCES ...]
 import {
   applyChangeInSlices,
@@ -15,7 +15,7 @@ import { largeChange } from './large-change.ts';
 
 const ROUNDS = 3;
 
-/** Least processor time of some rounds, in milliseconds: what else the machine does hardly counts. */
+/** Prints the minimum CPU time of several rounds in milliseconds, which other load hardly affects. */
 function measure<T>(label: string, work: () => T): T {
   let leastMs = Number.POSITIVE_INFINITY;
   let result: T | undefined;
@@ -29,7 +29,7 @@ function measure<T>(label: string, work: () => T): T {
   return result as T;
 }
 
-/** The same for work in slices: all of it, and the longest slice. */
+/** Prints the minimum total CPU time and the longest slice of work that runs in slices. */
 function measureSlices<T>(label: string, begin: () => Generator<void, T>): T {
   let leastMs = Number.POSITIVE_INFINITY;
   let longestMs = Number.POSITIVE_INFINITY;

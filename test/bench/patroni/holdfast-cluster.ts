@@ -4,7 +4,7 @@ import type { Machine } from '../../cluster/namespaces/machine.ts';
 import { roomConfiguration } from '../../cluster/namespaces/machine-room.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
-/** PostgreSQL under Holdfast, configured as in docs/databases.md, with fencing and without a virtual address. */
+/** PostgreSQL under Holdfast, configured as in docs/databases.md, with fencing and without a virtual IP. */
 export class HoldfastCluster implements ManagedCluster {
   readonly name = 'Holdfast';
   readonly #databases = new DatabaseRoom(ownPostgres);
@@ -25,7 +25,7 @@ export class HoldfastCluster implements ManagedCluster {
     const detectionTimeoutMs = this.#detectionTimeoutMs;
     await this.#room.open(3, { detectionTimeoutMs, heartbeatIntervalMs: Math.floor(detectionTimeoutMs / 5) });
     await ownPostgres.prepare(this.#room);
-    // Patroni moves no virtual address, and the client uses none: it finds the primary by itself.
+    // Patroni moves no virtual IP, and the client needs none because it finds the primary by itself.
     const statements = `${roomConfiguration(this.#room)}${ownPostgres.configuration}`.split('\n');
     await this.#room.configure(statements.filter((each) => !/\bvip\b/.test(each)).join('\n'));
     this.#room.observer?.stop();

@@ -10,13 +10,13 @@ export interface ManagedCluster {
   readonly nodes: readonly Machine[];
   open(): Promise<void>;
   close(): Promise<void>;
-  /** The primary, if the manager has two replicas running and is ready for a failover without loss. */
+  /** Returns the primary if the manager has two running replicas and is ready for a lossless failover. */
   readyPrimary(): Promise<Machine | undefined>;
-  /** The node stays off until `powerOn`. */
+  /** Powers a node off until `powerOn` is called. */
   powerOff(node: Machine): Promise<void>;
   powerOn(node: Machine): Promise<void>;
   /** Runs the manager's own command, and leaves the choice of the new primary to the manager. */
   switchover(primary: Machine): Promise<void>;
-  /** The end of each node's log. */
+  /** Returns the tail of each node's log. */
   logs(): string;
 }

@@ -27,7 +27,7 @@ interface Commit {
 
 const CLIENT = fileURLToPath(new URL('./writing_client.py', import.meta.url));
 const TIMEOUT_MS = 120_000;
-/** Rest before an event. Its random part keeps events from always meeting the same phase of a manager's loop. */
+/** The pause before an event. Its random part keeps events from always hitting the same phase of a manager's loop. */
 const REST_MS = { fixed: 2000, random: 3000 };
 /** How long writes are observed on the new primary, because a manager may interrupt them again. */
 const WATCH_MS = 2000;

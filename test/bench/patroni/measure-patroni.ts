@@ -20,7 +20,7 @@ const TARGETS: Record<Event, number> = { 'killed server': 0.5, 'lost node': 0.5,
 const { values } = parseArgs({
   options: {
     repetitions: { type: 'string', default: '3' },
-    // A lost node takes Patroni half a minute, and its time varies least.
+    // Patroni takes half a minute to recover from a lost node, and this time varies least, so fewer runs suffice.
     'lost-nodes': { type: 'string' },
     only: { type: 'string' },
     'detection-ms': { type: 'string', default: '1000' },

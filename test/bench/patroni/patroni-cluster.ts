@@ -50,7 +50,7 @@ export class PatroniCluster implements ManagedCluster {
     await this.network.start(join(this.#directory, 'switch'));
     for (const [at, node] of this.nodes.entries()) {
       mkdirSync(node.disk, { recursive: true });
-      // JSON is YAML.
+      // JSON is valid YAML.
       writeFileSync(join(node.disk, 'patroni.yml'), JSON.stringify(configurationOf(at + 1), null, 2));
     }
     await Promise.all(this.nodes.map((node) => this.powerOn(node)));
@@ -100,7 +100,7 @@ function patronictl(node: Machine, ...words: string[]): Promise<string> {
 
 function configurationOf(index: number): unknown {
   const address = addressOf('link0', index);
-  // The same server settings as under Holdfast.
+  // Use the same server settings as under Holdfast.
   const parameters = Object.fromEntries(
     [...SETTINGS.matchAll(/^(\w+) = '?(.*?)'?$/gm)].map(([, name, value]) => [name, value]),
   );

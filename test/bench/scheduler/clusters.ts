@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 export const STATES = ['first-start', 'node-failed'] as const;
 export type State = (typeof STATES)[number];
 
-/** Goal for one size in one state; factors are of the reference's CPU time in the same run. */
+/** The target for one size and state. `factor` is the speedup over Pacemaker's CPU time in the same run. */
 export interface Target {
   readonly factor?: number;
   readonly cpuSeconds?: number;
@@ -43,14 +43,14 @@ export const SIZES: readonly Size[] = [
 const shared = resolve(process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../../../../shared'));
 export const GENERATOR = join(shared, 'peers/gen_cib.py');
 
-/** Why clusters cannot be generated here, or undefined. */
+/** Returns the reason why clusters cannot be generated here, or undefined. */
 export function missing(): string | undefined {
   if (!existsSync(GENERATOR)) return `${GENERATOR} is not there; set HOLDFAST_SHARED`;
   if (spawnSync('python3', ['--version']).status !== 0) return 'python3 is not there';
   return undefined;
 }
 
-/** Writes the CIB of a cluster; the same arguments give the same bytes. */
+/** Writes the CIB of a generated cluster. The same arguments produce the same bytes. */
 export function generate(size: Size, state: State, file: string): void {
   const { nodes, resources } = size;
   const args = [GENERATOR, '--nodes', nodes, '--primitives', resources, '--state', state, '-o', file];

@@ -1,15 +1,13 @@
 /**
- * Compares versions of the policy engine on one file while the machine is busy:
- *   node --conditions=source test/bench/scheduler/compare.ts CIB BLOCKS FOLDER FOLDER ...
- * Each folder is a checkout with its `node_modules`. One process for each reads and computes, for a second of CPU time
- * by turns, so that what else the machine does meets all alike. The first third of the blocks is for the compiler.
+ * Compares versions of the policy engine on one CIB, on a host that may be busy:
+ *   node --conditions=source test/bench/scheduler/compare.ts CIB BLOCKS FOLDER FOLDER ... Each directory is a checkout with its `node_modules`. One process per checkout parses and computes for a second of CPU time in turn, so that other load affects all alike. The first third of the blocks is JIT warm-up.
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 
-/** Means of the rounds of one block, in milliseconds of CPU time. */
+/** The mean CPU times of the rounds in one block. Milliseconds. */
 interface Block {
   readonly reading: number;
   readonly all: number;

@@ -4,13 +4,13 @@ import { youngGenerationMb } from '../../../packages/daemon/src/policy/young-gen
 import type { Size } from './clusters.ts';
 
 export interface Measured {
-  /** User and system time. */
+  /** User plus system time. */
   readonly cpuSeconds: number;
-  /** Largest resident memory. */
+  /** Peak resident memory. */
   readonly memoryMb: number;
 }
 
-/** Runs a command and tells what it used; python3 reads what the kernel counted for its children. */
+/** A Python program that runs a command and prints its resource usage from `getrusage`. */
 const COUNTER = `
 import json, resource, subprocess, sys
 limit = int(sys.argv[1])
@@ -21,7 +21,7 @@ used = resource.getrusage(resource.RUSAGE_CHILDREN)
 print(json.dumps({"code": code, "cpu": used.ru_utime + used.ru_stime, "kb": used.ru_maxrss}))
 `;
 
-/** A whole process from start to end; undefined if it takes more CPU time than the limit or fails. */
+/** Measures a whole process. Returns undefined if it fails or exceeds the CPU time limit. */
 export function measureCommand(command: readonly string[], limitSeconds: number): Measured | undefined {
   const result = spawnSync('python3', ['-c', COUNTER, String(limitSeconds), ...command], {
     encoding: 'utf8',
@@ -31,11 +31,11 @@ export function measureCommand(command: readonly string[], limitSeconds: number)
   return code === 0 ? { cpuSeconds: cpu, memoryMb: kb / 1024 } : undefined;
 }
 
-/** Short runs of a command are repeated, until so much CPU time is spent. */
+/** A short command is repeated until it has used this much CPU time. */
 const REPEATED_SECONDS = 6;
 const MAX_RUNS = 6;
 
-/** The least of several runs, as the warm rounds are: a single short run beside other work may take twice as long. */
+/** Returns the fastest of several runs, as for warm rounds. One short run on a busy host may take twice as long. */
 export function measureRepeated(command: readonly string[], limitSeconds: number): Measured | undefined {
   let best: Measured | undefined;
   for (let run = 0, spent = 0; run < MAX_RUNS && spent < REPEATED_SECONDS; run++) {
@@ -47,13 +47,13 @@ export function measureRepeated(command: readonly string[], limitSeconds: number
   return best;
 }
 
-/** Memory that the daemon gives the thread that computes (`POLICY_MEMORY_MB`). */
+/** The heap size of the daemon's policy thread (`POLICY_MEMORY_MB`). */
 const HEAP_MB = 512;
 
-/** Reading and computing within a running process that has done it before, with the memory of the daemon's thread. */
+/** Measures parsing and computing in a warmed-up process with the memory limits of the policy thread. */
 export function measureWarm(file: string, { nodes, resources }: Size): Measured {
   const script = join(import.meta.dirname, 'warm-worker.ts');
-  // What was just made has three parts, and the flag is about one of them.
+  // V8's young generation is three times the semi-space size that the flag sets.
   const partMb = Math.floor(youngGenerationMb(resources, nodes) / 3);
   const memory = [`--max-old-space-size=${HEAP_MB}`, `--max-semi-space-size=${partMb}`];
   const args = [...memory, '--no-warnings', '--conditions=source', script, file];

@@ -1,8 +1,6 @@
 /**
- * Measures the policy engine on generated clusters against the installed reference simulator:
- *   node --conditions=source test/bench/scheduler/run.ts [--up-to SIZE | --only SIZE] [--limit SECONDS] [--check]
- * SIZE is NODESxRESOURCES.
- * `--limit` bounds the CPU time of one run of the reference (default 120); `--check` ends with 1 if a target is missed.
+ * Measures the policy engine on generated clusters against Pacemaker's installed `crm_simulate`:
+ *   node --conditions=source test/bench/scheduler/run.ts [--up-to SIZE | --only SIZE] [--limit SECONDS] [--check] SIZE is NODESxRESOURCES. `--limit` bounds the CPU time of one Pacemaker run (default 120). `--check` exits with 1 if a target is missed.
  */
 
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -64,7 +62,7 @@ function show(row: Row): string {
   return `| ${[...cells, ...more].join(' | ')} |`;
 }
 
-/** By which power of the number of resources the time grows, between 16x200 and 16x1000. */
+/** Returns the exponent with which the time grows in the number of resources, from 16x200 to 16x1000. */
 function growth(rows: readonly Row[], state: State): string {
   const at = (resources: number): number | undefined =>
     rows.find((row) => row.size.nodes === 16 && row.size.resources === resources && row.state === state)?.warm

@@ -1,24 +1,24 @@
-/** Reads and computes one CIB many times; prints the CPU time of one round and the peak memory. */
+/** Parses and computes one CIB many times, then prints the CPU time of one round and the peak memory. */
 import { readFileSync } from 'node:fs';
 import { parseCib } from '@holdfast/formats';
 import { computeTransition } from '@holdfast/policy-engine';
 
 /*
- * The compiler needs 3 to 8 s to be done with what is hot: at 16x1000 a round still gets faster after the 30th. So
- * rounds go on for a while, and there are some in any case.
+ * The minimum duration and number of blocks. The JIT compiler needs 3 to 8 s for the hot code, and at 16x1000 a round
+ * still gets faster after the 30th.
  */
 const MIN_SECONDS = 14;
 const MIN_BLOCKS = 5;
 /*
- * Rounds are counted in blocks of a second, and the least mean of a block is what a round takes. The least single round
- * of a small cluster is one in which the garbage collector had nothing to do, because others paid for it; a round of a
- * large cluster always collects. So the collector's share is in both.
+ * Rounds are grouped in blocks of a second, and the result is the lowest mean of a block. The fastest single round of a
+ * small cluster would have no garbage collection, whereas every round of a large cluster has one. Block means include
+ * the collector's share in both.
  */
 const BLOCK_SECONDS = 1;
 
 const [, , file = ''] = process.argv;
 
-/** Mean CPU time of the rounds of one block, of all threads; in seconds. */
+/** Runs one block and returns the mean CPU time of its rounds over all threads. Seconds. */
 function block(): { mean: number; spent: number } {
   const before = process.cpuUsage();
   let spent = 0;

@@ -1,5 +1,5 @@
-// Measures the configuration writes that three real daemons take, and the processor time of each. No root, no peer.
-// Usage:
+// Measures the rate of configuration writes on three real daemons, and the CPU time of each. Needs neither root nor
+// Pacemaker. Usage:
 //   node --conditions=source test/bench/writes/measure-writes.ts [--writes N] [--rounds N] [--clients 1,4]
 //        [--profile DIR]
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { startDevCluster } from '../../../packages/lab/src/dev-cluster.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
-/** Clock ticks of /proc/PID/stat. */
+/** The unit of the times in /proc/PID/stat. */
 const TICKS_PER_SECOND = 100;
 
 const { values: flags } = parseArgs({
@@ -25,7 +25,7 @@ const { values: flags } = parseArgs({
   },
 });
 
-/** One option, again and again, as the benchmark beside the peer does. */
+/** Returns a request body that overwrites one option, as in the benchmark against Pacemaker. */
 function body(tag: string, value: number): string {
   const pairs = [{ id: `${tag}-v`, name: 'bench-value', value: `${value}` }];
   const entity = { kind: 'resource-defaults', value: { id: tag, rules: [], pairs } };
@@ -53,7 +53,7 @@ function writeOnce(socketPath: string, agent: Agent, text: string): Promise<void
   });
 }
 
-/** Processor seconds of a process so far: user and system. */
+/** Returns the user plus system CPU seconds of a process so far. */
 function processorSeconds(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /, '')

@@ -1,30 +1,30 @@
 import type { ChildProcess } from 'node:child_process';
 
-/** A client that has heard nothing for so long is started anew. Milliseconds. */
+/** Time without a response after which the client program is restarted. Milliseconds. */
 const SILENCE_MS = 1500;
-/** Between the end of a client and the next one. Milliseconds. */
+/** Delay between the exit of a client program and the start of the next. Milliseconds. */
 const RETRY_MS = 100;
 
 export interface ConversationOptions {
   /** Starts a client program that reads statements and prints their results. */
   readonly start: () => ChildProcess;
   readonly statement: () => string;
-  /** Lines that one statement is answered with. */
+  /** Number of output lines for each statement. */
   readonly answerLines: number;
   /**
-   * Takes an answer; `client` counts the programs that were started. False: it makes no sense, and another client
-   * begins.
+   * Handles a response. `client` is the sequence number of the client program. Returns false if the response is
+   * invalid, which restarts the program.
    */
   readonly hear: (answer: string, client: number) => boolean;
-  /** Between an answer and the next statement. Milliseconds. */
+  /** Delay between a response and the next statement. Milliseconds. */
   readonly pauseMs: number;
-  /** Time that a client program may take until its first answer. Milliseconds. @default as for each other answer */
+  /** Timeout for the first response of a client program. Milliseconds. @default `timeoutMs` */
   readonly startMs?: number | undefined;
-  /** Time without an answer after which the client reconnects. Milliseconds. @default 1500 */
+  /** Time without a response after which the client reconnects. Milliseconds. @default 1500 */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Asks a server one thing after the other until it is stopped, as a client does that reconnects when it must. */
+/** A database client that sends one statement after another until stopped, and reconnects on failure. */
 export class Conversation {
   readonly #options: ConversationOptions;
   #child: ChildProcess | undefined;
@@ -60,7 +60,7 @@ export class Conversation {
         silence = setTimeout(end, timeoutMs);
       });
     } catch {
-      // The machine it should run on has no power.
+      // The host on which the client should run is powered off.
       again();
     }
   }

@@ -3,14 +3,14 @@ import { pause, until } from '../namespaces/run-command.ts';
 import { Conversation } from './conversation.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
-/** Clients that write at the same time. */
+/** Number of concurrent writing clients. */
 const WRITERS = 4;
 const WRITE_PAUSE_MS = 10;
-/** Promises before something happens, and after it. */
+/** Number of acknowledged writes to wait for before and after an event. */
 const ENOUGH_WRITES = 50;
-/** An answer of a server that was killed may still be on its way so long afterwards. Milliseconds. */
+/** How long a response from a killed server may still be in flight. Milliseconds. */
 const LATE_MS = 300;
-/** A database that does not recover by then does not recover by itself. Milliseconds. */
+/** A database that has not recovered within this time will not recover by itself. Milliseconds. */
 const DEFAULT_RECOVERY_MS = 120_000;
 const ONE_PROMOTED = ['Promoted', 'Unpromoted', 'Unpromoted'];
 
@@ -21,17 +21,17 @@ export interface PromisedWrite {
   readonly atMs: number;
 }
 
-/** An event as clients saw it that write all the time. */
+/** The effect of an event on clients that write continuously. */
 export interface WritersView {
-  /** Promises that were broken: acknowledged, and not there afterwards. */
+  /** Values that were acknowledged but are missing afterwards. */
   readonly lost: readonly number[];
-  /** All promises. */
+  /** Number of acknowledged writes. */
   readonly promised: number;
-  /** The longest time in which nobody could write. Milliseconds. */
+  /** The longest time without a successful write. Milliseconds. */
   readonly awayMs: number;
 }
 
-/** Three machines with a replicated database; one of its copies, the promoted one, has the virtual address. */
+/** Three nodes with a replicated database and a virtual IP that follows the promoted instance. */
 export class DatabaseRoom {
   readonly room = new MachineRoom();
   readonly database: ReplicatedDatabase;
@@ -41,7 +41,7 @@ export class DatabaseRoom {
     this.database = database;
   }
 
-  /** @param settings of each machine's daemon */
+  /** @param settings daemon settings for every node */
   async open(settings: Readonly<Record<string, unknown>> = {}): Promise<void> {
     await this.room.open(3, settings);
     await this.database.prepare(this.room);
@@ -52,7 +52,7 @@ export class DatabaseRoom {
     return this.room.close();
   }
 
-  /** Where copies run, with their roles. */
+  /** Returns the role of the database instance on each node. */
   async roles(): Promise<ReadonlyMap<string, string>> {
     const { resources } = await this.room.status();
     const copies = resources
@@ -61,17 +61,17 @@ export class DatabaseRoom {
     return new Map(copies.map(({ node, role }) => [node, role]));
   }
 
-  /** Longest time that its copies may take to start or to end. Milliseconds. */
+  /** Timeout for starting or stopping the database instances. Milliseconds. */
   get recoveryMs(): number {
     return this.database.recoveryMs ?? DEFAULT_RECOVERY_MS;
   }
 
-  /** Roles of the copies when all is well. */
+  /** The roles of the instances in a healthy cluster. */
   get wanted(): readonly string[] {
     return this.database.copies ?? ONE_PROMOTED;
   }
 
-  /** Where the promoted copy is; where all copies are equal, that with the virtual address. */
+  /** Returns the primary's node or, if all instances have the same role, the node with the virtual IP. */
   async promoted(): Promise<string | undefined> {
     const [first, ...others] = this.wanted;
     const candidates = [...(await this.roles())].filter(([, role]) => role === first).map(([node]) => node);
@@ -80,7 +80,7 @@ export class DatabaseRoom {
     return candidates.find((node) => node === holder);
   }
 
-  /** Waits until another copy could take over without a loss. Returns where the promoted one is. */
+  /** Waits until a replica could take over without data loss. Returns the primary's node. */
   async ready(): Promise<string> {
     return until('a promoted copy and one that may follow it', this.recoveryMs, async () => {
       const promoted = await this.promoted();
@@ -88,13 +88,13 @@ export class DatabaseRoom {
     });
   }
 
-  /** Asks the promoted copy something, as a client does. */
+  /** Runs a statement on the primary from the client network, through the virtual IP. */
   ask(statement: string): Promise<string> {
     const client = this.database.client(VIRTUAL_ADDRESS);
     return this.room.network.run('sh', '-c', 'printf "%s\\n" "$0" | "$@"', statement, ...client);
   }
 
-  /** Has clients write while something happens to the promoted copy, until they can write again. */
+  /** Runs `event` on the primary while clients write, and waits until writes succeed again. */
   async under(event: (promoted: string) => Promise<unknown>): Promise<WritersView> {
     const promoted = await this.ready();
     await until('an empty table', this.recoveryMs, async () => {
@@ -123,17 +123,17 @@ export class DatabaseRoom {
     }
   }
 
-  /** Kills the server of the promoted copy, and nothing else on its machine. */
+  /** Kills the database server of the primary, and no other process on its node. */
   async killServer(promoted: string): Promise<void> {
     await this.room.machine(promoted).exec('sh', '-c', `kill -9 $(${this.database.serverPid})`);
   }
 
-  /** The main process of the server there. */
+  /** Returns the PID of the server's main process on a node. */
   async serverPid(name: string): Promise<string> {
     return (await this.room.machine(name).exec('sh', '-c', this.database.serverPid)).trim();
   }
 
-  /** Has a copy there again that follows the promoted one. */
+  /** Repairs the instance on a node and waits until all instances have their expected roles. */
   async repair(name: string): Promise<void> {
     const machine = this.room.machine(name);
     await until('the machine', 90_000, () => machine.poweredOn && machine.daemonRuns());
@@ -144,7 +144,7 @@ export class DatabaseRoom {
     });
   }
 
-  /** Starts a client that writes to the virtual address and appends each acknowledged commit to `writes`. */
+  /** Starts a client that writes to the virtual IP and appends each acknowledged commit to `writes`. */
   startWriter(writes: PromisedWrite[], pauseMs = WRITE_PAUSE_MS, timeoutMs?: number): Conversation {
     const { client, clientStartMs, write } = this.database;
     let value = 0;

@@ -25,7 +25,7 @@ create database app; create table app.written (value integer primary key);`;
 
 const { repair: _byHand, writable: _one, ...shared } = mariadb;
 
-/** Galera with Debian's unchanged `galera`: all copies are promoted, and clients write to that with the address. */
+/** Galera with Debian's unmodified `galera` agent. All instances are promoted; clients use the virtual IP. */
 export const galera: ReplicatedDatabase = {
   ...shared,
   copies: ['Promoted', 'Promoted', 'Promoted'],

@@ -8,28 +8,28 @@ import type { ReplicatedDatabase } from './replicated-database.ts';
 import { WriteObserver } from './write-observer.ts';
 
 /**
- * Events of the promoted copy: its server is killed, its machine loses its power, a person has it switched; and one of
- * the cluster: all its daemons are killed.
+ * An event to test: the primary's server is killed (`server`), its node loses power (`power`), an operator triggers a
+ * switchover (`switch`), or all cluster daemons are killed (`daemons`).
  */
 export type DatabaseEvent = 'server' | 'power' | 'switch' | 'daemons';
 
 const EVENTS: readonly DatabaseEvent[] = ['server', 'power', 'switch', 'daemons'];
 const USUAL: readonly DatabaseEvent[] = ['server', 'power', 'switch'];
 const LONGEST_MS = 2_400_000;
-/** Where Debian has the agents. */
+/** The directory of Debian's resource agents. */
 export const AGENTS = '/usr/lib/ocf/resource.d/heartbeat';
 
 export interface DatabaseCase {
   readonly database: ReplicatedDatabase;
-  /** Files without which it cannot be tried. */
+  /** Files that must exist, or the tests are skipped. */
   readonly needs: readonly string[];
-  /** Those that are tried in each run; HOLDFAST_EVENTS=all has all of them tried. @default all of the promoted copy */
+  /** The events tested in every run. HOLDFAST_EVENTS=all tests all. @default all except `daemons` */
   readonly events?: readonly DatabaseEvent[];
-  /** Makes it harder, just before the server is killed. */
+  /** Makes the failover harder, for example by delaying a replica, just before the server is killed. */
   readonly handicap?: (room: MachineRoom, promoted: string) => Promise<void>;
 }
 
-/** Tests a database through its whole life under clients that write all the time. */
+/** Defines tests that take a database through failures and a switchover while clients write. */
 export function keepsPromises(
   name: string,
   { database, needs, events = USUAL, handicap }: DatabaseCase,
@@ -43,7 +43,7 @@ export function keepsPromises(
     (EVENTS.every(isLeftOut) ? 'it takes minutes (npm run test:soak)' : undefined);
   if (reason) console.warn(`${name}: skipped, ${reason}`);
 
-  describe.skipIf(reason)(`${name} and clients that write all the time`, () => {
+  describe.skipIf(reason)(`${name} under continuous writes`, () => {
     let databases: DatabaseRoom;
     let observer: WriteObserver | undefined;
 
@@ -69,7 +69,7 @@ export function keepsPromises(
     }
 
     test.skipIf(isLeftOut('daemons'))(
-      'goes on without a cluster that could decide anything, and is left alone when that is back',
+      'keeps serving while all daemons are down, and is not restarted when they return',
       async () => {
         const { room } = databases;
         let first = '';
@@ -92,7 +92,7 @@ export function keepsPromises(
     );
 
     test.skipIf(isLeftOut('server'))(
-      'keeps every promise when its server is killed',
+      "keeps every acknowledged write when the primary's server is killed",
       async () => {
         let first = '';
         const { lost } = await databases.under(async (promoted) => {
@@ -109,7 +109,7 @@ export function keepsPromises(
     );
 
     test.skipIf(isLeftOut('power'))(
-      'keeps every promise when its machine loses its power, which returns as a replica',
+      "keeps every acknowledged write when the primary's node loses power and rejoins as a replica",
       async () => {
         const { room } = databases;
         let first = '';
@@ -127,7 +127,7 @@ export function keepsPromises(
     );
 
     test.skipIf(isLeftOut('switch'))(
-      'keeps every promise when a person has it switched, and stops when told',
+      'keeps every acknowledged write in a switchover, and stops on request',
       async () => {
         const { room } = databases;
         let first = '';

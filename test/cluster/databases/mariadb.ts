@@ -6,15 +6,15 @@ import { replaceCopy } from './replace-copy.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 export const SOCKET = '/run/mysqld/mysqld.sock';
-/** Time for writes that a replica does not get. */
+/** How long clients write while one replica receives nothing. */
 const HELD_BACK_MS = 500;
 
 /**
- * The agent switches semi-synchronous replication on; a commit has to wait for its replica however long that takes. It
- * also means to switch `log_slave_updates` on, and does not: without it nobody can follow a promoted copy who lacks
- * transactions that this one got as a replica.
- * Without `init_rpl_role=SLAVE`: the agent promotes the newest of all copies but one, which is safe only while a server
- * that was killed keeps what it has promised.
+ * Server settings. The agent enables semi-synchronous replication, and a commit must wait for its replica indefinitely.
+ * The agent tries to enable `log_slave_updates` but fails; without it, a replica cannot follow a new primary if it
+ * lacks transactions that the primary received as a replica. `init_rpl_role=SLAVE` is omitted because the agent
+ * promotes the most advanced of all instances but one, which is safe only if a killed server keeps its acknowledged
+ * commits.
  */
 const SETTINGS = `
 [mysqld]
@@ -30,7 +30,7 @@ rpl_semi_sync_master_timeout = 3600000
 slave_net_timeout = 4
 `;
 
-/** The first transaction has a number, which the copies begin with. */
+/** The initial data. It also sets the GTID position from which the replicas start. */
 const FIRST_DATA = `
 create user repl@'%' identified by 'repl'; grant all on *.* to repl@'%';
 create user writer@'%'; grant all on app.* to writer@'%';
@@ -46,14 +46,14 @@ mariadb-install-db --user=mysql --datadir=/srv/mysql --auth-root-authentication-
 for second in $(seq 60); do mariadb -S ${SOCKET} -e 'select 1' > /dev/null 2>&1 && break; sleep 1; done &&
 mariadb -S ${SOCKET} -e "$0" && mariadb-admin -S ${SOCKET} shutdown && wait`;
 
-/** Keeps one replica from the newest writes, as a slow network does; the other one has them. */
+/** Stops one replica from receiving the newest writes, as a slow network would. The other still gets them. */
 export async function holdBack({ machines }: MachineRoom, promoted: string): Promise<void> {
   const [replica] = machines.filter(({ name }) => name !== promoted);
   await replica?.exec('mariadb', `-S${SOCKET}`, '-e', 'stop slave io_thread');
   await pause(HELD_BACK_MS);
 }
 
-/** MariaDB with Debian's unchanged `mariadb`: transaction numbers, semi-synchronous. */
+/** MariaDB with Debian's unmodified `mariadb` agent, GTIDs and semi-synchronous replication. */
 export const mariadb: ReplicatedDatabase = {
   resource: 'db',
   configuration: `
@@ -96,8 +96,8 @@ order primary-first inf: dbs:promote vip:start
     const machine = room.machine(name);
     const isWritable = `mariadb -sN -S ${SOCKET} -e 'select 1 - @@global.read_only' 2> /dev/null || true`;
     if ((await machine.script(isWritable)).trim() === '1') return;
-    // A copy may have what nobody was promised, and then follows no other: it begins anew, and the binary log of the
-    // promoted one has everything since.
+    // A replica with unacknowledged transactions cannot follow the primary. Reset it to the initial data; the primary's
+    // binary log has all later changes.
     const script = '! pidof mariadbd && rm -rf /srv/mysql && cp -a /srv/first /srv/mysql';
     await replaceCopy(room, name, { resource: 'db', script });
   },

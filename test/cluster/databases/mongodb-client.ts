@@ -1,5 +1,5 @@
 /**
- * An application of the replica set, with TLS and a user of its own, run as a program in a network namespace:
+ * A client application of the replica set, with TLS and its own user. It runs as a program in a network namespace:
  * `CERTIFICATE create-user`, `CERTIFICATE write`, `CERTIFICATE read` or `CERTIFICATE command JSON`.
  */
 import { randomUUID } from 'node:crypto';
@@ -17,7 +17,7 @@ const publicAddress: LookupFunction = (host, options, callback) =>
   lookup(addressOf('public', Number(host.slice(1))), options, callback);
 
 if (action === 'create-user') {
-  // MongoDB's localhost exception, on the primary.
+  // The first user is created on the primary through MongoDB's localhost exception.
   const local = new MongoClient('mongodb://localhost/?directConnection=true', { ...tls, family: 4 });
   await local.db('admin').command({ createUser: 'app', pwd: 'secret', roles: ['root'] });
   process.exit(0);

@@ -8,8 +8,8 @@ import type { ReplicatedDatabase } from './replicated-database.ts';
 const { repair: _byHand, ...shared } = mariadb;
 
 /**
- * The agent knows nothing of it: a commit waits for the replica, and goes on without it when there is none. By default
- * the replica would wait as well, for one of its own, before it applies anything.
+ * Semi-synchronous replication, which the agent does not manage. A commit waits for the replica, but only if one is
+ * connected. Otherwise the replica would also wait for a replica of its own before applying anything.
  */
 const SEMI_SYNCHRONOUS = `
 rpl_semi_sync_master_enabled = ON
@@ -18,18 +18,18 @@ rpl_semi_sync_master_timeout = 3600000
 rpl_semi_sync_master_wait_no_slave = OFF
 `;
 
-/** The replica goes on to receive what is written and applies none of it for some seconds, as behind a long query. */
+/** Blocks the replica from applying changes for some seconds, as a long query would. It still receives them. */
 const HOLD_UP = `
 mariadb -S${SOCKET} -e 'lock table app.written read; select sleep(6)' > /dev/null 2>&1 &
 sleep 0.5`;
 
-/** Has the replica lag behind what it has confirmed. */
+/** Makes the replica lag behind the changes that it has acknowledged. */
 export async function holdUp({ machines }: MachineRoom, promoted: string): Promise<void> {
   const replica = machines.slice(0, 2).find(({ name }) => name !== promoted);
   await replica?.script(HOLD_UP);
 }
 
-/** MariaDB with the unchanged `mysql`, which follows positions in files, on two of the machines. */
+/** MariaDB on two nodes with the unmodified `mysql` agent, which replicates by binary log position. */
 export const mysql: ReplicatedDatabase = {
   ...shared,
   copies: ['Promoted', 'Unpromoted'],

@@ -17,10 +17,10 @@ create database if not exists app; create table if not exists app.written (value
 
 const { repair: _, ...common } = mariadb;
 
-/** Rooms whose database has the table and the user of the clients. */
+/** The clusters in which the clients' table and user have been created. */
 const prepared = new WeakSet<MachineRoom>();
 
-/** MariaDB with our own agent, which makes the copies itself. */
+/** MariaDB with `ocf:holdfast:mariadb`, which builds the replicas itself. */
 export const ownMariadb: ReplicatedDatabase = {
   ...common,
   configuration: `

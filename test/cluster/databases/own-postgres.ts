@@ -4,10 +4,10 @@ import type { ReplicatedDatabase } from './replicated-database.ts';
 
 const { repair: _byHand, ...shared } = postgres;
 
-/** Those of Debian are found without it. */
+/** The agent finds Debian's PostgreSQL without `bindir`. */
 const BINDIR = process.env.HOLDFAST_POSTGRES ? `bindir=${PROGRAMS}` : '';
 
-/** PostgreSQL with `ocf:holdfast:postgres`: one machine has data, the others make their copies themselves. */
+/** PostgreSQL with `ocf:holdfast:postgres`. One node has data, and the agent builds the standbys itself. */
 export const ownPostgres: ReplicatedDatabase = {
   ...shared,
   configuration: `
@@ -19,7 +19,7 @@ colocation address-with-primary inf: vip pgs:Promoted
 order primary-first inf: pgs:promote vip:start
 `,
   hasHeir: async (room, promoted) => {
-    // A standby has every commit as soon as the cluster's record says so.
+    // A standby has every commit once the replication record shows that commits wait for it.
     const command = join(room.machine(promoted).options.directory, 'state/commands/crm_attribute');
     const asks = `${command} -t crm_config -s replication-of-pg -n replication-of-pg -G -q 2> /dev/null || true`;
     const record = await room.machine(promoted).exec('sh', '-c', asks);

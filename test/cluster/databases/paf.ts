@@ -6,16 +6,16 @@ import { PROGRAMS, postgres } from './postgres.ts';
 import { replaceCopy } from './replace-copy.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
-/** Settings of one machine alone: outside of the data directory, which is copied from one to the other. */
+/** Per-node settings. They are kept outside the data directory, which is copied between nodes. */
 const OWN_SETTINGS = '/srv/own.conf';
-/** Once the address has moved to it, a standby must not follow itself. */
+/** Prevents a standby from replicating from itself once the virtual IP has moved to its node. */
 const NOT_ITSELF = `sed -i '1i host replication all samehost reject' /srv/pg/data/pg_hba.conf`;
 
 const CLIENT = postgres.client(VIRTUAL_ADDRESS);
-/** Time in which a copy that can work again does so, on a busy machine. Milliseconds. */
+/** Time allowed for an intact instance to recover by itself on a busy host. Milliseconds. */
 const RETURN_MS = 90_000;
 
-/** PostgreSQL with PAF's unchanged `pgsqlms`, whose standbys follow the virtual address; one has each commit. */
+/** PostgreSQL with PAF's unmodified `pgsqlms` agent. Standbys follow the virtual IP; one is synchronous. */
 export const paf: ReplicatedDatabase = {
   ...postgres,
   configuration: `
@@ -28,7 +28,7 @@ order primary-first inf: pgs:promote vip:start symmetrical=false
 order demoted-first inf: pgs:demote vip:stop symmetrical=false
 `,
   prepare: async (room) => {
-    // The agent's queries are files that the server's user reads in the state directory.
+    // The agent writes its queries to files in the state directory, which the server's user must read.
     chmodSync(room.directory, 0o755);
     for (const { disk, name } of room.machines) {
       const follows = `host=${VIRTUAL_ADDRESS} user=postgres connect_timeout=2 application_name=${name}`;
@@ -41,7 +41,7 @@ order demoted-first inf: pgs:demote vip:stop symmetrical=false
   },
   hasHeir: async ({ machines }, promoted) => {
     const heirs = machines.filter(({ name }) => name !== promoted);
-    // Scores outlive a restart of the primary, whose next monitor withdraws those of standbys that are not connected.
+    // Scores survive a restart of the primary, until its next monitor withdraws those of disconnected standbys.
     const connected = "select count(*) from pg_stat_replication where backend_start < now() - interval '4 s'";
     const primary = machines.find(({ name }) => name === promoted);
     if (Number(await primary?.exec(...postgres.client(), '-c', connected)) !== heirs.length) return false;
@@ -52,19 +52,19 @@ order demoted-first inf: pgs:demote vip:stop symmetrical=false
     });
     return (await Promise.all(scores)).every((score) => Number(score) > 900);
   },
-  // PAF can neither stop nor start a primary that was lost while another one works, so that its machine would be fenced
-  // again and again.
+  // Removes the data. PAF can neither stop nor start a crashed primary while another primary runs, so the node would be
+  // fenced repeatedly.
   afterPowerLoss: ({ disk }) => rmSync(join(disk, 'pg/data'), { recursive: true, force: true }),
   repair: async (room, name) => {
     const machine = room.machine(name);
     const follows = `select count(*) from pg_stat_replication where application_name = '${name}'`;
-    // PAF starts a server that was killed where it was, and promotes it there again.
+    // PAF restarts a killed server on the same node and promotes it there again.
     const isBack = async () =>
       (await room.network.run(...CLIENT, '-c', follows)).trim() === '1' ||
       (await machine.exec(...postgres.client(), '-c', 'select not pg_is_in_recovery()')).trim() === 't';
     const hasData = existsSync(join(machine.disk, 'pg/data/PG_VERSION'));
     if (hasData && (await until('the copy', RETURN_MS, isBack).catch(() => false))) return;
-    // A primary that was lost may have what nobody was promised; PAF leaves it to people to make a copy anew.
+    // A lost primary may have unacknowledged commits, and PAF leaves the rebuild to the administrator.
     const copy = `${PROGRAMS}/pg_basebackup -h ${VIRTUAL_ADDRESS} -U postgres -D /srv/pg/data -c fast`;
     const script = `rm -rf /srv/pg/data && su postgres -c '${copy}'`;
     await replaceCopy(room, name, { resource: 'pg', script });

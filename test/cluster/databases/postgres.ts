@@ -4,7 +4,7 @@ import { run } from '../namespaces/run-command.ts';
 import { replaceCopy } from './replace-copy.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
-/** Folder of the programs of the version that is tried. */
+/** The program directory of the PostgreSQL version under test. */
 export const PROGRAMS = process.env.HOLDFAST_POSTGRES || '/usr/lib/postgresql/15/bin';
 
 export const SETTINGS = `
@@ -24,10 +24,10 @@ su postgres -c '${PROGRAMS}/initdb -D /srv/pg/data -A trust' &&
 printf '%s' "$0" >> /srv/pg/data/postgresql.conf &&
 echo 'host all,replication all 10.77.0.0/16 trust' >> /srv/pg/data/pg_hba.conf`;
 
-/** PostgreSQL with Debian's unchanged `pgsql` and synchronous replication, as the agent's documentation lays it out. */
+/** PostgreSQL with Debian's unmodified `pgsql` agent and synchronous replication, set up as documented. */
 export const postgres: ReplicatedDatabase = {
   resource: 'pg',
-  // The address follows the primary, standbys stream from the address.
+  // The virtual IP follows the primary, and the standbys stream from the virtual IP.
   configuration: `
 primitive pg ocf:heartbeat:pgsql params pgctl=${PROGRAMS}/pg_ctl psql=${PROGRAMS}/psql pgdata=/srv/pg/data \
   socketdir=/srv/pg/socket tmpdir=/srv/pg/tmp logfile=/srv/pg/log rep_mode=sync node_list="m1 m2 m3" \
@@ -50,7 +50,7 @@ order demoted-first 0: pgs:demote vip:stop symmetrical=false
   ],
   empty: 'create table if not exists written (value integer); truncate written;',
   write: {
-    // The client prints it when the server has said that it is committed.
+    // The client prints the value once the server has acknowledged the commit.
     statement: (value) => `insert into written values (${value}) returning value;`,
     answerLines: 1,
     isPromise: (answer) => /^\d+$/.test(answer),
@@ -59,21 +59,21 @@ order demoted-first 0: pgs:demote vip:stop symmetrical=false
   writable: `select round(extract(epoch from clock_timestamp()) * 1000), 1 - pg_is_in_recovery()::integer;`,
   serverPid: 'head -n 1 /srv/pg/data/postmaster.pid',
   hasHeir: async ({ machines }, promoted) => {
-    // The agent lets a standby take over one monitor after it has become synchronous.
+    // The agent makes a standby promotable one monitor after it has become synchronous.
     const others = machines.filter(({ name, poweredOn }) => name !== promoted && poweredOn);
     const scores = others.map((machine) => {
       const command = join(machine.options.directory, 'state/commands/crm_attribute');
       const asks = `${command} -l reboot -N ${machine.name} -n master-pg -G -q 2> /dev/null || true`;
       return machine.exec('sh', '-c', asks);
     });
-    // 1000 is left from the first election, and says nothing about replication.
+    // A score of 1000 is left over from the first promotion and says nothing about replication.
     return (await Promise.all(scores)).some((score) => Number(score) === 100);
   },
   repair: async (room, name) => {
     const copy = `${PROGRAMS}/pg_basebackup -h ${VIRTUAL_ADDRESS} -U postgres -D /srv/pg/data -c fast`;
     const script = `rm -rf /srv/pg/data /srv/pg/tmp/PGSQL.lock && su postgres -c '${copy}'`;
     await replaceCopy(room, name, { resource: 'pg', script });
-    // The agent bans a standby that had received more than the one it promoted.
+    // The agent bans a standby that had received more WAL than the one it promoted.
     const machine = room.machine(name);
     for (const [, banned = ''] of (await machine.holdfast('configure show')).matchAll(
       /cli-ban-pg-on-(\w+)/g,

@@ -3,9 +3,9 @@ import type { MachineRoom } from '../namespaces/machine-room.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 const CLIENT = fileURLToPath(new URL('./queue_client.py', import.meta.url));
-/** Each copy of a queue has each message that was confirmed. */
+/** Mirrors the queue, so that every mirror has every confirmed message. */
 const POLICY = 'mirrored ^written {"ha-mode":"all","ha-sync-mode":"automatic"}';
-/** The server has its data and its log where nobody can tell it; each machine has these on its own disk. */
+/** The server's data and log paths are fixed, so each node bind-mounts these directories of its own disk. */
 const DIRECTORIES = `
 install -d -o rabbitmq -g rabbitmq /srv/rabbitmq /srv/rabbitmq/mnesia /srv/log &&
 printf HOLDFAST > /srv/rabbitmq/.erlang.cookie && chown rabbitmq: /srv/rabbitmq/.erlang.cookie &&
@@ -15,14 +15,14 @@ rabbitmqctl -q add_user writer writer && rabbitmqctl -q set_permissions writer '
 echo empty | /usr/bin/python3 ${CLIENT} localhost`;
 const COPIES = `rabbitmqctl -q --silent list_queues name synchronised_slave_pids | grep -o '<[^>]*>' | wc -l`;
 
-/** Rooms whose servers have the queue and the user of the clients. */
+/** The clusters in which the clients' queue and user have been created. */
 const prepared = new WeakSet<MachineRoom>();
 
-/** RabbitMQ with Debian's unchanged `rabbitmq-cluster`: a mirrored queue, and the address with one of its servers. */
+/** RabbitMQ with Debian's unmodified `rabbitmq-cluster` agent, a mirrored queue and a virtual IP. */
 export const rabbitmq: ReplicatedDatabase = {
   resource: 'rabbit',
   copies: ['Started', 'Started', 'Started'],
-  // Its copies start one after the other, and each calls the server's slow commands a dozen times.
+  // The instances start one at a time, and each calls RabbitMQ's slow commands a dozen times.
   recoveryMs: 800_000,
   configuration: `
 primitive data ocf:heartbeat:Filesystem params device=/srv/rabbitmq directory=/var/lib/rabbitmq fstype=none \
@@ -43,7 +43,7 @@ order server-first inf: rabbits vip
     for (const machine of machines) await machine.script(DIRECTORIES);
   },
   client: (address = 'localhost') => ['/usr/bin/python3', CLIENT, address],
-  // Its library alone takes a second on a busy machine.
+  // Loading the client library alone takes a second on a busy host.
   clientStartMs: 10_000,
   empty: 'empty',
   write: {

@@ -13,7 +13,7 @@ repl-diskless-sync-delay 0
 repl-timeout 5
 `;
 
-/** Redis with Debian's unchanged `redis`. A write counts as promised when both replicas have it. */
+/** Redis with Debian's unmodified `redis` agent. A write counts as acknowledged once both replicas have it. */
 export const redis: ReplicatedDatabase = {
   resource: 'cache',
   configuration: `

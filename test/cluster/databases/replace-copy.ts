@@ -2,14 +2,14 @@ import type { MachineRoom } from '../namespaces/machine-room.ts';
 import { until } from '../namespaces/run-command.ts';
 import { forgetFailures } from './forget-failures.ts';
 
-/** Does something to the data of one machine, by a shell script, while no server uses them. */
+/** Puts a node in standby, runs a shell script on its data and brings the node back online. */
 export async function replaceCopy(
   room: MachineRoom,
   name: string,
   { resource, script }: { readonly resource: string; readonly script: string },
 ): Promise<void> {
   const machine = room.machine(name);
-  // On a busy machine a command may take longer than is waited for; it can be said twice.
+  // A command may time out on a busy host. These commands are idempotent, so they are retried.
   const tell = (command: string) => until(command, 90_000, () => machine.holdfast(`${command} ${name}`));
   await tell('node standby');
   await until('the end of the copy', 60_000, async () => {

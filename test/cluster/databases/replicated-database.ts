@@ -3,41 +3,41 @@ import type { MachineRoom } from '../namespaces/machine-room.ts';
 
 /** A replicated database under test: how it is set up, written to, read and broken. */
 export interface ReplicatedDatabase {
-  /** The resource that has the copies. */
+  /** The id of the cloned primitive. */
   readonly resource: string;
   /**
-   * Roles of its copies when all is well, that of the copy with the virtual address first and that of one that has
-   * returned last. @default one promoted, two not
+   * The roles of the instances in a healthy cluster. The instance with the virtual IP comes first, and one that has
+   * rejoined comes last. @default one promoted, two unpromoted
    */
   readonly copies?: readonly string[];
-  /** Longest time after which all copies should run again, on a busy machine. Milliseconds. @default 120000 */
+  /** Timeout for all instances to run again on a busy host. Milliseconds. @default 120000 */
   readonly recoveryMs?: number;
-  /** It, and what belongs to it, in crm syntax. The virtual address `vip` is there already. */
+  /** The resource and its constraints in crm syntax. The virtual IP `vip` is already defined. */
   readonly configuration: string;
-  /** Lays out the same data on the disks of all machines. */
+  /** Creates the initial data on the disks of the nodes. */
   readonly prepare: (room: MachineRoom) => Promise<void>;
-  /** A client program, connected to an address, or without one to the server of the machine it runs on. */
+  /** Returns the command line of a client that connects to `address`, or else to the local server. */
   readonly client: (address?: string) => readonly [string, ...string[]];
-  /** Time that a client may take until its first answer. Milliseconds. @default as for each other answer */
+  /** Timeout for a client's first response. Milliseconds. @default the timeout for other responses */
   readonly clientStartMs?: number;
-  /** Removes everything that was written. */
+  /** A statement that removes all written values. */
   readonly empty: string;
   readonly write: {
     readonly statement: (value: number) => string;
     readonly answerLines: number;
-    /** True if the database has promised to keep it. */
+    /** Returns true if the response acknowledges the write as durable. */
     readonly isPromise: (answer: string) => boolean;
   };
-  /** Prints each written value on a line of its own. */
+  /** A statement that prints each written value on its own line. */
   readonly readAll: string;
-  /** Prints the time in epoch milliseconds, and 1 where clients may write, else 0. */
+  /** A statement that prints the time in epoch milliseconds, then 1 if the server is writable, else 0. */
   readonly writable?: string;
-  /** Prints the id of the server's main process. */
+  /** A shell command that prints the PID of the server's main process. */
   readonly serverPid: string;
-  /** True when another copy has all that was promised and may be promoted. */
+  /** Returns true if a replica has all acknowledged writes and may be promoted. */
   readonly hasHeir: (room: MachineRoom, promoted: string) => Promise<boolean>;
-  /** Does what has to be done to the disk of a promoted machine that has lost its power, before it boots. */
+  /** Prepares the disk of a primary that has lost power, before its node boots. */
   readonly afterPowerLoss?: (machine: Machine) => void;
-  /** Does what the agent's documentation asks of people after the promoted copy was lost there. */
+  /** Performs the manual steps that the agent's documentation requires on a node that lost its primary. */
   readonly repair?: (room: MachineRoom, name: string) => Promise<void>;
 }

@@ -3,10 +3,10 @@ import { Conversation } from './conversation.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 const ASKING_MS = 50;
-/** Between two answers of one server that were further apart it may have been anything. Milliseconds. */
+/** If two samples of a server are further apart than this, its state between them is unknown. Milliseconds. */
 const SURE_MS = 1000;
 
-/** A time in which one server let clients write. */
+/** An interval during which one server was writable. */
 interface WritableTime {
   readonly machine: string;
   readonly client: number;
@@ -14,13 +14,13 @@ interface WritableTime {
   toMs: number;
 }
 
-/** Asks the servers of all machines, each on its own machine, whether clients may write there. */
+/** Polls the database server of each node locally and records when it is writable. */
 export class WriteObserver {
   readonly #times: WritableTime[] = [];
-  /** Of machines where clients could write when they were last asked. */
+  /** The current interval of each node that was writable in its last sample. */
   readonly #open = new Map<string, WritableTime>();
   readonly #conversations: readonly Conversation[];
-  /** Answers of any kind: without some, nothing was observed. */
+  /** Number of samples. If it is 0, nothing was observed. */
   answers = 0;
 
   constructor(machines: readonly Machine[], database: ReplicatedDatabase) {
@@ -43,12 +43,12 @@ export class WriteObserver {
     for (const each of this.#conversations) each.stop();
   }
 
-  /** True if the server on that node has been seen writable since then. Epoch milliseconds. */
+  /** Returns true if the server on `node` was seen writable since `sinceMs` (epoch milliseconds). */
   wasWritable(node: string, sinceMs: number): boolean {
     return this.#times.some(({ machine, toMs }) => machine === node && toMs >= sinceMs);
   }
 
-  /** Times in which two servers let clients write. */
+  /** Returns the times at which two servers were writable. */
   overlaps(): string[] {
     const sorted = this.#times.toSorted((a, b) => a.fromMs - b.fromMs);
     return sorted.flatMap((first, at) =>

@@ -5,20 +5,20 @@ import { CLIENT_ADDRESS, type Switch } from './switch.ts';
 export interface AddressAnswer {
   /** Epoch milliseconds. */
   readonly atMs: number;
-  /** Hardware address of the machine that answered. */
+  /** The MAC address of the host that replied. */
   readonly mac: string;
 }
 
-/** The probe prints a line every 50 ms. After a longer gap than this it has had no processor. Milliseconds. */
+/** The probe prints a line every 50 ms. A longer gap than this means that it got no CPU time. Milliseconds. */
 const STALL_MS = 250;
 
-/** Watches from the client's place who answers for one address, by ARP and by ping. */
+/** Observes from the client network, by ARP and ping, which hosts reply for an IP address. */
 export class AddressObserver {
   readonly arp: AddressAnswer[] = [];
-  /** Epoch milliseconds of ping replies. */
+  /** The times of the ping replies. Epoch milliseconds. */
   readonly pings: number[] = [];
   readonly #child: ChildProcess;
-  /** Spans in which the probe did not run, in epoch milliseconds. */
+  /** The intervals in which the probe did not run. Epoch milliseconds. */
   readonly #stalls: { readonly fromMs: number; readonly toMs: number }[] = [];
   /** Time of the newest line that has been read from the probe. */
   #heardMs: number | undefined;
@@ -39,7 +39,7 @@ export class AddressObserver {
     );
   }
 
-  /** False when the probe has ended: then nothing was observed. */
+  /** False if the probe has exited, in which case nothing is being observed. */
   get running(): boolean {
     return this.#child.exitCode === null && this.#child.signalCode === null;
   }
@@ -48,14 +48,14 @@ export class AddressObserver {
     this.#child.kill('SIGKILL');
   }
 
-  /** Machines that answered in a span of time. */
+  /** Returns the MAC addresses that have replied since `sinceMs`. */
   holdersSince(sinceMs: number): Set<string> {
     return new Set(this.arp.filter((answer) => answer.atMs >= sinceMs).map((answer) => answer.mac));
   }
 
   /**
-   * Moments at which two machines held the address: one answered, then another, then the first again within a second.
-   * A holder that hands over never answers again so soon.
+   * Returns the times at which two hosts held the address: one replied, then another, then the first again within a
+   * second. A host that gives up the address never replies again that soon.
    */
   overlapsSince(sinceMs: number): string[] {
     const answers = this.arp.filter((answer) => answer.atMs >= sinceMs);
@@ -73,24 +73,24 @@ export class AddressObserver {
     return overlaps;
   }
 
-  /** Longest time without a ping reply since then, up to now. */
+  /** Returns the longest time without a ping reply from `sinceMs` until now. */
   longestSilenceMs(sinceMs: number): number {
     const times = [sinceMs, ...this.pings.filter((atMs) => atMs >= sinceMs), this.#nowMs()];
     return Math.max(...times.slice(1).map((atMs, index) => this.#askingMs(times[index] ?? atMs, atMs)));
   }
 
-  /** Time since the last ping reply; infinite before the first one. */
+  /** Returns the time since the last ping reply, or infinity before the first. */
   presentSilenceMs(): number {
     const lastMs = this.pings.at(-1);
     return lastMs === undefined ? Number.POSITIVE_INFINITY : this.#askingMs(lastMs, this.#nowMs());
   }
 
-  /** End of what is known: newer replies may still wait in the pipe. A probe that has ended leaves only silence. */
+  /** Returns the time of the last line read, as newer replies may be in the pipe, or now if the probe has exited. */
   #nowMs(): number {
     return (this.running ? this.#heardMs : undefined) ?? Date.now();
   }
 
-  /** Length of a span without the stalls of the probe: an address that is not asked cannot answer. */
+  /** Returns the length of an interval minus the probe's stalls, during which no reply could be expected. */
   #askingMs(beginMs: number, endMs: number): number {
     let askingMs = Math.max(0, endMs - beginMs);
     for (const { fromMs, toMs } of this.#stalls)

@@ -1,24 +1,24 @@
 import type { AddressAnswer, AddressObserver } from './address-observer.ts';
 
-/** Longer than a busy machine takes to answer, shorter than any recovery. Milliseconds. */
+/** The shortest outage: longer than a reply takes on a busy host, shorter than any recovery. Milliseconds. */
 export const AWAY_MS = 1000;
 
-/** An event as a client saw it. */
+/** The effect of an event as seen by a client. */
 export interface ClientView {
-  /** Machines that served it, in order: `m1`, then `m2`. */
+  /** The hosts that served the client, in order, such as `m1`, then `m2`. */
   readonly servedBy: readonly string[];
-  /** The longest time without an answer, up to now where none has come since; 0 below `AWAY_MS`. Milliseconds. */
+  /** The longest time without a reply, including an ongoing outage. 0 if below `AWAY_MS`. Milliseconds. */
   readonly awayMs: number;
-  /** The last answer is that long ago or longer. */
+  /** True if there has been no reply for at least `AWAY_MS`. */
   readonly isAway: boolean;
 }
 
-/** Tells the machine by the hardware address that answered. */
+/** Returns the name of the host that sent an ARP reply, derived from its MAC address. */
 export function machineOf({ mac }: AddressAnswer): string {
   return `m${Number.parseInt(mac.slice(-2), 16)}`;
 }
 
-/** View of a client that has asked all the time since then (epoch milliseconds). */
+/** Returns the view of a client that has probed continuously since `sinceMs` (epoch milliseconds). */
 export function viewSince(observer: AddressObserver, sinceMs: number): ClientView {
   const answers = observer.arp.filter(({ atMs }) => atMs >= sinceMs);
   const machines = answers.map(machineOf);

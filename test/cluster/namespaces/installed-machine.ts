@@ -7,16 +7,16 @@ import {
 
 export { type Disks, InstalledMachine } from '../../../packages/lab/src/machines/installed-machine.ts';
 
-/** Prints files whose name has the product's in it, wherever one could be left. */
+/** A shell command that lists all files with "holdfast" in their name, to find leftovers. */
 export const TRACES =
   "find /etc /usr /var /run /root /home /opt /srv -xdev -iname '*holdfast*' -not -path '/var/log/journal/*' | sort";
 
-/** Installs a package into the image that all machines boot from; /mnt/shared/before has the traces of before. */
+/** Installs a package into the shared boot image. Saves the prior output of `TRACES` in /mnt/shared/before. */
 export function installImage(disks: Disks, packageFile: string): Promise<string> {
   return changeImage(disks, `${TRACES} > /mnt/shared/before\ndpkg -i "$0"`, packageFile);
 }
 
-/** Why machines with the package cannot be had here; undefined when they can. */
+/** Returns the reason why hosts with the installed package are unavailable here, or undefined. */
 export function noInstalledMachines(): string | undefined {
   const missing = ['/usr/bin/dpkg-deb', '/usr/bin/python3'].find((program) => !existsSync(program));
   return noMachines() ?? (missing && `${missing} is missing`);

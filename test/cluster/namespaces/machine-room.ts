@@ -11,26 +11,26 @@ import { pause, until } from './run-command.ts';
 import { addressOf, Switch } from './switch.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-/** The address that must never answer from two machines. */
+/** The virtual IP, which two hosts must never hold at the same time. */
 export const VIRTUAL_ADDRESS = addressOf('public', 100);
-/** Time that a machine that was fenced takes to boot. */
+/** Time that a fenced host takes to boot. */
 const BOOT_MS = 2_000;
 
-/** A few machines with a switch, power control and a client: real daemons as root in network namespaces. */
+/** A cluster of real daemons in network namespaces, with a switch, a fence device and a client. Needs root. */
 export class MachineRoom {
   readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-room-'));
   readonly network = new Switch();
   readonly machines: Machine[] = [];
   readonly power = new PowerControl((action, name) => this.#cyclePower(action, name));
   observer: AddressObserver | undefined;
-  /** Done to each machine that has power, before its daemon starts. */
+  /** A hook that runs on each host after power-on, before its daemon starts. */
   equip: (machine: Machine) => Promise<void> = async () => undefined;
   readonly #booting = new Map<Machine, Promise<void>>();
   #closing = false;
 
   /**
-   * Builds the room and forms the cluster. `root`: where the version was built that the machines run. `form`: makes one
-   * cluster of the daemons, in place of the usual way.
+   * Boots the hosts and forms the cluster. `root` is the build directory of the version to run. `form` replaces the
+   * default way of joining the daemons into a cluster.
    */
   async open(
     count: number,
@@ -85,8 +85,9 @@ export class MachineRoom {
   }
 
   /**
-   * Cuts the power of a machine. Its network goes first: the kernel takes up to a second to tear down a namespace after
-   * its last process has died, and would answer for its addresses until then. One that boots gets its cables first.
+   * Cuts the power of a host. The network is disconnected first, because the kernel takes up to a second to tear down a
+   * namespace after its last process has died, and would reply for its addresses until then. A boot in progress is
+   * completed first.
    */
   async powerOff(machine: Machine): Promise<void> {
     await this.#booting.get(machine)?.catch(() => undefined);
@@ -94,7 +95,7 @@ export class MachineRoom {
     await machine.powerOff();
   }
 
-  /** Presses the power button; the daemon starts with the machine. One that is on stays as it is. */
+  /** Powers a host on and starts its daemon. Does nothing if the host is already on. */
   async boot(machine: Machine): Promise<void> {
     const isBooting = this.#booting.get(machine);
     if (isBooting || machine.poweredOn) return isBooting;
@@ -110,7 +111,7 @@ export class MachineRoom {
     machine.startDaemon();
   }
 
-  /** Status as the first machine that answers and has a quorum sees it. */
+  /** Returns the status from the first node that responds and has quorum. */
   async status(): Promise<StatusReport> {
     let last: unknown;
     for (const machine of this.machines) {
@@ -125,25 +126,25 @@ export class MachineRoom {
     throw last ?? new Error('no machine has a quorum');
   }
 
-  /** Writes configuration in crm syntax. */
+  /** Loads a configuration in crm syntax. */
   async configure(text: string): Promise<void> {
     const machine = this.machines.find((candidate) => candidate.poweredOn);
     if (!machine) throw new Error('no machine is powered on');
     await loadConfiguration(machine.client, text, 'room');
   }
 
-  /** The node on which a resource runs. */
+  /** Returns the node on which a resource is started. */
   async holderOf(resource: string): Promise<string | undefined> {
     const report = (await this.status()).resources.find((candidate) => candidate.id === resource);
     return report?.role === 'Started' ? report.nodes[0] : undefined;
   }
 
-  /** Waits until every machine is online, every resource runs and nothing is under way. */
+  /** Waits until every node is online, every resource is running and the cluster is idle. */
   async settled(timeoutMs = 60_000): Promise<StatusReport> {
     return until('the cluster to settle', timeoutMs, async () => {
       const status = await this.status();
       const online = status.nodes.filter((node) => node.state === 'online' && node.voter).length;
-      // A machine that is about to be reset, or was a moment ago, may still be called online.
+      // A node that is about to be reset, or has just been reset, may still be reported as online.
       const powered = this.power.pending === 0 && this.machines.every(({ poweredOn }) => poweredOn);
       const idle = !status.transition || status.transition.state === 'idle';
       const running = status.resources.every(
@@ -157,7 +158,7 @@ export class MachineRoom {
     });
   }
 
-  /** Tail of every machine's log, for a failing test. */
+  /** Returns the tail of every node's log, for a failing test. */
   logs(lines = 30): string {
     return this.machines
       .map((machine) => {
@@ -189,7 +190,7 @@ export class MachineRoom {
   }
 }
 
-/** The configuration the scenarios use. */
+/** Returns the configuration that most tests share: a fence device and the virtual IP. */
 export function roomConfiguration(room: MachineRoom): string {
   const names = room.machines.map((machine) => machine.name).join(' ');
   return `

@@ -6,19 +6,19 @@ import { converse, pause, run, until } from './run-command.ts';
 
 export interface MachineOptions {
   readonly name: string;
-  /** State of the machine's disk; survives power failures. */
+  /** The directory with the host's persistent files, which survive a power loss. */
   readonly directory: string;
-  /** Own address per cluster link. */
+  /** The host's address on each cluster link. */
   readonly addresses: readonly string[];
   /** Root of the repository. */
   readonly root: string;
   readonly fenceAgents: string;
-  /** Text of the machine's `/etc/hosts`. @default that of this one */
+  /** The content of the host's `/etc/hosts`. @default that of the real host */
   readonly hosts?: string;
   readonly settings?: Readonly<Record<string, unknown>>;
 }
 
-/** Process 1 of a machine: makes it look like one, then collects orphans until the power fails. */
+/** The host's init process. It sets up the mounts and the host name, then reaps orphans until power-off. */
 const INIT = `
 mount -t proc proc /proc
 mount -t tmpfs -o mode=755 tmpfs /run
@@ -31,7 +31,7 @@ hostname "$1"
 touch "$2"
 while :; do sleep 1000 & wait $!; done`;
 
-/** One machine: its own network, processes, mounts and host name. Everything on it dies with process 1. */
+/** A simulated host with its own network, PID, mount and UTS namespaces. All its processes die with PID 1. */
 export class Machine {
   readonly options: MachineOptions;
   readonly client: ControlClient;
@@ -52,20 +52,20 @@ export class Machine {
   get logFile(): string {
     return join(this.options.directory, 'holdfastd.log');
   }
-  /** Its data, on the machine itself in /srv. */
+  /** The host's data directory, which is mounted at /srv inside the host. */
   get disk(): string {
     return join(this.options.directory, 'disk');
   }
   get poweredOn(): boolean {
     return this.#pid !== undefined;
   }
-  /** Process 1 as the host sees it. */
+  /** The PID of the host's init process, as seen from outside. */
   get pid(): number {
     if (this.#pid === undefined) throw new Error(`${this.name} is powered off`);
     return this.#pid;
   }
 
-  /** Powers on; the network has to be plugged in afterwards. */
+  /** Powers the host on. The caller must connect the network afterwards. */
   async powerOn(): Promise<void> {
     const { name, directory } = this.options;
     const ready = join(directory, 'ready');
@@ -102,7 +102,7 @@ export class Machine {
     });
   }
 
-  /** Cuts the power: everything on the machine is gone at once. */
+  /** Cuts the power, which kills every process on the host at once. */
   async powerOff(): Promise<void> {
     const init = this.#init;
     if (!init || this.#pid === undefined) return;
@@ -112,27 +112,27 @@ export class Machine {
     this.#pid = undefined;
   }
 
-  /** Runs a program on the machine. */
+  /** Runs a program on the host. */
   exec(command: string, ...args: string[]): Promise<string> {
     return run('nsenter', [...this.#enter(), command, ...args]);
   }
 
-  /** Runs a shell script there that may take longer; its arguments begin with `$0`. */
+  /** Runs a shell script on the host, with a longer timeout. The arguments start at `$0`. */
   script(text: string, ...args: string[]): Promise<string> {
     return run('nsenter', [...this.#enter(), 'sh', '-c', text, ...args], 120_000);
   }
 
-  /** Starts a program there that is written to and read from. */
+  /** Starts a program on the host with pipes to its stdin and stdout. */
   converse(command: string, ...args: string[]): ChildProcess {
     return converse('nsenter', [...this.#enter(), command, ...args]);
   }
 
-  /** Runs a `holdfast` command there, as a script does. Gives what it prints. */
+  /** Runs a `holdfast` command on the host without a terminal, and returns its output. */
   holdfast(command: string, timeoutMs?: number): Promise<string> {
     return run('nsenter', [...this.#enter(), 'sh', '-c', this.#typed(command)], timeoutMs);
   }
 
-  /** The same, as a person types it: the command has a terminal, and may ask. `answer`: what is typed then. */
+  /** Runs a `holdfast` command on a terminal, where it may prompt. `answer` is typed at the prompt. */
   holdfastByHand(command: string, answer = ''): Promise<string> {
     const typed = 'printf "%s\\n" "$1" | script --quiet --return --command "$2" /dev/null';
     return this.exec('sh', '-c', typed, 'sh', answer, this.#typed(command));
@@ -143,7 +143,7 @@ export class Machine {
     return `HOLDFAST_SOCKET=${this.socket} ${program} ${command}`;
   }
 
-  /** Starts the daemon, of another version when `root` is where that was built. */
+  /** Starts the daemon that was built in `root`, which may be another version. */
   startDaemon(root = this.options.root): void {
     const { directory } = this.options;
     const config = join(directory, 'holdfast.json');
@@ -153,10 +153,10 @@ export class Machine {
       'nsenter',
       [
         ...this.#enter(),
-        // A child of process 1: nsenter would stop together with a child that is stopped, and then collect nothing.
+        // Make the daemon a child of PID 1. nsenter would stop along with a stopped child and then not reap it.
         'setsid',
         '--fork',
-        // With the options of Node that it has everywhere.
+        // The launcher passes the same Node options as in production.
         join(root, 'packages/daemon/dist/bundle/holdfastd'),
         '--config',
         config,
@@ -166,18 +166,18 @@ export class Machine {
     closeSync(output);
   }
 
-  /** True if the daemon has started and not ended cleanly since. */
+  /** Returns true if the daemon has started and has not exited cleanly since. */
   daemonRuns(): boolean {
     return existsSync(join(this.options.directory, 'holdfastd.pid'));
   }
 
-  /** Sends a signal to the daemon alone. */
+  /** Sends a signal to the daemon process only. */
   async signalDaemon(signal: 'KILL' | 'STOP' | 'CONT' | 'TERM'): Promise<void> {
     const pid = readFileSync(join(this.options.directory, 'holdfastd.pid'), 'utf8').trim();
     await this.exec('kill', `-${signal}`, pid);
   }
 
-  /** Waits until the daemon answers. */
+  /** Waits until the daemon responds. */
   async answering(timeoutMs = 60_000): Promise<void> {
     await until(`the daemon of ${this.name}`, timeoutMs, async () => {
       await this.client.daemon({ timeoutMs: 1000 });

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
-/** Why machines in network namespaces cannot be had here; undefined when they can. */
+/** Returns the reason why hosts in network namespaces are unavailable here, or undefined. */
 export function noNamespaces(): string | undefined {
   if (process.getuid?.() !== 0) return 'root is needed for network namespaces';
   for (const program of ['/usr/bin/unshare', '/usr/bin/nsenter', '/usr/bin/setsid', '/usr/bin/python3']) {

@@ -1,4 +1,4 @@
-/** An object store on the given address and port: `If-None-Match: *` refuses what exists. */
+/** A minimal object store on the given address and port. `If-None-Match: *` rejects an existing object. */
 import { createServer } from 'node:http';
 
 const [address, port] = process.argv.slice(2);
@@ -13,7 +13,7 @@ createServer(async (request, response) => {
     if (!isRefused) objects.set(request.url, Buffer.concat(chunks));
     response.writeHead(isRefused ? 412 : 200).end();
   } else if (request.method === 'DELETE') {
-    // `DELETE /` stands for a lifecycle rule that expires everything.
+    // `DELETE /` simulates a lifecycle rule that expires all objects.
     if (request.url === '/') objects.clear();
     objects.delete(request.url);
     response.writeHead(204).end();

@@ -2,7 +2,7 @@ import type { InstalledMachine } from './installed-machine.ts';
 import { until } from './run-command.ts';
 import { addressOf } from './switch.ts';
 
-/** Nobody needs to wait for members that are there; Pacemaker's own default is 20 s. */
+/** `dc-deadtime` is shortened from Pacemaker's default of 20 s, because all nodes are already up. */
 const OPTIONS = {
   'stonith-enabled': 'true',
   'no-quorum-policy': 'stop',
@@ -11,8 +11,8 @@ const OPTIONS = {
 };
 
 /**
- * `corosync.conf` of machines m1, m2 ... with two links. A busy host may stand still for seconds: with Corosync's
- * usual token Pacemaker would fence a machine then.
+ * Returns `corosync.conf` for nodes m1, m2 ... with two links. The token timeout is long because a busy host may stall
+ * for seconds, and Pacemaker would then fence a node.
  */
 export function corosyncConf(count: number): string {
   const nodes = Array.from({ length: count }, (_, at) => at + 1).map(
@@ -41,7 +41,7 @@ system {
 `;
 }
 
-/** A CIB with these resources and constraints, as Pacemaker keeps it on the disk. */
+/** Returns a CIB with these resources and constraints, as Pacemaker stores it on disk. */
 export function cibOf(count: number, resources: string, constraints: string): string {
   const options = Object.entries(OPTIONS).map(
     ([name, value]) => `<nvpair id="o-${name}" name="${name}" value="${value}"/>`,
@@ -61,15 +61,15 @@ ${constraints}
 </configuration><status/></cib>`;
 }
 
-/** Pacemaker ends a machine in need by the kernel's emergency keys, which are this host's: they are covered before. */
+/** Masks the SysRq files. Pacemaker uses them to self-fence, and they would reset the real host. */
 const COVERED = `[Service]
 ExecStartPre=sh -c "! test -e /proc/sysrq-trigger || mount --bind /dev/null /proc/sysrq-trigger"
 ExecStartPre=sh -c "! test -e /proc/sys/kernel/sysrq || mount --bind /dev/null /proc/sys/kernel/sysrq"
 `;
 
 /**
- * Starts Corosync and Pacemaker on machines that were booted, with files from the folder that they share. Pacemaker
- * waits until Corosync has all of them: one that came late would be fenced.
+ * Starts Corosync and Pacemaker on booted hosts, with the files in their shared directory. Pacemaker starts only once
+ * Corosync sees all nodes, because it would fence a late one.
  */
 export async function startPacemaker(machines: readonly InstalledMachine[]): Promise<void> {
   await Promise.all(machines.map(startCorosync));

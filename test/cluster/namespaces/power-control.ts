@@ -2,24 +2,24 @@ import { rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { pause } from './run-command.ts';
 
-/** One order the power control has carried out. */
+/** An action that the fence device has executed. */
 export interface PowerOrder {
   readonly action: string;
   readonly machine: string;
-  /** Epoch milliseconds at which it was done. */
+  /** The completion time. Epoch milliseconds. */
   readonly atMs: number;
 }
 
-/** Power control of the machine room: what fence_rack talks to. */
+/** The fence device of the test cluster, which the `fence_rack` agent connects to. */
 export class PowerControl {
   readonly orders: PowerOrder[] = [];
-  /** From an order to its effect. Milliseconds. */
+  /** Delay between a request and its effect. Milliseconds. */
   delayMs = 0;
-  /** It has no power itself: nothing answers, and nothing is done. */
+  /** If true, the device has failed: it executes nothing, and every request fails. */
   dead = false;
-  /** Machines that stay off after a reset. */
+  /** The hosts that stay off after a reset. */
   readonly keepsOff = new Set<string>();
-  /** Orders taken and not yet carried out: whoever gave one may have ended meanwhile, or changed its mind. */
+  /** Number of requests accepted but not yet executed. Their sender may have died or given up meanwhile. */
   pending = 0;
   readonly #server: Server;
 

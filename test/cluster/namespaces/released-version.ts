@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-/** Ignored by git, and below this checkout, so that dependencies are found in its `node_modules`. */
+/** The build directory. Git ignores it, and it is inside this checkout so that `node_modules` is found. */
 const BUILT = join(ROOT, 'dist/released');
 const PARTS = [
   'packages',
@@ -15,12 +15,12 @@ const PARTS = [
   'tsconfig.json',
 ];
 
-/** True if the history of this checkout goes back to a released commit. */
+/** Returns true if the Git history of this checkout contains a released commit. */
 export function hasReleased(commit: string): boolean {
   return spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status === 0;
 }
 
-/** Builds the programs of a released commit, unless that was done. Returns where. */
+/** Builds a released commit, unless it is already built. Returns the build directory. */
 export function buildReleased(commit: string): string {
   const root = join(BUILT, commit);
   if (existsSync(join(root, 'packages/daemon/dist/bundle/holdfastd.mjs'))) return root;

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 
-/** Runs a program to its end and gives its standard output. @throws Error with what it printed when it fails */
+/** Runs a program to completion and returns its stdout. @throws Error with its output if it fails */
 export function run(command: string, args: readonly string[], timeoutMs = 20_000): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(command, args, { timeout: timeoutMs, maxBuffer: 16 * 1024 * 1024 }, (error, stdout, stderr) => {
@@ -10,7 +10,7 @@ export function run(command: string, args: readonly string[], timeoutMs = 20_000
   });
 }
 
-/** Starts a program whose lines of output are given one by one until it is killed. */
+/** Starts a program and calls `onLine` for each line of its output. */
 export function follow(
   command: string,
   args: readonly string[],
@@ -27,7 +27,7 @@ export function follow(
   return child;
 }
 
-/** Starts a program that is written to and read from until it is killed. */
+/** Starts a program with pipes to its stdin and stdout. */
 export function converse(command: string, args: readonly string[]): ChildProcess {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'ignore'] });
   child.stdin.on('error', () => undefined);
@@ -35,7 +35,7 @@ export function converse(command: string, args: readonly string[]): ChildProcess
   return child;
 }
 
-/** Between two questions, at least and at most. Milliseconds. */
+/** The minimum and maximum polling interval. Milliseconds. */
 const ASKING_MS = { least: 50, most: 300 };
 
 export function pause(durationMs: number): Promise<void> {
@@ -43,8 +43,9 @@ export function pause(durationMs: number): Promise<void> {
 }
 
 /**
- * Asks until there is an answer; what takes long to ask less often, since what is waited for needs the processor, too.
- * @throws Error that says what was waited for and the last problem
+ * Polls `ask` until it returns a value other than undefined or false. A slow check is polled less often, to leave CPU
+ * time for the work that is awaited.
+ * @throws Error on timeout, with `what` and the last error
  */
 export async function until<T>(
   what: string,

@@ -10,7 +10,7 @@ export {
   type Network,
 } from '../../../packages/lab/src/machines/switch.ts';
 
-/** The network between machines of a test, in a namespace that a process of its own holds. */
+/** The network between the hosts of a test, in a namespace that a dedicated process keeps alive. */
 export class Switch extends Networks {
   #holder: ChildProcess | undefined;
 
@@ -27,13 +27,13 @@ export class Switch extends Networks {
     this.#holder?.kill('SIGKILL');
   }
 
-  /** Starts a program in the client's place that is written to and read from. */
+  /** Starts a program in the client's namespace with pipes to its stdin and stdout. */
   converse(command: string, ...args: string[]): ChildProcess {
     const [program = '', ...words] = [...this.enter(), command, ...args];
     return converse(program, words);
   }
 
-  /** Runs a program in the client's place and gives its lines. */
+  /** Starts a program in the client's namespace and calls `onLine` for each line of its output. */
   followClient(command: string, args: readonly string[], onLine: (line: string) => void): ChildProcess {
     const [program = '', ...words] = [...this.enter(), command, ...args];
     return follow(program, words, onLine);

@@ -2,20 +2,20 @@ import type { Machine } from './machine.ts';
 import type { MachineRoom } from './machine-room.ts';
 import { pause, until } from './run-command.ts';
 
-/** The machine room in the moment before an event. */
+/** The cluster and the roles of its nodes just before an event. */
 export interface Scene {
   readonly room: MachineRoom;
-  /** It has the service. */
+  /** The node that runs the service. */
   readonly runner: Machine;
   readonly idle: Machine;
 }
 
-/** Something that happens to two machines, and its end. */
+/** An event in a two-node cluster, and its repair. */
 interface TwoMachineEvent {
   readonly happen: (scene: Scene) => Promise<void>;
-  /** Puts right what power control and the daemons do not. */
+  /** Repairs whatever the fence device and the daemons do not repair by themselves. */
   readonly repair?: (scene: Scene) => Promise<void>;
-  /** Machines that may lose their power for it; nobody when absent. */
+  /** Returns the nodes that may be fenced because of the event. If absent, none may be. */
   readonly mayReset?: (scene: Scene) => readonly Machine[];
 }
 
@@ -30,7 +30,7 @@ async function heal({ room, idle }: Scene): Promise<void> {
   await room.network.heal(idle, ['link0', 'link1']);
 }
 
-/** Waits until each of the two machines has all members online and no fencing pending. */
+/** Waits until both nodes report all nodes online and no fencing pending. */
 async function reunited({ runner, idle }: Scene): Promise<void> {
   for (const { name, client } of [runner, idle]) {
     await until(`all members at ${name}`, 60_000, async () => {
@@ -53,7 +53,7 @@ function powerControlDead(dead: boolean): (scene: Scene) => void {
   };
 }
 
-/** The events of docs/two-machines.md, by the words it has for them. */
+/** The events of docs/two-machines.md, keyed by their names in its table. */
 export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
   'the idle machine dies': {
     happen: ({ room, idle }) => room.powerOff(idle),

@@ -4,26 +4,26 @@ import { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Machine } from './machine.ts';
 
-/** Time without a sign of life after which the machine loses its power. Milliseconds. */
+/** Time without a keepalive after which the host loses power. Milliseconds. */
 const TIMEOUT_MS = 5000;
 const LOOK_MS = 100;
-/** Looks that find it due before it acts: this process itself may have had no time to read. */
+/** Consecutive polls that must find the timer expired, because this process may itself have been stalled. */
 const LOOKS = 5;
-/** Written just before the device is closed, it says that the timer is to stop. */
+/** The character that disarms the watchdog when it is written just before the device is closed. */
 const MAGIC_CLOSE = 'V';
 
-/** Has the kernel of a machine tell about its device. */
+/** Creates the sysfs entries that describe the watchdog device. */
 const TOLD = `
 mount -t tmpfs tmpfs /sys/class/watchdog && mkdir /sys/class/watchdog/watchdog0 && cd /sys/class/watchdog/watchdog0 &&
 echo 'Pipe Watchdog' > identity && echo ${TIMEOUT_MS / 1000} > timeout && echo 0 > nowayout`;
 
-/** A watchdog of a machine: a pipe that is read from outside, where the machine's power is cut if nothing comes. */
+/** A simulated watchdog: a FIFO that is read from outside the host, whose power is cut if writes stop. */
 export class WatchdogDevice {
-  /** Setting of the machines' daemons. */
+  /** The value for the daemons' `watchdog` setting. */
   static readonly path = '/srv/watchdog';
   static readonly timeoutMs = TIMEOUT_MS;
   readonly machine: Machine;
-  /** True once it has ended the machine. */
+  /** True once the watchdog has reset the host. */
   hasActed = false;
   isArmed = false;
   readonly #pipe: Socket;
@@ -31,7 +31,7 @@ export class WatchdogDevice {
   #fedMs = 0;
   #looks = 0;
 
-  /** @param letGo called when the daemon says that the timer is to stop */
+  /** @param onDisarm called when the daemon disarms the watchdog */
   constructor(machine: Machine, end: () => Promise<void>, letGo: () => void = () => undefined) {
     this.machine = machine;
     const path = join(machine.disk, 'watchdog');
@@ -55,7 +55,7 @@ export class WatchdogDevice {
     }, LOOK_MS);
   }
 
-  /** To be called once after each start of the machine. */
+  /** Makes the device visible in sysfs. Must be called once after each boot of the host. */
   async install(): Promise<void> {
     await this.machine.script(TOLD);
   }

@@ -4,7 +4,7 @@ import { DETECTION_MS, type OperatedRoom } from './operated-room.ts';
 
 const LINKS = ['link0', 'link1'] as const;
 
-/** The cast of one episode. */
+/** The context of one episode. */
 export interface Scene {
   readonly room: OperatedRoom;
   /** The node that the operator works on. */
@@ -12,18 +12,21 @@ export interface Scene {
   /** The node that the fault strikes; it may be the subject. */
   readonly victim: Machine;
   readonly random: () => number;
-  /** Runs a command on a random node that is up; gives undefined if it fails, as it may in a fault. */
+  /** Runs a command on a random node that is up. Returns undefined if it fails, as it may during a fault. */
   readonly type: (command: string) => Promise<string | undefined>;
 }
 
-/** Something that an operator does. The fault strikes during `work`. */
+/** An operator's procedure. The fault strikes during `work`. */
 export interface Procedure {
   /** A command that must succeed before the fault. */
   readonly enter?: (scene: Scene) => string;
   readonly work: (scene: Scene) => Promise<unknown>;
-  /** Commands that end the procedure once every node is back. */
+  /** Commands that finish the procedure once every node is back. */
   readonly leave?: (scene: Scene) => readonly string[];
-  /** `always`: nothing may be reset or stopped, whatever the fault. `alone`: nothing stops unless a fault strikes. */
+  /**
+   * `always`: no node may be reset and no resource stopped, whatever the fault. `alone`: no resource may stop unless a
+   * fault strikes.
+   */
   readonly handsOff?: 'always' | 'alone';
 }
 
@@ -32,7 +35,7 @@ async function stopDaemon({ room, subject }: Scene): Promise<void> {
   await until('the daemon to exit', 120_000, async () => !(await room.daemonLives(subject)));
 }
 
-/** Renames a resource and its counterpart alternately. */
+/** Renames `db` or `pg` to the same name with the suffix 2, or back. */
 async function rename({ type, random }: Scene): Promise<void> {
   const id = random() < 0.5 ? 'db' : 'pg';
   if ((await type(`configure rename ${id} ${id}2 --force`)) === undefined)
@@ -109,7 +112,7 @@ async function powerOff({ room, random }: Scene, machines: readonly Machine[]): 
   await pause(DETECTION_MS * 4 * random());
 }
 
-/** Each fault lasts until the episode's repair, except the pause. */
+/** The faults by name. All except the pause last until the repair at the end of the episode. */
 export const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
   none: async () => undefined,
   'cut one': (scene) => cut(scene, [scene.victim]),

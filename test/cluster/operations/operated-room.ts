@@ -11,13 +11,13 @@ import { until } from '../namespaces/run-command.ts';
 import { CLIENT_ADDRESS, NETWORKS } from '../namespaces/switch.ts';
 import { WatchdogDevice } from '../namespaces/watchdog-device.ts';
 
-/** `witness`: watchdogs and a witness object take the place of the fence device. */
+/** The shape of a cluster. With `witness`, watchdogs and a witness object replace the fence device. */
 export interface RoomSetup {
   readonly nodes: number;
   readonly witness: boolean;
 }
 
-/** Long enough for a busy machine that runs several of these rooms. Milliseconds. */
+/** The detection timeout, long enough for a busy host that runs several of these clusters. Milliseconds. */
 export const DETECTION_MS = 3000;
 /** The locks of the services: each is held by exactly one process while the cluster is healthy. */
 const PLACES = ['db', 'web', 'one', 'primary', 'site'];
@@ -25,9 +25,9 @@ const STORE_PORT = 9000;
 
 const here = (path: string) => fileURLToPath(new URL(`../namespaces/${path}`, import.meta.url));
 
-/** A machine room whose services hold kernel locks, so that a second instance is seen from outside the cluster. */
+/** A cluster whose services hold kernel locks, so that a second instance is detected from outside. */
 export class OperatedRoom extends MachineRoom {
-  /** Machines that their watchdog has reset. */
+  /** The nodes that were reset by their watchdog. */
   readonly #selfFenced: string[] = [];
   readonly #watchdogs = new Map<Machine, WatchdogDevice>();
   readonly #shared = join(this.directory, 'shared');
@@ -57,31 +57,31 @@ export class OperatedRoom extends MachineRoom {
     await super.close();
   }
 
-  /** The machines that the cluster has reset so far, by a fence device or a watchdog. */
+  /** Returns the nodes that have been reset so far by the fence device or by a watchdog. */
   resets(): { readonly fenced: string[]; readonly selfFenced: string[] } {
     return { fenced: this.power.orders.map(({ machine }) => machine), selfFenced: [...this.#selfFenced] };
   }
 
-  /** `violations`: second instances. `journal`: starts, stops, promotions and demotions. */
+  /** Reads `violations` (duplicate instances) or `journal` (starts, stops, promotions and demotions). */
   lines(file: 'violations' | 'journal'): string[] {
     const path = join(this.#shared, file);
     return existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : [];
   }
 
-  /** The services whose lock no process holds. */
+  /** Returns the services whose lock no process holds. */
   idlePlaces(): string[] {
     return PLACES.filter(
       (place) => spawnSync('flock', ['-n', join(this.#shared, `${place}.lock`), 'true']).status === 0,
     );
   }
 
-  /** Deletes all objects of the witness store, as a lifecycle rule does. */
+  /** Deletes all witness objects from the object store, as a lifecycle rule would. */
   async expireWitnessObjects(): Promise<void> {
     if (this.#store)
       await this.network.run('curl', '-sX', 'DELETE', `http://${CLIENT_ADDRESS}:${STORE_PORT}/`);
   }
 
-  /** Repairs links, power and daemons, and waits until every node is online and votes. */
+  /** Repairs links, power and daemons, and waits until every node is an online voter. */
   async repair(): Promise<StatusReport> {
     return until('every node to be online', 180_000, async () => {
       for (const machine of this.machines) await this.#repair(machine);

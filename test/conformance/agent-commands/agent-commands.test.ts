@@ -20,7 +20,7 @@ const RECORDINGS = [
   'dates',
 ];
 
-describe('commands that agents call answer as the reference does', () => {
+describe("the commands that agents call match Pacemaker's recorded output", () => {
   const world = new SmallWorld();
 
   beforeAll(() => bootRecordedCluster(world));
@@ -36,7 +36,7 @@ describe('commands that agents call answer as the reference does', () => {
         { program, args, environment: { TZ: process.env.TZ, ...environment } },
         cluster,
       );
-      // The usage of a command is told in words of our own.
+      // Holdfast has its own usage messages, so stderr is not compared for usage errors (exit code 64).
       const errors = (text: string) => (code === 64 ? '' : errorText(text));
       expect({ command, ...answer, stderr: errors(answer.stderr) }).toEqual({
         command,

@@ -3,7 +3,7 @@ import type { SmallWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-/** An agent of a member, whose commands that member answers. */
+/** An agent context whose cluster commands are served by one simulated node. */
 export class AgentOfMember extends AgentContext {
   readonly #world: SmallWorld;
   readonly #node: string;

@@ -25,7 +25,7 @@ const CONFIGURATION = `
   clone db-clone db
   location on-n2 on 50: n2`;
 
-/** Say what the recorded agents said. */
+/** Stub agents that produce the same output as the agents in the recording. */
 const AGENTS = {
   'pacemaker/Dummy': `
 [ "$OCF_RESKEY_CRM_meta_timeout" != 1 ] || exec sleep 60
@@ -80,7 +80,7 @@ function call(line: string) {
 
 const RECORDING = fileURLToPath(new URL('./agent-runs.txt', import.meta.url));
 
-test('agents that are run by hand are answered for as by the reference', async () => {
+test('running an agent manually gives the same output as with Pacemaker', async () => {
   for (const { command, code, stdout, stderr } of readRecording(RECORDING))
     expect({ command, ...(await call(command)) }).toEqual({ command, code, stdout, stderr });
 });
@@ -88,7 +88,7 @@ test('agents that are run by hand are answered for as by the reference', async (
 test.each([
   ['--force-start -r on', 'start on', 'already active'],
   ['--force-start -r db-clone', 'start db-clone', 'already active'],
-])('%s is refused while a copy runs', async (args, deed, why) => {
+])('%s is refused while an instance is running', async (args, deed, why) => {
   const refused = await call(`crm_resource ${args}`);
   expect(refused).toMatchObject({ code: 107, stdout: '' });
   expect(refused.stderr).toContain(`It is not safe to ${deed} here: the cluster claims it is ${why}`);
@@ -96,20 +96,20 @@ test.each([
   expect(await call(`crm_resource ${args.replace('start', 'stop')}`)).toMatchObject({ code: 0 });
 });
 
-test('what is refused says so in the document that was asked for', async () => {
+test('reports an error in the requested output format', async () => {
   const refused = await call('crm_resource --restart --output-as=xml');
   expect(refused).toMatchObject({ code: 64, stderr: '' });
   expect(refused.stdout).toContain('<status code="64"');
   expect(await call('crm_resource --locate -r on --output-as=text')).toMatchObject({ code: 0 });
 });
 
-test('an agent that takes longer than it may is ended', async () => {
+test('kills an agent that exceeds its timeout', async () => {
   const { code, stderr } = await call('crm_resource --force-start -r off --timeout 1ms');
   expect(code).toBe(1);
   expect(stderr).toMatch(/^Operation force-start for off .* could not be executed \(Timed Out: /);
 });
 
-test('nothing is started where nobody knows what runs elsewhere', async () => {
+test('refuses --force-start without quorum, because the state of other nodes is unknown', async () => {
   const lonely = { ...cluster, status: async () => ({ ...(await cluster.status()), quorate: false }) };
   const args = ['--force-start', '-r', 'off'];
   const refused = await runProgram({ program: 'crm_resource', args, environment: {} }, lonely);

@@ -14,7 +14,7 @@ const call = (node: string, ...args: string[]) => {
   return runProgram({ program: 'attrd_updater', args, environment }, viewOf(world, node));
 };
 
-test('a claim is had by one of two copies that want it, and says who', async () => {
+test('only one of two competing instances gets a claim, and the claim reports its owner', async () => {
   const [first, second] = [
     new Claim(new AgentOfMember(world, 'n1')),
     new Claim(new AgentOfMember(world, 'n2')),
@@ -31,7 +31,7 @@ test('a claim is had by one of two copies that want it, and says who', async () 
   expect(await loser.release()).toBe(true);
 });
 
-test('shells hear it by exit codes, and see who has it', async () => {
+test('attrd_updater --claim reports the result in its exit code and prints the owner', async () => {
   const name = ['--claim', '-n', 'speaker'];
   expect((await call('n1', ...name, '-Q')).code).toBe(78);
   expect(await call('n1', ...name, '-U', 'x')).toEqual({ code: 0, stdout: '', stderr: '' });

@@ -10,7 +10,7 @@ import { viewOf } from './small-cluster-view.ts';
 const world = new SmallWorld();
 beforeAll(() => bootRecordedCluster(world));
 
-/** Three members with two links, of which the second one to n2 is down. */
+/** Returns a three-node cluster with two links per node. The second link to n2 is down. */
 function clusterOf(self: string): Cluster {
   const reach = ['n1', 'n2', 'n3'].map((name, at) => ({
     name,
@@ -31,7 +31,7 @@ test.each(readRecording(RECORDING))('$command', async ({ command, code, stdout, 
   expect(await call(command)).toEqual({ code, stdout, stderr });
 });
 
-/** Words of Corosync, with `*` for the time and the ring. */
+/** Returns the expected output in Corosync's format, with `*` for the date and the ring ID. */
 const status = (nodes: number, quorate: boolean) => `Quorum information
 ------------------
 Date:             *
@@ -53,7 +53,7 @@ Membership information
 ----------------------
 `;
 
-test('the state of the quorum is told in words and by the exit code, which monitoring scripts read', async () => {
+test('corosync-quorumtool reports quorum in its output and in the exit code that monitoring scripts read', async () => {
   const told = async () => {
     const { code, stdout } = await call('corosync-quorumtool -s');
     const [text = ''] = stdout.split('    Nodeid');

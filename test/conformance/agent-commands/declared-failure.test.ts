@@ -15,7 +15,7 @@ function call(node: string, line: string, environment = {}) {
   return runProgram({ program, args, environment }, viewOf(world, node));
 }
 
-/** Operations of `d1` on n1 since a moment in the trail. */
+/** Returns the starts and stops of `d1` on n1, from trail index `since` onwards. */
 function operations(since: number): string[] {
   const lines = world.trail.slice(since).filter((line) => / n1 (stop|start) d1$/.test(line));
   return lines.map((line) => line.split(' ').at(-2) ?? '');
@@ -29,7 +29,7 @@ test.each([
     '--fail --resource d1',
     { OCF_RESOURCE_INSTANCE: 'd1' },
   ],
-])('a call %s has a resource recovered, and the failure is shown', async (_, node, args, environment) => {
+])('a call %s recovers the resource, and crm_mon shows the failure', async (_, node, args, environment) => {
   const since = world.trail.length;
   expect(await call(node, `crm_resource ${args}`, environment)).toEqual({ code: 0, stdout: '', stderr: '' });
   world.run(3000);

@@ -9,7 +9,7 @@ import { viewOf } from './small-cluster-view.ts';
 const world = new SmallWorld();
 beforeAll(() => bootRecordedCluster(world));
 
-/** Lines that operators type every day, and a part of what each prints. */
+/** Command lines that operators use daily, each with a fragment of its expected output. */
 test.each([
   ['crm_mon -1rfA', 'd1'],
   ['cibadmin -Q', '<cib '],
@@ -32,7 +32,7 @@ test.each([
   expect(stdout).toContain(printed);
 });
 
-/** Words of the reference on the same resources, with `*` for numbers and times. */
+/** Pacemaker's output for the same resources, with `*` for call IDs and times. */
 const OPERATIONS = `d1\t(ocf:pacemaker:Dummy):\t Started: d1_start_0 (node=n1, call=*, rc=0, *): complete
 d1\t(ocf:pacemaker:Dummy):\t Started: d1_monitor_10000 (node=n1, call=*, rc=0, *): complete
 off\t(ocf:pacemaker:Dummy):\t Stopped (disabled): off_monitor_0 (node=n1, call=*, rc=7, *): complete
@@ -40,7 +40,7 @@ db\t(ocf:pacemaker:Stateful):\t Promoted: db_start_0 (node=n1, call=*, rc=0, *):
 db\t(ocf:pacemaker:Stateful):\t Promoted: db_monitor_10000 (node=n1, call=*, rc=0, *): complete
 `;
 
-test('the operations of a node are listed as the reference lists them', async () => {
+test("lists the operations of a node in Pacemaker's format", async () => {
   const list = async (...args: string[]) => {
     const call = { program: 'crm_resource', args: ['--list-operations', ...args], environment: {} };
     const { code, stdout } = await runProgram(call, viewOf(world, 'n2'));
@@ -53,7 +53,7 @@ test('the operations of a node are listed as the reference lists them', async ()
   expect(await list('-N', 'n1', '-r', 'd1')).toBe(`${OPERATIONS.split('\n').slice(0, 2).join('\n')}\n`);
 });
 
-test('an operation under way is listed as pending, which agents wait for', async () => {
+test('lists an operation in progress as pending, which agents rely on to wait for it', async () => {
   for (const node of ['n1', 'n2', 'n3']) world.slow.set(`${node} start off`, 60_000);
   const call = (line: string) =>
     runProgram({ program: 'crm_resource', args: line.split(' '), environment: {} }, viewOf(world, 'n1'));
@@ -62,7 +62,7 @@ test('an operation under way is listed as pending, which agents wait for', async
   expect((await call('--list-operations -r off')).stdout).toMatch(/off_start_0 \(.*\): pending\n/);
 });
 
-test('an agent that names no node is told the value of its own machine, a person that of all', async () => {
+test('attrd_updater -Q without a node returns the local value to an agent and all values to a user', async () => {
   const call = (node: string, line: string, environment = {}) =>
     runProgram({ program: 'attrd_updater', args: line.split(' '), environment }, viewOf(world, node));
   await call('n1', '-n waits -U true');
@@ -78,7 +78,7 @@ test('an agent that names no node is told the value of its own machine, a person
   expect((await call('n1', '-n waits -Q')).stdout).toBe(`${own}${other}`);
 });
 
-test('a package installs no program that nothing answers', () => {
+test('every tool that the Debian package installs is implemented', () => {
   const text = readFileSync(new URL('../../../scripts/debian.mjs', import.meta.url), 'utf8');
   const [, list = ''] = /const TOOLS = \[([^\]]*)\]/.exec(text) ?? [];
   const installed = [...list.matchAll(/'([^']+)'/g)].map(([, name = '']) => name);
@@ -86,8 +86,8 @@ test('a package installs no program that nothing answers', () => {
   expect(installed.filter((name) => !PROGRAMS.includes(name) && name !== 'crm_simulate')).toEqual([]);
 });
 
-/** Calls that read like one of the list of agents' calls, and those that operators type in an emergency. */
-test('fencing is asked for by number, and not again within the tolerance', async () => {
+/** These calls cover both the forms that agents use and those that operators type in an emergency. */
+test('stonith_admin fences by node ID and skips a node that was fenced within --tolerance', async () => {
   const small = new SmallWorld();
   bootRecordedCluster(small);
   const asked: ApiRequest[] = [];
@@ -117,7 +117,7 @@ function fenced(target: string, atMs: number): FenceReport {
   return { target, state: 'done', atMs, ...about };
 }
 
-test('every command tells its options', async () => {
+test('every command prints its usage for --help', async () => {
   for (const program of PROGRAMS.filter((each) => each !== 'pacemakerd')) {
     const { code, stdout } = await runProgram(
       { program, args: ['--help'], environment: {} },
@@ -127,14 +127,14 @@ test('every command tells its options', async () => {
   }
 });
 
-test('waiting for the cluster ends when nothing is under way', async () => {
+test('crm_resource --wait returns when the cluster is idle', async () => {
   const quiet = new SmallWorld();
   bootRecordedCluster(quiet);
   const call = { program: 'crm_resource', args: ['--wait', '--timeout', '20s'], environment: {} };
   expect(await runProgram(call, viewOf(quiet, 'n1'))).toEqual({ code: 0, stdout: '', stderr: '' });
 });
 
-test('a whole document is read, edited and given back, unless something else has changed meanwhile', async () => {
+test('cibadmin --replace accepts an edited CIB unless the configuration has changed in the meantime', async () => {
   const cluster = viewOf(world, 'n1');
   const call = (...args: string[]) => runProgram({ program: 'cibadmin', args, environment: {} }, cluster);
   const { stdout } = await call('-Q');

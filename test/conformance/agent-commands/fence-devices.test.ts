@@ -16,7 +16,7 @@ const CONFIGURATION = `
   primitive power stonith:fence_dummy params ip=x pcmk_host_list=n1
   primitive broken stonith:fence_dummy params ip=bad pcmk_host_list=n5`;
 
-/** The agent of the recording. */
+/** The fence agent that the recording was made with. */
 const AGENT = `#!/bin/sh
 while read -r line; do case $line in action=*) action=\${line#*=} ;; ip=bad) bad=1 ;; esac; done
 case $action in
@@ -59,7 +59,7 @@ function call(line: string) {
 
 const RECORDING = fileURLToPath(new URL('./fence-devices.txt', import.meta.url));
 
-/** The reference has its devices in no order. */
+/** Sorts the lines, because Pacemaker lists devices in no particular order. */
 function sorted(text: string): string[] {
   return text.split('\n').toSorted();
 }
@@ -73,13 +73,13 @@ test.each(readRecording(RECORDING))('$command', async ({ command, code, stdout, 
   if (stderr !== '') expect(errorText(answer.stderr)).toBe(errorText(stderr));
 });
 
-test('a device that does not answer is called so, with what it says', async () => {
+test('reports an unresponsive device with the error message of its agent', async () => {
   const { code, stderr } = await call('stonith_admin --query broken');
   expect(code).toBe(1);
   expect(stderr).toBe('stonith_admin: broken does not answer: Unable to connect\n');
 });
 
-test('devices are configured and not registered', async () => {
+test('refuses to register a device, because devices come from the configuration', async () => {
   expect(await call('stonith_admin -R new -a fence_dummy')).toMatchObject({ code: 3, stdout: '' });
   expect(seenByNode).toEqual([]);
 });

@@ -14,20 +14,20 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Recordings of the reference on a file, in the place of a cluster. */
+/** These recordings were made with Pacemaker running against a CIB file instead of a cluster. */
 test.each([
   ['rules', 'rules.xml'],
   ['edited-xml', 'services.xml'],
   ['monitor-sections', 'failed-monitor.xml'],
   ['resource-forms', 'failed-monitor.xml'],
   ['resource-documents', 'failed-monitor.xml'],
-])('%s: commands answer from a file as the reference does', async (name, cib) => {
+])("%s: commands on a CIB file match Pacemaker's recorded output", async (name, cib) => {
   const file = join(folder, cib);
   copyFileSync(here(cib), file);
   for (const { command, code, stdout, stderr } of readRecording(here(`${name}.txt`))) {
     const [program = '', ...args] = wordsOf(command).words;
     const answer = await answerHere(program, args, { file });
-    // Times are those of the machine's own zone.
+    // Timestamps are masked because they are in the local time zone.
     const shown = answer.stdout.replace(/\w{3} \w{3} [ \d]{2} [\d:]{8} \d{4}/g, '*');
     const isSilent = (text: string) => text === '';
     expect({ command, ...answer, stdout: shown, stderr: isSilent(answer.stderr) }).toEqual({
@@ -39,7 +39,7 @@ test.each([
   }
 });
 
-test('a pipe is a file that can be read once', async () => {
+test('reads the CIB from a named pipe, which can be read only once', async () => {
   const file = join(folder, 'pipe');
   execFileSync('mkfifo', [file]);
   const writer = spawn('sh', ['-c', 'cat "$0" >"$1"', here('services.xml'), file]);
@@ -48,7 +48,7 @@ test('a pipe is a file that can be read once', async () => {
   expect(stdout).toContain('<resource id=');
 });
 
-test('cibadmin does not answer as if it had changed the state of a cluster', async () => {
+test('cibadmin refuses to modify the status section', async () => {
   const file = join(folder, 'cib.xml');
   copyFileSync(here('services.xml'), file);
   const edit = (...args: string[]) => answerHere('cibadmin', args, { file });
@@ -61,7 +61,7 @@ test('cibadmin does not answer as if it had changed the state of a cluster', asy
     expect(await edit(...args)).toMatchObject({ code: 3, stdout: '' });
 });
 
-test('crm_rule reads rules from a text', async () => {
+test('crm_rule reads rules from an XML argument', async () => {
   const rule = '<rule id="r" score="5"><date_expression id="e" operation="lt" end="2040-01-01"/></rule>';
   const constraints = `<constraints><rsc_location id="l" rsc="d">${rule}</rsc_location></constraints>`;
   const ask = (xml: string) =>
@@ -74,7 +74,7 @@ test('crm_rule reads rules from a text', async () => {
   expect(await ask('<rule')).toMatchObject({ code: 65 });
 });
 
-test('crm_shadow makes a copy, which CIB_shadow chooses, and gives it to the cluster', async () => {
+test('crm_shadow creates a shadow CIB, which CIB_shadow selects, and commits it', async () => {
   const file = join(folder, 'cib.xml');
   copyFileSync(here('services.xml'), file);
   vi.stubEnv('CIB_shadow_dir', folder);
@@ -102,7 +102,7 @@ test('crm_shadow makes a copy, which CIB_shadow chooses, and gives it to the clu
   }
 });
 
-test('crm_resource tells of the agents of a machine', async () => {
+test('crm_resource lists the installed agents and shows their metadata', async () => {
   const agents = join(folder, 'resource.d/acme');
   mkdirSync(agents, { recursive: true });
   const metadata = '<resource-agent name="counter"/>';

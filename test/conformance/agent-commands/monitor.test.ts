@@ -10,7 +10,7 @@ import { viewOf } from './small-cluster-view.ts';
 
 const SCHEMA = '/usr/share/pacemaker/api/api-result-2.25.rng';
 
-/** Written by the reference for the same configuration. */
+/** Pacemaker's output for the same configuration. */
 const OPTIONS =
   '<cluster_options stonith-enabled="false" symmetric-cluster="true" no-quorum-policy="stop" maintenance-mode="false" ' +
   'stop-all-resources="false" stonith-timeout-ms="60000" priority-fencing-delay-ms="0"/>';
@@ -28,7 +28,7 @@ describe('crm_mon', () => {
     return stdout;
   }
 
-  test('has the lines that agents look for', async () => {
+  test('prints the XML elements that agents search for', async () => {
     for (const form of ['--output-as=xml', '--as-xml']) {
       const text = await monitor('-1', form);
       expect(text).toMatch(/<node name="n1" .* online="true"/);
@@ -40,7 +40,7 @@ describe('crm_mon', () => {
     }
   });
 
-  test('answers agents in XML while nobody leads', async () => {
+  test('prints XML for agents even when there is no leader', async () => {
     const view = viewOf(world, 'n2');
     const request: Cluster['request'] = (asked) =>
       asked.kind === 'preview' ? new Promise(() => undefined) : view.request(asked);
@@ -67,7 +67,7 @@ describe('crm_mon', () => {
     expect(stdout).toMatch(/<resource id="db" .* role="Promoted" active="true".*\n *<node name="n3"/);
   });
 
-  test('prints text as the reference does, for people and for monitoring systems', async () => {
+  test("prints Pacemaker's text formats, both the full and the one-line status", async () => {
     const text = await monitor('-1r');
     expect(text.slice(text.indexOf('Node List:'))).toBe(`Node List:
   * Online: [ n1 n2 n3 ]
@@ -85,7 +85,7 @@ Full List of Resources:
     expect(await monitor('-1s')).toBe('CLUSTER OK: 3 nodes online, 5 resource instances configured\n');
   });
 
-  test('lists what runs by node, and writes the same as a page', async () => {
+  test('groups resources by node, in text and in HTML', async () => {
     const text = await monitor('-1nr');
     expect(text.slice(text.indexOf('Node List:'))).toBe(`Node List:
   * Node n1: online:
@@ -113,7 +113,7 @@ Inactive Resources:
     ]);
   });
 
-  test('has beside it who leads, and what was fenced', async () => {
+  test('crmadmin and stonith_admin report the DC and the fencing history', async () => {
     expect(await call('crmadmin', '-D')).toBe('Designated Controller is: n1\n');
     expect(await call('crmadmin', '-S', 'n1')).toBe('Controller on n1 in state S_IDLE: ok\n');
     expect(await call('crmadmin', '-S', 'n2')).toBe('Controller on n2 in state S_NOT_DC: ok\n');
@@ -123,16 +123,19 @@ Inactive Resources:
     expect(await call('stonith_admin', '-H', 'n1')).toBe('0 events found\n');
   });
 
-  test.skipIf(!existsSync(SCHEMA) || !existsSync('/usr/bin/xmllint'))('keeps to the schema', async () => {
-    const texts = [
-      await monitor('-1', '--output-as=xml'),
-      await call('stonith_admin', '-H', '*', '--output-as', 'xml'),
-      await call('crmadmin', '-N', '--output-as=xml'),
-      await call('crmadmin', '-S', 'n1', '--output-as=xml'),
-      await call('crmadmin', '-D', '--output-as=xml'),
-    ];
-    for (const text of texts) expect(checkedText(text)).toBe('- validates\n');
-  });
+  test.skipIf(!existsSync(SCHEMA) || !existsSync('/usr/bin/xmllint'))(
+    "prints XML that validates against Pacemaker's API schema",
+    async () => {
+      const texts = [
+        await monitor('-1', '--output-as=xml'),
+        await call('stonith_admin', '-H', '*', '--output-as', 'xml'),
+        await call('crmadmin', '-N', '--output-as=xml'),
+        await call('crmadmin', '-S', 'n1', '--output-as=xml'),
+        await call('crmadmin', '-D', '--output-as=xml'),
+      ];
+      for (const text of texts) expect(checkedText(text)).toBe('- validates\n');
+    },
+  );
 });
 
 function checkedText(input: string): string {

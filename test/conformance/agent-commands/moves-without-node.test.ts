@@ -12,7 +12,7 @@ describe('crm_resource without a node', () => {
     bootRecordedCluster(world);
   });
 
-  /** Calls it on one member and tells which constraints there are afterwards. */
+  /** Runs `crm_resource` on one node and returns the result with the resulting `cli-` constraints. */
   async function call(member: string, ...args: string[]) {
     const cluster = viewOf(world, member);
     const { code, stderr } = await runProgram({ program: 'crm_resource', args, environment: {} }, cluster);
@@ -26,7 +26,7 @@ describe('crm_resource without a node', () => {
     return { code, stderr, made };
   }
 
-  test.each(['n1', 'n2'])('bans the node where the resource runs, called on %s', async (member) => {
+  test.each(['n1', 'n2'])('bans the node where the resource runs when called on %s', async (member) => {
     const made = ['cli-ban-d1-on-n1 n1 -INFINITY'];
     expect(await call(member, '-M', '-r', 'd1')).toEqual({ code: 0, stderr: '', made });
     await call(member, '-U', '-r', 'd1');
@@ -37,12 +37,12 @@ describe('crm_resource without a node', () => {
     expect(await call(member, '-B', '-r', 'd1')).toEqual({ code: 0, stderr: '', made: again });
   });
 
-  test.each(['-M', '-B'])('%s bans the node of the promoted copy', async (command) => {
+  test.each(['-M', '-B'])('%s bans the node of the promoted instance', async (command) => {
     const made = ['cli-ban-db-clone-on-n3 n3 -INFINITY'];
     expect(await call('n1', command, '-r', 'db-clone')).toEqual({ code: 0, stderr: '', made });
   });
 
-  test('is refused where no node, or more than one, could be meant', async () => {
+  test('is refused if the resource is active on no node or on several', async () => {
     const stopped = await call('n1', '-B', '-r', 'off');
     expect(stopped).toMatchObject({ code: 64, made: [] });
     expect(stopped.stderr).toContain("Resource 'off' not moved: active in 0 locations");

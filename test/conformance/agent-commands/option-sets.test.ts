@@ -5,7 +5,7 @@ import { SmallWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-/** A set for one node only stands before the one for all, under the name that a new set usually gets. */
+/** The node-specific set precedes the general one, and has the ID that a new set would get by default. */
 const CONFIGURATION = `
   op_defaults op_defaults-options: rule #uname eq n1 timeout=5s
   op_defaults for-all: timeout=30s
@@ -27,7 +27,7 @@ describe('crm_attribute on sets of defaults', () => {
     return runProgram({ program: 'crm_attribute', args, environment: {} }, viewOf(world, 'n1'));
   }
 
-  /** Each set of a section with what is in it. */
+  /** Returns each attribute set of a section as `ID NAME=VALUE ...`. */
   function sets(section: 'operationDefaults' | 'resourceDefaults'): string[] {
     const { configuration } = viewOf(world, 'n1').configuration();
     return configuration[section].map(({ id, pairs }) =>
@@ -35,7 +35,7 @@ describe('crm_attribute on sets of defaults', () => {
     );
   }
 
-  test('removes the only value of a set, and leaves one with rules alone', async () => {
+  test('deletes the only value of a set, and leaves a set with rules unchanged', async () => {
     const stdout = 'Deleted op_defaults attribute: id=for-all-timeout name=timeout\n';
     expect(await call('-t', 'op_defaults', '-n', 'timeout', '-D')).toEqual({ code: 0, stdout, stderr: '' });
     expect(sets('operationDefaults')).toEqual(['op_defaults-options timeout=5s', 'for-all']);
@@ -44,7 +44,7 @@ describe('crm_attribute on sets of defaults', () => {
     expect(sets('operationDefaults')).toEqual(['op_defaults-options timeout=5s', 'for-all timeout=40s']);
   });
 
-  test('makes a set of its own where there are only sets with rules', async () => {
+  test('creates a new set if all existing sets have rules', async () => {
     const name = ['-t', 'rsc_defaults', '-n', 'resource-stickiness'];
     expect(await call(...name, '-v', '9')).toEqual({ code: 0, stdout: '', stderr: '' });
     expect(await call(...name, '-G', '-q')).toMatchObject({ stdout: '9\n' });
@@ -57,7 +57,7 @@ describe('crm_attribute on sets of defaults', () => {
   test.each([
     [['-D'], 'op_defaults-options'],
     [['-v', '8s'], 'op_defaults-options timeout=8s'],
-  ])('changes a set with rules where that is named: %s', async (command, left) => {
+  ])('changes a set with rules if it is named explicitly: %s', async (command, left) => {
     const named = ['-t', 'op_defaults', '-s', 'op_defaults-options', '-n', 'timeout'];
     expect(await call(...named, ...command)).toMatchObject({ code: 0, stderr: '' });
     expect(sets('operationDefaults')).toEqual([left, 'for-all timeout=30s']);
@@ -65,7 +65,7 @@ describe('crm_attribute on sets of defaults', () => {
     expect(configuration.operationDefaults[0]?.rules).toHaveLength(1);
   });
 
-  test('changes the pair that is named by its id, and makes one with an id and a set', async () => {
+  test('updates an nvpair by ID, and creates one with a given ID and set', async () => {
     expect(await call('-t', 'op_defaults', '-i', 'for-all-timeout', '-v', '50s')).toMatchObject({ code: 0 });
     expect(sets('operationDefaults')).toEqual(['op_defaults-options timeout=5s', 'for-all timeout=50s']);
     const made = ['-t', 'op_defaults', '-s', 'own', '-i', 'own-pair', '-n', 'interval', '-v', '9s'];

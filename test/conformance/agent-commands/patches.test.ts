@@ -30,7 +30,7 @@ test.each([
   expect(answer.stderr).toContain(told);
 });
 
-test('crm_diff reads from standard input what is not named', async () => {
+test('crm_diff reads the unnamed document from standard input', async () => {
   const piped = (...args: string[]) =>
     runProgram(
       {
@@ -46,7 +46,7 @@ test('crm_diff reads from standard input what is not named', async () => {
   expect(await piped('-s', '-O', '<cib a="1"/>')).toEqual(named);
 });
 
-test('a cluster takes a patch of its configuration, and none of its state', async () => {
+test('cibadmin --patch applies a configuration patch and refuses a status patch', async () => {
   const world = new SmallWorld();
   bootRecordedCluster(world);
   const cibadmin = (...args: string[]) =>

@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs';
 
-/** One call of a command and what the reference answered. */
+/** One recorded command with Pacemaker's output and exit code. */
 export interface RecordedCall {
   readonly command: string;
   readonly stdout: string;
   readonly stderr: string;
   readonly code: number;
-  /** The reference needs a moment before it; so do we, for what others have to hear. */
+  /** Whether to wait before the call, so that earlier changes can reach the other nodes. */
   readonly afterPause: boolean;
 }
 
 /**
- * Reads a recording: `$` command, two blanks and a line of output, `!` and a line of errors, `=` exit code unless it
- * is 0, `...` a pause, `#` a remark.
+ * Parses a recording. The prefix of a line gives its type: `$` a command, two spaces stdout, `!` stderr, `=` a nonzero
+ * exit code, `...` a pause, `#` a comment.
  */
 export function readRecording(path: string): RecordedCall[] {
   const calls: { -readonly [Key in keyof RecordedCall]: RecordedCall[Key] }[] = [];
@@ -30,12 +30,12 @@ export function readRecording(path: string): RecordedCall[] {
   return calls;
 }
 
-/** Errors are for people: programs and their place in the text are not compared. */
+/** Strips the program name prefixes from error output, because they are not compared. */
 export function errorText(text: string): string {
   return text.replace(/^\w+: /gm, '').trim();
 }
 
-/** The words of a recorded command, with the variables before it. */
+/** Splits a recorded command into its leading environment variables and its arguments. */
 export function wordsOf(command: string): { environment: Record<string, string>; words: string[] } {
   const parts = [...command.matchAll(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g)].map(([word]) =>
     word.replace(/'([^']*)'|"([^"]*)"/g, '$1$2'),

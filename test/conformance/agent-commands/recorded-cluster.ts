@@ -2,7 +2,7 @@ import { ConfigurationDraft, readStatements } from '../../../packages/formats/sr
 import { bootCluster } from '../../../packages/node/test/small-cluster.ts';
 import type { SmallWorld } from '../../../packages/node/test/small-world.ts';
 
-/** The nodes have the numbers that Corosync gave them in the recordings. */
+/** The nodes have the IDs that Corosync gave them in the recordings. */
 const CONFIGURATION = `
   node 1: n1
   node 2: n2
@@ -14,7 +14,7 @@ const CONFIGURATION = `
   clone db-clone db meta promotable=true
   location d1-on-n1 d1 50: n1`;
 
-/** Three members with the resources of the recordings, `db` promoted on n3. */
+/** Boots three nodes with the resources of the recordings and waits until `db` is promoted on n3. */
 export function bootRecordedCluster(world: SmallWorld): void {
   bootCluster(world, ['n1', 'n2', 'n3']);
   const draft = new ConfigurationDraft();
@@ -31,7 +31,7 @@ export function bootRecordedCluster(world: SmallWorld): void {
   world.request('n1', { kind: 'attribute', ...score });
   const isPromoted = () => world.trail.some((line) => line.endsWith('n3 promote db'));
   if (!world.run(3000, isPromoted)) throw new Error('db was not promoted on n3');
-  // The agent says from here on that the copy is promoted.
+  // From here on, the monitor reports the instance as promoted (exit code 8).
   world.faults.set('n3 monitor db', 8);
   world.run(1000);
 }

@@ -13,7 +13,7 @@ beforeAll(() => bootRecordedCluster(world));
 const first = new ReplicationBoard(new AgentOfMember(world, 'n1'));
 const second = new ReplicationBoard(new AgentOfMember(world, 'n2'));
 
-test('a record is written only in the place of the one that was read', async () => {
+test('writes a record only if the stored record is still the one that was read', async () => {
   expect(await first.readRecord()).toBeUndefined();
   const one = promotedRecord(undefined, { node: 'n1', atMs: 1 });
   expect(await first.writeRecord(undefined, one)).toBe(true);
@@ -26,7 +26,7 @@ test('a record is written only in the place of the one that was read', async () 
   expect(await first.readRecord()).toEqual(two);
 });
 
-test('of two who write at the same time one is told that it came too late', async () => {
+test('only one of two concurrent writes succeeds', async () => {
   const before = await first.readRecord();
   const written = await Promise.all([
     first.writeRecord(before, promotedRecord(before, { node: 'n1', atMs: 3 })),
@@ -36,11 +36,11 @@ test('of two who write at the same time one is told that it came too late', asyn
   expect((await first.readRecord())?.term).toBe((before?.term ?? 0) + 1);
 });
 
-test('copies hear what the others report', async () => {
+test('each instance can read the reports of the others', async () => {
   expect(await first.reports()).toEqual([]);
   await first.report({ role: 'primary', atMs: 5 });
   await second.report({ role: 'replica', atMs: 6, cutAt: 3, trouble: 'no "space" left' });
-  // The others hear of it some milliseconds later.
+  // A report takes a few milliseconds to reach the other nodes.
   world.run(1000);
   expect(await first.reports()).toEqual([
     { node: 'n1', role: 'primary', atMs: 5 },
@@ -48,7 +48,7 @@ test('copies hear what the others report', async () => {
   ]);
 });
 
-test('a promotion score is given and taken back', async () => {
+test('sets and removes a promotion score', async () => {
   const score = {
     program: 'crm_attribute',
     args: ['-l', 'reboot', '-n', 'master-db', '-G', '-q'],

@@ -3,7 +3,7 @@ import type { SmallWorld } from '../../../packages/node/test/small-world.ts';
 import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../packages/protocol/src/index.ts';
 
-/** A cluster with a virtual clock, as the daemon of one member shows it to the commands. */
+/** Returns the view of a simulated cluster that the daemon on node `self` gives to the commands. */
 export function viewOf(world: SmallWorld, self: string): Cluster {
   const node = () => world.host(self).node;
   const request = async (asked: ApiRequest): Promise<ApiResponse> => {

@@ -19,7 +19,7 @@ beforeEach(() => {
   bootRecordedCluster(world);
 });
 
-/** Does on n1 what `holdfast tool` does, but for the socket. */
+/** Runs a command on n1 as `holdfast tool` does, but without the control socket. */
 async function tool(line: string) {
   const { request } = viewOf(world, 'n1');
   const answer = async (route: string, body: unknown) => {
@@ -39,7 +39,7 @@ async function tool(line: string) {
   return runProgram({ program, args, environment: {} }, cluster);
 }
 
-test('a person declares a copy on another node failed, and it is recovered', async () => {
+test('crm_resource --fail marks an instance on the named node as failed, and it is recovered', async () => {
   const since = world.trail.length;
   expect(await tool('crm_resource --fail -r d1 -N n2')).toMatchObject({ code: 1 });
   expect(await tool('crm_resource --fail -r d1 -N n1')).toEqual({ code: 0, stdout: '', stderr: '' });
@@ -48,7 +48,7 @@ test('a person declares a copy on another node failed, and it is recovered', asy
   expect(restarted()).toBe(true);
 });
 
-test('a person asks for a claim, takes it and gives it back', async () => {
+test('a user can query, take and release a claim', async () => {
   const claim = 'attrd_updater --claim --name speaker';
   expect(await tool(`${claim} --query`)).toMatchObject({ code: 78 });
   expect(await tool(`${claim} --update x`)).toMatchObject({ code: 0 });

@@ -46,11 +46,11 @@ async function told(
   return { command, code, stdout: text, stderr: errorText(stderr) };
 }
 
-describe('tickets are granted, shown and forgotten as the reference does it', () => {
+describe('crm_ticket grants, shows and removes tickets as Pacemaker does', () => {
   const recorded = readRecording(fileURLToPath(new URL('./tickets.txt', import.meta.url)));
 
   test('in a cluster', async () => {
-    // The recorded expiry has passed, and a cluster would revoke the ticket, as booth does for the reference.
+    // The recorded expiry time has passed, so a cluster would revoke the ticket, as booth does with Pacemaker.
     const postponed = (text: string) => text.replaceAll('1700000000', '4000000000');
     for (const { code, stderr, ...each } of recorded) {
       const [command, stdout] = [postponed(each.command), postponed(each.stdout)];
@@ -58,7 +58,7 @@ describe('tickets are granted, shown and forgotten as the reference does it', ()
     }
   });
 
-  test('in a file', async () => {
+  test('in a CIB file', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-tickets-'));
     const file = join(folder, 'cib.xml');
     const { configuration } = viewOf(world, 'n1').configuration();
@@ -77,7 +77,7 @@ describe('tickets are granted, shown and forgotten as the reference does it', ()
   });
 });
 
-test('what is bound to a ticket runs while it is granted', async () => {
+test('a resource that depends on a ticket runs only while the ticket is granted', async () => {
   const isRunning = async () =>
     (await viewOf(world, 'n2').status()).resources.some(({ id, role }) => id === 'd1' && role === 'Started');
   expect(await isRunning()).toBe(false);

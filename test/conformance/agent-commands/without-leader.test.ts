@@ -4,7 +4,7 @@ import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.t
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-test('crm_mon tells what a member knows by itself where there is no leader', async () => {
+test('crm_mon shows the local state of a node when there is no leader', async () => {
   const world = new SmallWorld();
   bootRecordedCluster(world);
   const cluster = viewOf(world, 'n1');
@@ -12,7 +12,7 @@ test('crm_mon tells what a member knows by itself where there is no leader', asy
   world.kill('n3', true);
   const isAlone = () => cluster.nodes().filter(({ online }) => online).length === 1;
   expect(world.run(60_000, isAlone)).toBe(true);
-  // Without quorum it has to end what it must not keep.
+  // Without quorum, the node must stop its exclusive resources.
   expect(world.run(60_000, () => !world.where('d1').includes('n1'))).toBe(true);
   const { code, stdout } = await runProgram({ program: 'crm_mon', args: ['-1'], environment: {} }, cluster);
   expect(code).toBe(0);

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Folder of the shared test material: HOLDFAST_SHARED, or `../shared` beside the repository. */
+/** The directory of shared test data: `HOLDFAST_SHARED`, or `../shared` next to the repository. */
 export const SHARED = process.env.HOLDFAST_SHARED ?? join(import.meta.dirname, '../../../../shared');
 
-/** One recorded behaviour of crmsh. Fields depend on the kind; see `run-case.ts`. */
+/** One recorded crmsh test case. Its fields depend on its kind; see `run-case.ts`. */
 export interface CrmCase {
   readonly kind: string;
   readonly cli: string | readonly string[];
@@ -45,12 +45,12 @@ export const KINDS = [
 
 export type Kind = (typeof KINDS)[number];
 
-/** True when the material is there. */
+/** Returns whether the recorded crmsh cases are available. */
 export function haveCases(): boolean {
   return existsSync(join(SHARED, 'crm-cases'));
 }
 
-/** All cases of one kind. */
+/** Loads all cases of one kind. */
 export function loadCases(kind: Kind): CrmCase[] {
   const text = readFileSync(join(SHARED, 'crm-cases', `crmsh-${kind}.jsonl`), 'utf8');
   return text

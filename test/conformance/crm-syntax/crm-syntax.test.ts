@@ -7,7 +7,7 @@ import { runCase } from './run-case.ts';
 const RESULTS = join(import.meta.dirname, 'results.json');
 const REWRITE = process.env.HOLDFAST_REWRITE === '1';
 
-/** For each kind the number of cases and the indexes of those that do not pass. */
+/** For each kind, the number of cases and the indexes of the failing ones. */
 type Results = Record<string, { readonly total: number; readonly failing: readonly number[] }>;
 
 const committed: Results = existsSync(RESULTS) ? (JSON.parse(readFileSync(RESULTS, 'utf8')) as Results) : {};
@@ -17,7 +17,7 @@ if (!available) console.log(`crm syntax cases are skipped: ${join(SHARED, 'crm-c
 describe.skipIf(!available)('crm syntax against recorded behaviour of crmsh', () => {
   const results: Results = {};
 
-  test.each(KINDS)('%s: nothing that passed gets worse', async (kind: Kind) => {
+  test.each(KINDS)('%s: no case that passed before fails', async (kind: Kind) => {
     const failing: number[] = [];
     const cases = loadCases(kind);
     for (const [index, each] of cases.entries()) {
@@ -35,7 +35,7 @@ describe.skipIf(!available)('crm syntax against recorded behaviour of crmsh', ()
     expect(worse.map((index) => `${index}: ${cases[index]?.source}`)).toEqual([]);
   });
 
-  test('the table', () => {
+  test('prints the summary table', () => {
     const lines = Object.entries(results).map(([kind, { total, failing }]) => {
       const passed = total - failing.length;
       return `${kind.padEnd(14)}${String(passed).padStart(6)} / ${String(total).padEnd(6)}${((100 * passed) / total).toFixed(1).padStart(6)} %`;

@@ -20,7 +20,7 @@ import { fromRoot, objectsOf, type PlayedSession, playSession } from './run-sess
 import { canonical, type Element, membersAsRefs, readElement, statementElement } from './xml-view.ts';
 import { evaluate } from './xpath.ts';
 
-/** The result of one case: undefined is a pass, a text says what differs. */
+/** The result of one case: undefined if it passes, otherwise a description of the difference. */
 export type Outcome = string | undefined;
 
 /** Runs a case. */
@@ -79,7 +79,7 @@ function runCheck(element: Element, check: Check): Outcome {
   return differ(JSON.stringify(found), JSON.stringify(check.equals));
 }
 
-/** One object of a CIB: the statement gives the element, and the element gives the statement. */
+/** Checks one CIB object in both directions: statement to XML element, and element to statement. */
 function runObject(test: CrmCase): Outcome {
   const cli = String(test.cli);
   const options = { ignoreInnerIds: true };
@@ -93,7 +93,7 @@ function runObject(test: CrmCase): Outcome {
   return forward ?? differ(shownOneLine(test.xml ?? '', cli), oneLine(cli));
 }
 
-/** Passwords as the reference showed them. */
+/** Masks passwords as crmsh did in the recordings. */
 function hidden(element: Element): Element {
   const secret = element.name === 'nvpair' && /^passw/.test(element.attributes.name ?? '');
   return {
@@ -103,7 +103,7 @@ function hidden(element: Element): Element {
   };
 }
 
-/** A node's id is left out of a statement when it is its name. */
+/** Drops the ID of a node element if the statement has none, as happens when the ID equals the name. */
 function withNodeId(element: Element, made: Element): Element {
   if (element.name !== 'node' || made.attributes.id !== undefined) return element;
   const { id: _, ...attributes } = element.attributes;
@@ -123,7 +123,10 @@ function played(lines: CrmCase['cli'], fill: boolean): Promise<PlayedSession> {
   return playSession(fromRoot(typeof lines === 'string' ? [lines] : lines), { fill });
 }
 
-/** One object at the end of a session, ids included. Objects of sessions that are not there are played alone. */
+/**
+ * Checks one object at the end of a session, including its IDs. If the session was not recorded, only the object's own
+ * statement is replayed.
+ */
 async function runObjectOfSession(test: CrmCase): Promise<Outcome> {
   const [name] = test.source.split('#');
   const session = loadCases('session').find((each) => each.source === name);
@@ -135,7 +138,10 @@ async function runObjectOfSession(test: CrmCase): Promise<Outcome> {
   return `want ${wanted}\n      got ${ours.find((each) => id !== undefined && each.includes(`"id":"${id}"`)) ?? ours.join()}`;
 }
 
-/** A session ends with the recorded CIB, ids included. The older recordings are without the agents' advice. */
+/**
+ * Checks that a session produces the recorded CIB, including IDs. The older recordings lack the operations that agents
+ * advise.
+ */
 async function runSession(test: CrmCase): Promise<Outcome> {
   const wanted = objectsOf(parseCib(test.xml ?? '').configuration);
   const isNewer = test.source.includes('testcases');
@@ -149,7 +155,7 @@ async function runSession(test: CrmCase): Promise<Outcome> {
 }
 
 async function runSessionShow(test: CrmCase): Promise<Outcome> {
-  // This recording began with one node; the others erase everything first.
+  // This recording started with one node. The others erase the configuration first.
   const preset = test.source.includes('bugs.exp') ? ['configure', 'node node1', 'up'] : [];
   const { shown, refused } = await played([...preset, ...test.cli], true);
   const plain = (text: string): string => oneLine(text.trim().replace(/\\\n\s*/g, ' '));
@@ -158,13 +164,13 @@ async function runSessionShow(test: CrmCase): Promise<Outcome> {
 }
 
 /**
- * The whole text of a CIB. Where the document is at hand, what we print of it must mean what the reference printed.
- * Always, the text must give a configuration that is printed so again.
+ * Checks the statements of a whole CIB: they must keep their meaning when loaded and printed again. If the XML is
+ * available, Holdfast's rendering of it must also be equivalent to crmsh's.
  */
 function runCib(test: CrmCase): Outcome {
   const theirs = String(test.cli)
     .split('\n')
-    // Warnings of the reference, comments, and a topology without levels say nothing about the configuration.
+    // Warnings from crmsh, comments and an empty fencing topology are not part of the configuration.
     .filter((line) => !/^\S*\[33mWARNING|^#|^fencing_topology$/.test(line))
     .join('\n');
   const wanted = parseStatements(theirs);
@@ -197,7 +203,7 @@ function meanings(statements: readonly ParsedStatement[]): string[] {
   );
 }
 
-/** Joins continued lines and runs of blanks. */
+/** Joins continuation lines and collapses whitespace. */
 export function oneLine(text: string): string {
   return text
     .replace(/ *\\\n\s*/g, ' ')

@@ -13,12 +13,12 @@ import type { Configuration } from '@holdfast/model';
 import type { CrmCase } from './cases.ts';
 import { objectsOf, playSession } from './run-session.ts';
 
-/** Preferences that a recording sets stand before those they apply to. */
+/** The `options` commands seen so far. In the recordings they precede the commands that they affect. */
 const preferences: string[] = [];
 
 /**
- * The recordings hold the CIB after a command and not before it. What can be told: the command has nothing left to
- * do there, so it writes what it writes at the recorded place.
+ * Checks that a command leaves its recorded result unchanged. The recordings contain only the CIB after each command,
+ * so the test can verify only that the command writes the same values to the same place.
  */
 export async function runEffect(test: CrmCase): Promise<string | undefined> {
   const line = String(test.cli);
@@ -32,7 +32,7 @@ export async function runEffect(test: CrmCase): Promise<string | undefined> {
   if (refused.length > 0) return hasTrace(recorded, line) ? refused.join('; ') : undefined;
   const wrong = added === undefined ? undefined : judgeAdded(configuration, added, line);
   if (wrong !== undefined) return wrong;
-  // A lifetime ends at another time whenever it is typed.
+  // The end of a lifetime depends on when the command runs, so it is not compared.
   const isTimed = / P(T|\d)/.test(line);
   const inTime = (object: string): string =>
     isTimed ? object.replace(/"end":"[^"]*"/g, '"end":""') : object;
@@ -44,7 +44,7 @@ export async function runEffect(test: CrmCase): Promise<string | undefined> {
   return changed.length + lost.length === 0 ? undefined : `changed ${changed[0]}\n      from ${lost[0]}`;
 }
 
-/** False where the recording shows that the command did nothing there either, which ours refuses. */
+/** Returns false if the recording shows that the command had no effect in crmsh, so that Holdfast may refuse it. */
 function hasTrace(recorded: Configuration, line: string): boolean {
   const [, verb = '', id = ''] = /^(?:-F )?resource (\w+) (\S+)/.exec(line) ?? [];
   const draft = new ConfigurationDraft(recorded);
@@ -57,8 +57,8 @@ function hasTrace(recorded: Configuration, line: string): boolean {
 }
 
 /**
- * Takes out what the command creates, and puts in what it takes out. Some recordings leave out the resource that a
- * command is about: it is added, and its id returned.
+ * Reconstructs the configuration before a command by removing what it creates and adding what it deletes. If the
+ * recording omits the command's resource, adds the resource and returns its ID.
  */
 function prepare(draft: ConfigurationDraft, line: string): string | undefined {
   const [level, ...words] = line.replace(/^-F /, '').split(' ');
@@ -82,7 +82,7 @@ function prepare(draft: ConfigurationDraft, line: string): string | undefined {
 
 const addedResource = (id: string): string => `primitive ${id} ocf:pacemaker:Dummy`;
 
-/** An added resource is nowhere in the recording: the command itself tells what it is to say afterwards. */
+/** Checks a resource that the recording omits. Its expected definition is derived from the command. */
 function judgeAdded(configuration: Configuration, id: string, line: string): string | undefined {
   const said = /^(-F )?resource maintenance /.test(line) ? ' meta maintenance=true' : '';
   const wanted = canonicalStatement(parseStatement(addedResource(id) + said).statement);

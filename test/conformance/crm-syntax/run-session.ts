@@ -26,7 +26,7 @@ const action = (name: string, timeout: string, interval?: string, role?: string)
   ...(role === undefined ? {} : { role }),
 });
 
-/** Advice in the metadata of the agents in the recorded sessions. */
+/** The operations advised in the metadata of the agents that the recorded sessions use. */
 const ADVICE: Readonly<Record<string, readonly AdvisedAction[]>> = {
   Dummy: [action('monitor', '20s', '10s'), action('start', '20s'), action('stop', '20s')],
   Delay: [action('monitor', '40s', '10s'), action('start', '30s'), action('stop', '40s')],
@@ -40,24 +40,24 @@ const ADVICE: Readonly<Record<string, readonly AdvisedAction[]>> = {
   ],
 };
 
-/** Result of lines that were typed. */
+/** The result of replaying a session. */
 export interface PlayedSession {
   readonly configuration: Configuration;
-  /** Text that the last `show` printed. */
+  /** The output of the last `show` command. */
   readonly shown: string;
-  /** Refusals, in words. */
+  /** The error messages of the refused lines. */
   readonly refused: readonly string[];
 }
 
-/** Options for playing lines. */
+/** Options for `playSession`. */
 export interface PlayOptions {
-  /** The configuration to begin with. @default nothing */
+  /** The initial configuration. @default an empty configuration */
   readonly configuration?: Configuration;
-  /** Type what the newer shell fills in by itself: agents' advice and `interleave`. @default false */
+  /** Whether to add advised operations and `interleave`, as newer crmsh versions do. @default false */
   readonly fill?: boolean;
 }
 
-/** Types recorded lines into the shell, which works on a file. Like the recorded one it goes on after a refusal. */
+/** Replays recorded lines in Holdfast's crm shell on a CIB file. Like crmsh, it continues after an error. */
 export async function playSession(
   lines: readonly string[],
   { configuration = EMPTY_CONFIGURATION, fill = false }: PlayOptions = {},
@@ -92,10 +92,10 @@ export async function playSession(
   }
 }
 
-/** The command that the program runs for an id. */
+/** Runs the CLI command with the given ID and throws if it fails. */
 async function runTyped(id: string, argv: readonly string[]): Promise<void> {
   const { code, err } = await runById(id, argv).catch((error: unknown) => {
-    // As the program's shell does, which goes on.
+    // The real shell also treats a CLI error as a usage error and continues.
     if (error instanceof Errors.CLIError) throw new HoldfastError('USAGE', { problem: error.message });
     throw error;
   });
@@ -118,13 +118,13 @@ function filled(line: string): string {
   return printStatement({ ...statement, clone: { ...statement.clone, meta } }, { oneLine: true });
 }
 
-/** Recorded lines that begin in the level of the configuration say so; others were typed there. */
+/** Prepends `configure` if the recorded lines were typed at the configure level. */
 export function fromRoot(lines: readonly string[]): readonly string[] {
   const [first = ''] = lines;
   return STATEMENT_KEYWORDS.includes(first.split(' ')[0] ?? '') ? ['configure', ...lines] : lines;
 }
 
-/** Every object of a configuration with all ids, for comparison. */
+/** Serializes every object of a configuration, including all IDs, for comparison. */
 export function objectsOf(configuration: Configuration): string[] {
   return showObjects(configuration).map((each) => JSON.stringify(each.statement, sortedKeys));
 }

@@ -1,19 +1,19 @@
 import { formatEntity, readXml, type Statement, type XmlOutput } from '@holdfast/formats';
 import type { Entity } from '@holdfast/model';
 
-/** An element as far as comparisons see it. */
+/** The parts of an XML element that comparisons use. */
 export interface Element {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
   readonly children: readonly Element[];
 }
 
-/** Reads a text into elements. */
+/** Parses an XML string into an element tree. */
 export function readElement(text: string): Element {
   return readXml(text);
 }
 
-/** A statement as the element crmsh would make of it: members of groups and clones appear as `crmsh-ref`. */
+/** Converts a statement to the element that crmsh would create. Group and clone members appear as `crmsh-ref`. */
 export function statementElement(statement: Statement): Element {
   switch (statement.kind) {
     case 'node':
@@ -66,7 +66,7 @@ export function statementElement(statement: Statement): Element {
   }
 }
 
-/** Replaces resources inside groups, clones and bundles by references, as statements name them. */
+/** Replaces the resources inside groups, clones and bundles with references, as in statements. */
 export function membersAsRefs(element: Element): Element {
   if (!['group', 'clone', 'master', 'bundle'].includes(element.name)) return element;
   const children = element.children.map((child) =>
@@ -78,11 +78,11 @@ export function membersAsRefs(element: Element): Element {
 }
 
 export interface CompareOptions {
-  /** Ignore ids of everything but the object itself. */
+  /** Whether to ignore all IDs except that of the top-level object. */
   readonly ignoreInnerIds?: boolean;
 }
 
-/** A text equal for equal elements: attributes sorted, blocks of different kinds in one order. */
+/** Returns a canonical string for an element, with its attributes and children sorted by name. */
 export function canonical(element: Element, options: CompareOptions = {}, top = true): string {
   const kept = Object.entries(element.attributes).filter(
     ([name]) => name !== 'id' || top || !options.ignoreInnerIds || isReference(element),
@@ -117,7 +117,7 @@ function isReference(element: Element): boolean {
   ].includes(element.name);
 }
 
-/** Value that is assumed when nothing is written. */
+/** Returns whether an attribute has its default value. */
 function isAssumed(element: Element, name: string, value: string): boolean {
   if (element.name === 'expression' && name === 'type') {
     const { operation, value: compared = '' } = element.attributes;

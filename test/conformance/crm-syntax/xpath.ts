@@ -1,8 +1,8 @@
 import type { Element } from './xml-view.ts';
 
 /**
- * Evaluates the few forms of XPath the recorded checks use: steps by name, `//`, `.`, one attribute condition per
- * step, and an attribute at the end. Returns elements or attribute values.
+ * Evaluates the XPath subset that the recorded checks use: steps by name, `//`, `.`, one attribute predicate per step,
+ * and a final attribute. Returns elements or attribute values.
  */
 export function evaluate(root: Element, expression: string): (Element | string)[] {
   const document: Element = { name: '', attributes: {}, children: [root] };

@@ -5,7 +5,7 @@ import type { InstalledAgent } from './installed-agents.ts';
 
 const CLUSTER_TESTS = fileURLToPath(new URL('../../cluster', import.meta.url));
 
-/** Why agents are not run by the tests, by their names. The first that fits counts. */
+/** The reasons why the tests do not run an agent, by name pattern. The first match applies. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^(aliyun|aws|azure|gcp|oci|openstack|powervs)/, 'needs an account with its cloud'],
   [/^(db2|eDir88|ICP|jira|ora|SAP|sybase|vmware|WAS)/, 'needs software that is sold'],
@@ -26,7 +26,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
 ];
 const OTHERWISE = 'its program is not among those that the tests install';
 
-/** The table of `docs/installed-agents.md`. */
+/** Generates the content of `docs/installed-agents.md`. */
 export function agentTable(agents: readonly InstalledAgent[], versions: string): string {
   const tested = testedAgents();
   const rows = agents.map((agent) => {
@@ -61,7 +61,7 @@ function list(names: readonly string[]): string {
   return names.join(', ') || '-';
 }
 
-/** Agents that clusters of the tests run. */
+/** Returns the agents that the cluster tests use. */
 function testedAgents(): Set<string> {
   const files = readdirSync(CLUSTER_TESTS, { recursive: true, encoding: 'utf8' });
   const texts = files

@@ -29,15 +29,15 @@ function installedVersions(): string | undefined {
   return asked.status === 0 ? LIST.format(asked.stdout.trim().split('\n')) : undefined;
 }
 
-describe.skipIf(reason)('agents of Debian', () => {
+describe.skipIf(reason)("Debian's resource agents", () => {
   const agents = reason ? [] : installedAgents();
 
-  test('have metadata that can be read, all of them', () => {
+  test('all have metadata that can be parsed', () => {
     expect(agents.length).toBeGreaterThan(100);
     expect(agents.filter(({ metadata }) => !metadata).map(({ name }) => name)).toEqual([]);
   });
 
-  test('are what docs/installed-agents.md says', () => {
+  test('match the table in docs/installed-agents.md', () => {
     const wanted = agentTable(agents, versions ?? '');
     if (rewrite) writeFileSync(DOCUMENT, wanted);
     expect(readFileSync(DOCUMENT, 'utf8'), 'write it anew with HOLDFAST_REWRITE=1').toBe(wanted);

@@ -5,7 +5,7 @@ import { type AgentMetadata, parseAgentMetadata } from '../../../packages/format
 
 const OCF_ROOT = '/usr/lib/ocf';
 const FOLDER = join(OCF_ROOT, 'resource.d');
-/** Shell libraries that agents source; what these look for is needed by all who do. */
+/** Shell libraries that agents source. An agent needs every program that its libraries check for. */
 const LIBRARIES = [
   'mysql-common.sh',
   'apache-conf.sh',
@@ -14,31 +14,31 @@ const LIBRARIES = [
   'ora-common.sh',
 ];
 
-/** Commands of the peer that agents call, whether Holdfast has them or not. */
+/** The Pacemaker commands that agents call, whether or not Holdfast implements them. */
 const COMMAND_NAMES =
   'attrd_updater|cibadmin|crm_attribute|crm_failcount|crm_master|crm_mon|crm_node|crm_resource|crm_simulate|' +
   'crm_standby|crm_ticket|stonith_admin';
 const SBIN = '(?:/usr/sbin|\\$HA_SBIN_DIR|\\$\\{HA_SBIN_DIR\\})/';
 const CLUSTER_COMMAND = new RegExp(`(?<![\\w/.-])(?:${SBIN})?(${COMMAND_NAMES})(?![\\w.-])`, 'g');
-/** Functions of the agents' library that call one. */
+/** Functions of the OCF shell library, each with the cluster command that it calls. */
 const WRAPPERS: Readonly<Record<string, string>> = {
   ocf_promotion_score: 'crm_attribute',
   crm_mon_no_validation: 'crm_mon',
 };
 
-/** An agent that is installed on this machine. */
+/** A resource agent that is installed on this host. */
 export interface InstalledAgent {
-  /** As in `heartbeat:redis`. */
+  /** The provider and type, as in `heartbeat:redis`. */
   readonly name: string;
-  /** Undefined: it cannot be read. */
+  /** Undefined if the metadata cannot be read. */
   readonly metadata: AgentMetadata | undefined;
-  /** Cluster commands it calls. */
+  /** The cluster commands that the agent calls. */
   readonly clusterCommands: readonly string[];
-  /** Programs without which it says that it is not installed; some only with certain parameters. */
+  /** The programs without which the agent reports "not installed". Some depend on its parameters. */
   readonly programs: readonly string[];
 }
 
-/** All agents of the providers, by name. */
+/** Returns the agents of the `heartbeat` and `pacemaker` providers, sorted by name. */
 export function installedAgents(): InstalledAgent[] {
   return ['heartbeat', 'pacemaker'].flatMap((provider) =>
     readdirSync(join(FOLDER, provider))
@@ -74,7 +74,7 @@ function withoutComments(text: string): string {
   return text.replace(/^\s*#.*$/gm, '');
 }
 
-/** Asked in a network of its own, where there is nothing: some agents look for the cloud they run in. */
+/** Reads an agent's metadata in an empty network namespace, because some agents contact cloud services. */
 function metadataOf(path: string): AgentMetadata | undefined {
   const env = { OCF_ROOT, PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C', HA_SBIN_DIR: '/usr/sbin' };
   try {
@@ -100,10 +100,10 @@ function clusterCommandsIn(text: string): string[] {
   return [...new Set([...wrapped, ...called])].sort();
 }
 
-/** Parameters that name a program to run. */
+/** Matches the names of parameters that specify a program to run. */
 const PROGRAM_PARAMETER = /^(.*bin|.*binary|.*binpath|.*cli|.*ctl|httpd|psql)$/;
 
-/** Programs that the agent's library looks for, or that its parameters name by default. */
+/** Returns the programs that an agent checks for or that its parameter defaults name. */
 function programsIn(text: string, metadata: AgentMetadata | undefined): string[] {
   const binaries = readFileSync(libraryPath('ocf-binaries'), 'utf8');
   const words = [...text.matchAll(/\b(?:check_binary|have_binary)\s+"?(\$?\{?[\w/.-]+\}?)"?/g)];
@@ -121,7 +121,7 @@ interface Scope {
   readonly metadata: AgentMetadata | undefined;
 }
 
-/** The program that a word of a script stands for; empty: it cannot be told. */
+/** Resolves a shell token to a program name. Returns an empty string if it cannot be determined. */
 function resolved(word: string, scope: Scope, depth = 0): string {
   const variable = /^\$\{?(\w+)\}?$/.exec(word)?.[1];
   if (variable === undefined || depth > 2) return /[$`(]/.test(word) ? '' : word;

@@ -17,7 +17,7 @@ interface Dashboard {
 }
 
 const dashboard = JSON.parse(readFileSync(join(FOLDER, 'dashboard.json'), 'utf8')) as Dashboard;
-/** As Grafana sends them. */
+/** The panel queries with their variables substituted, as Grafana sends them. */
 const expressions = dashboard.panels.flatMap(({ targets }) =>
   targets.map(({ expr }) => expr.replaceAll('$cluster', 'shop').replaceAll('$__range', '6h')),
 );
@@ -27,11 +27,11 @@ function promtool(...args: readonly string[]) {
   return { status, said: stdout + stderr };
 }
 
-test('rules and dashboard ask for metrics that there are', async () => {
+test('the example rules and dashboard use only metrics that exist', async () => {
   const forecast = [{ member: 'n1', quorum: true, proof: true, stops: [] }];
   const status = statusOf({ resources: [resource('web', [{}])], forecast });
   const known = new Set((await textOf({ status })).match(/(?<=^# TYPE )\S+/gm));
-  // These have lines only once something has happened, and are in their meters' tests.
+  // These metrics appear only after their first event, and are covered by the tests of their collectors.
   const later = [
     'agent_duration_seconds',
     'agent_timeout_seconds',
@@ -52,7 +52,7 @@ test.runIf(HAS_PROMTOOL)('promtool accepts the rules, their tests and the scrape
   expect(promtool('test', 'rules', 'holdfast.rules.test.yml')).toMatchObject({ status: 0 });
 });
 
-test.runIf(HAS_PROMTOOL)('promtool reads every expression of the dashboard', () => {
+test.runIf(HAS_PROMTOOL)('promtool accepts every expression of the dashboard', () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-rules-'));
   const rules = expressions.map((expr, index) => ({ record: `panel:${index}`, expr }));
   writeFileSync(join(folder, 'panels.yml'), JSON.stringify({ groups: [{ name: 'panels', rules }] }));

@@ -24,7 +24,7 @@ const STATEFUL = [
 ];
 const FENCING = ['<action name="off"/>', '<action name="monitor"/>', '<action name="metadata"/>'];
 
-/** The agents that the recordings were made with, as far as they tell. */
+/** The agents that the recordings were made with, as far as the recordings reveal them. */
 const AGENTS: Readonly<
   Record<string, readonly [parameters: readonly Parameter[], actions: readonly string[]]>
 > = {
@@ -58,7 +58,7 @@ const AGENTS: Readonly<
   ],
 };
 
-/** Answers as a cluster does that has these agents, and no other. */
+/** A mock control client for a cluster that has exactly the agents in `AGENTS`. */
 export const MOCK_AGENTS = {
   describeAgents: async (names: readonly string[]): Promise<AgentsReport> => ({
     node: 'n1',

@@ -15,14 +15,14 @@ const casesOf = (kind: string): PcsCase[] =>
     .split('\n')
     .map((line) => JSON.parse(line) as PcsCase);
 
-/** For each kind the lines that do not pass. */
+/** The failing command lines of each kind. */
 type Results = Record<string, readonly string[]>;
 const committed: Results = existsSync(RESULTS) ? (JSON.parse(readFileSync(RESULTS, 'utf8')) as Results) : {};
 
-/** Lines that change nothing. */
+/** Matches read-only commands. */
 const SHOWS = / config\b/;
 
-/** Undefined: as recorded. */
+/** Returns undefined if the case behaves as recorded, otherwise a description of the difference. */
 async function outcomeOf(kind: string, each: PcsCase): Promise<string | undefined> {
   try {
     if (kind === 'exact_section') return await runPcsCase(each);
@@ -44,7 +44,7 @@ describe.skipIf(!existsSync(pathOf('reject')))('pcs against its recorded behavio
   const results: Record<string, string[]> = {};
 
   test.each(['exact_section', 'reject'])(
-    '%s: nothing that passed gets worse',
+    '%s: no case that passed before fails',
     async (kind) => {
       const failing: string[] = [];
       const cases = casesOf(kind);
@@ -63,7 +63,7 @@ describe.skipIf(!existsSync(pathOf('reject')))('pcs against its recorded behavio
     60_000,
   );
 
-  test('the recorded session leaves the alerts behind that were recorded', async () => {
+  test('the recorded session produces the recorded alerts', async () => {
     const [session] = readFileSync(pathOf('session'), 'utf8').split('\n');
     const { cli, xml } = JSON.parse(session ?? '') as { cli: string[]; xml: string };
     let now = EMPTY_CONFIGURATION;
@@ -72,7 +72,7 @@ describe.skipIf(!existsSync(pathOf('reject')))('pcs against its recorded behavio
     expect(alertsOf(now)).toHaveLength(3);
   });
 
-  test.runIf(REWRITE)('the results are written', () => {
+  test.runIf(REWRITE)('rewrites results.json', () => {
     writeFileSync(RESULTS, `${JSON.stringify(results, null, 2)}\n`);
   });
 });

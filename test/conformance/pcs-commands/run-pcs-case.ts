@@ -22,16 +22,16 @@ import { translatePcs } from '../../../packages/crmsh-pcs/src/pcs/translate-pcs.
 import { splitWords } from '../typed-words/split-words.ts';
 import { MOCK_AGENTS } from './mock-agents.ts';
 
-/** One recorded behaviour of pcs. */
+/** One recorded pcs test case. */
 export interface PcsCase {
   readonly cli: string;
-  /** The section of the CIB afterwards; null where the line is refused. */
+  /** The CIB section after the command, or null if the command is refused. */
   readonly xml: string | null;
-  /** Lines that were typed before. */
+  /** The commands that were run before this one. */
   readonly pre: readonly string[];
 }
 
-/** Statements that a section of the CIB holds. */
+/** The kinds of statements that each CIB section contains. */
 const SECTIONS: Readonly<Record<string, readonly Statement['kind'][]>> = {
   resources: ['primitive', 'group', 'clone', 'bundle'],
   constraints: ['constraint'],
@@ -43,8 +43,8 @@ const SECTIONS: Readonly<Record<string, readonly Statement['kind'][]>> = {
 };
 
 /**
- * Recordings hold a section of the CIB after a line, and not what it began with. That is put together from the result:
- * without what a line creates, and with what it removes. Returns what differs.
+ * Runs a case and returns the difference, if any. A recording contains only the CIB section after the command, so the
+ * initial state is reconstructed by removing what the command creates and adding what it removes.
  */
 export async function runPcsCase({ cli, pre, xml }: PcsCase): Promise<string | undefined> {
   const after = parseCib(`<cib><configuration>${xml ?? ''}</configuration></cib>`).configuration;
@@ -56,7 +56,7 @@ export async function runPcsCase({ cli, pre, xml }: PcsCase): Promise<string | u
   const theirs = meanings(after, kinds, []);
   const ours = meanings(result, kinds, added);
   const extra = ours.filter((each) => !theirs.includes(each));
-  // What other constraints there were is not known.
+  // Missing constraints are not reported, because the recording does not show which ones existed before.
   const lost = cli.startsWith('constraint ') ? [] : theirs.filter((each) => !ours.includes(each));
   if (extra.length + lost.length === 0) return undefined;
   return `got ${extra.join('\n      ')}\n      want ${lost.join('\n      ')}`;
@@ -78,13 +78,13 @@ function withoutCreated(after: Configuration, line: string): Configuration {
   return draft.configuration();
 }
 
-/** The configuration after a line. @throws HoldfastError with why it was refused */
+/** Runs a pcs command and returns the new configuration. @throws HoldfastError if the command is refused */
 export async function typePcs(line: string, before: Configuration): Promise<Configuration> {
   const words = splitWords(line);
   const meaning = translatePcs(words);
   if ('program' in meaning || ('id' in meaning && meaning.view)) return runOnFile('pcs', words, before);
   if ('id' in meaning) return runOnFile(meaning.id, meaning.argv, before);
-  // Sections without nodes say nothing about them.
+  // Node names cannot be checked if the recorded section contains no nodes.
   const nodes = before.nodes.map(({ name }) => name);
   const named = meaning.nodes === 'all' ? nodes : (meaning.nodes ?? []);
   const stranger =
@@ -117,7 +117,7 @@ async function runOnFile(id: string, argv: readonly string[], before: Configurat
   }
 }
 
-/** Adds what the words of a line are about and the result does not have: resources, and what is removed. */
+/** Adds the objects that a command needs but its result lacks: named resources and objects that it removes. */
 function withMissing(
   before: Configuration,
   line: string,

@@ -21,7 +21,10 @@ const file = join(folder, 'cib.xml');
 writeFileSync(file, PCS_CIB);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test.each(readRecording(here('./whole.txt')))('$command of a whole cluster', async ({ command, stdout }) => {
-  const [, ...words] = wordsOf(command).words;
-  expect((await runById('pcs', ['-f', file, ...words])).out.trimEnd()).toBe(stdout.trimEnd());
-});
+test.each(readRecording(here('./whole.txt')))(
+  '$command on a complete cluster',
+  async ({ command, stdout }) => {
+    const [, ...words] = wordsOf(command).words;
+    expect((await runById('pcs', ['-f', file, ...words])).out.trimEnd()).toBe(stdout.trimEnd());
+  },
+);

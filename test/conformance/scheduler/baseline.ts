@@ -5,7 +5,7 @@ import type { Level } from './levels.ts';
 import type { CaseResult } from './results.ts';
 import { formatTable } from './table.ts';
 
-/** By folder and case: the levels passed, as digits (`1236`). */
+/** The comparison levels that each case passes, as digits (`1236`), by directory and case name. */
 export type Baseline = Partial<Record<CaseFolder, Record<string, string>>>;
 
 const baselinePath = join(import.meta.dirname, 'passed.json');
@@ -15,7 +15,7 @@ export function readBaseline(): Baseline {
   return existsSync(baselinePath) ? (JSON.parse(readFileSync(baselinePath, 'utf8')) as Baseline) : {};
 }
 
-/** Writes the committed table and list; folders not given keep their entries. */
+/** Writes `passed.json` and `table.md`. Directories not in `results` keep their baseline entries. */
 export function writeBaseline(results: ReadonlyMap<CaseFolder, readonly CaseResult[]>): void {
   const baseline = readBaseline();
   for (const [folder, list] of results) {
@@ -26,7 +26,7 @@ export function writeBaseline(results: ReadonlyMap<CaseFolder, readonly CaseResu
   writeFileSync(tablePath, `# Conformance of the scheduler\n\n${tables.join('\n')}`);
 }
 
-/** Cases that passed a level by the list and do not now. */
+/** Returns the cases that fail a level that they pass in the baseline. */
 export function regressions(baseline: Baseline, results: readonly CaseResult[]): string[] {
   return results.flatMap(({ test, passed, error }) => {
     const before = [...(baseline[test.folder]?.[test.name] ?? '')].map((digit) => Number(digit) as Level);

@@ -6,12 +6,12 @@ import { runBatch } from '../../../packages/cli/src/simulate/run-batch.ts';
 import { CASE_FOLDERS, caseFolderPath, listCases } from './case-files.ts';
 import { runCase } from './results.ts';
 
-/** Every so many cases are compared, and all with HOLDFAST_BATCH_STEP=1. */
+/** Only every Nth case is compared. Set `HOLDFAST_BATCH_STEP=1` to compare all of them. */
 const STEP = Number(process.env['HOLDFAST_BATCH_STEP'] ?? 6);
 
 for (const folder of CASE_FOLDERS) {
   const cases = listCases(folder);
-  describe.skipIf(cases === undefined)(`a batch of ${folder}`, () => {
+  describe.skipIf(cases === undefined)(`a batch simulation of ${folder}`, () => {
     it('writes the same bytes as a simulation of each case', { timeout: 300_000 }, () => {
       const out = mkdtempSync(join(tmpdir(), 'holdfast-batch-'));
       const result = runBatch({ folder: join(caseFolderPath(folder), 'xml'), out, nowSeconds: 0 });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-/** The folders of cases, under the folder that holds them. */
+/** The names of the case directories inside the shared directory. */
 export const CASE_FOLDERS = ['scheduler-cases', 'scheduler-new', 'scheduler-generated'] as const;
 
 export type CaseFolder = (typeof CASE_FOLDERS)[number];
@@ -11,23 +11,23 @@ const shared = resolve(process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirnam
 export interface SchedulerCase {
   readonly folder: CaseFolder;
   readonly name: string;
-  /** Arguments of the simulator: nothing, or `-t TIME`. */
+  /** The arguments for `crm_simulate`: none, or `-t TIME`. */
   readonly args: readonly string[];
 }
 
-/** Output of a simulator for a case. */
+/** The simulation output for one case. */
 export interface CaseOutput {
   readonly summary: string;
   readonly graph: string;
   readonly scores: string;
 }
 
-/** Path at which a folder of cases should be; set HOLDFAST_SHARED to the folder above it. */
+/** Returns the expected path of a case directory. `HOLDFAST_SHARED` overrides its parent. */
 export function caseFolderPath(folder: CaseFolder): string {
   return join(shared, folder);
 }
 
-/** The cases of a folder in the order of its list, or undefined if the folder is not there. */
+/** Returns the cases of a directory in `cases.json` order, or undefined if the directory is missing. */
 export function listCases(folder: CaseFolder): SchedulerCase[] | undefined {
   const list = join(caseFolderPath(folder), 'cases.json');
   if (!existsSync(list)) return undefined;
@@ -39,7 +39,7 @@ export function readInput(test: SchedulerCase): Uint8Array {
   return readFileSync(join(caseFolderPath(test.folder), 'xml', `${test.name}.xml`));
 }
 
-/** The recorded answer; the version of the language spoken, which some of the folders have, is no part of it. */
+/** Reads the recorded output, without the `crm_feature_set` attribute that some directories include. */
 export function readExpected(test: SchedulerCase): CaseOutput {
   const read = (kind: string): string =>
     readFileSync(join(caseFolderPath(test.folder), kind, `${test.name}.${kind}`), 'utf8');

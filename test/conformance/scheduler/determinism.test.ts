@@ -16,7 +16,7 @@ const ENVIRONMENTS = [
   { LC_ALL: 'de_DE.UTF-8', TZ: 'America/St_Johns' },
 ] as const;
 
-/** The same data, each object with its keys in the opposite order. */
+/** Returns a deep copy in which every object has its keys in reverse order. */
 function reversed<T>(value: T): T {
   if (Array.isArray(value)) return value.map(reversed) as T;
   if (value === null || typeof value !== 'object') return value;
@@ -32,15 +32,15 @@ function texts(information: ClusterInformation): string {
   );
 }
 
-/** The digests of all outputs, as computed by a process of its own in a given environment. */
+/** Returns the digests of all outputs, computed in a child process with the given environment. */
 function elsewhere(env: Record<string, string>, ...flags: string[]): string {
   const script = join(import.meta.dirname, 'print-digests.ts');
   const args = ['--no-warnings', '--conditions=source', ...flags, script, String(SEEDS)];
   return execFileSync(process.execPath, args, { env: { ...process.env, ...env }, encoding: 'utf8' });
 }
 
-describe('the same input gives the same output', () => {
-  it('whatever the order of keys in its objects', () => {
+describe('determinism', () => {
+  it('the output does not depend on the key order of the input objects', () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const cluster = generateCluster(seed);
       expect(texts(reversed(cluster)), `seed ${seed}`).toBe(texts(cluster));
@@ -51,7 +51,7 @@ describe('the same input gives the same output', () => {
     }
   });
 
-  it('and the input is left as it was', () => {
+  it('the input is not modified', () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const cluster = generateCluster(seed);
       texts(cluster);
@@ -59,7 +59,7 @@ describe('the same input gives the same output', () => {
     }
   });
 
-  it('in environments that differ indeed', () => {
+  it('the test environments really differ in locale and time zone', () => {
     const script = 'JSON.stringify([Intl.DateTimeFormat().resolvedOptions(), String(new Date(0))])';
     const seen = ENVIRONMENTS.map((env) =>
       execFileSync(process.execPath, ['-p', script], { env: { ...process.env, ...env }, encoding: 'utf8' }),
@@ -68,7 +68,7 @@ describe('the same input gives the same output', () => {
     expect(seen[1]).toMatch(/"tr(-TR)?".*Pacific\/Chatham/);
   });
 
-  it('in every locale, time zone and process', { timeout: 120_000 }, () => {
+  it('the output is the same in every locale, time zone and process', { timeout: 120_000 }, () => {
     const [usual, far, other] = ENVIRONMENTS;
     const here = elsewhere(usual);
     expect(here.split('\n').length).toBeGreaterThan(SEEDS);

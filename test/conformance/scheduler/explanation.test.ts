@@ -5,10 +5,10 @@ import { effectiveTime } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
 import { CASE_FOLDERS, listCases, readInput, type SchedulerCase } from './case-files.ts';
 
-/** Every so many cases are looked at. */
+/** Only every Nth case is checked. */
 const STEP = Number(process.env['HOLDFAST_EXPLANATION_STEP'] ?? 5);
 
-/** Scores that are not what their contributions add up to, or not what was printed as allocation score. */
+/** Returns the scores that differ from the sum of their contributions or from the printed allocation score. */
 function wrongScores(test: SchedulerCase, pacemakerCompatible: boolean): string[] {
   const input = parseCib(readInput(test));
   const at = test.args.indexOf('-t');
@@ -25,7 +25,7 @@ function wrongScores(test: SchedulerCase, pacemakerCompatible: boolean): string[
   return explanation.flatMap(({ resource, nodes }) =>
     nodes.flatMap(({ node, score, contributions }) => {
       const sum = contributions.reduce((total, part) => addScores(total, part.score), 0);
-      // Room is looked for after the scores are printed.
+      // Capacity bans are applied after the scores are printed.
       const placing = contributions.filter(({ source }) => source !== '#capacity');
       const allocation = placing.reduce((total, part) => addScores(total, part.score), 0);
       const place = `${resource} on ${node}`;

@@ -1,7 +1,7 @@
 import { parseCib } from '@holdfast/formats';
 import type { AttributeBlock, ClusterInformation, Primitive, Resource } from '@holdfast/model';
 
-/** Areas of the scheduler that an input touches, for the table by feature. */
+/** Returns the scheduler features that an input uses, for the per-feature results table. */
 export function featuresOf(input: Uint8Array): string[] {
   const information = parseCib(input);
   const features = new Set<string>();

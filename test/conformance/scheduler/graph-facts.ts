@@ -1,12 +1,12 @@
 import { parseActionGraph } from '@holdfast/formats';
 import type { ActionGraph, GraphAction } from '@holdfast/model';
 
-/** One synapse as comparable texts; numbers that only count creation are left out. */
+/** One synapse as comparable strings. IDs that only reflect creation order are omitted. */
 export interface SynapseFact {
   readonly name: string;
-  /** Names of the actions it waits for, sorted. */
+  /** The names of the actions that the synapse waits for, sorted. */
   readonly inputs: readonly string[];
-  /** Parameters, agent, router, nodes taken down, priority. */
+  /** The parameters, agent, router node, downed nodes and priority. */
   readonly details: string;
 }
 
@@ -21,7 +21,7 @@ function nameOf(action: GraphAction): string {
   return parts.join(' ');
 }
 
-/** The synapses of a graph, sorted. */
+/** Parses a transition graph and returns its synapses, sorted. */
 export function readGraphFacts(text: string): SynapseFact[] {
   const graph: ActionGraph = parseActionGraph(text);
   const names = new Map(graph.synapses.map(({ action }) => [action.id, nameOf(action)]));

@@ -10,7 +10,7 @@ vi.mock('../../../packages/policy-engine/src/graph/held-moves.ts', { spy: true }
 
 const cases = CASE_FOLDERS.flatMap((folder) => listCases(folder) ?? []);
 
-/** Everything of a graph that comes to be done, with or without fencing. */
+/** Returns the actions of a graph that complete, depending on whether fencing succeeds. */
 function doneOf({ synapses }: ActionGraph, fencingWorks: boolean): readonly string[] {
   const open = new Set(synapses.filter(({ action }) => fencingWorks || action.operation !== 'stonith'));
   const done = new Map<number, string>();
@@ -27,7 +27,7 @@ function doneOf({ synapses }: ActionGraph, fencingWorks: boolean): readonly stri
 }
 
 it.skipIf(cases.length === 0)(
-  'moves that wait for fencing keep no plan from its end, and nothing but stops from being done if it fails',
+  'deferring moves never stalls a transition, and holds back only stops if fencing fails',
   { timeout: 300_000 },
   () => {
     const held: string[] = [];

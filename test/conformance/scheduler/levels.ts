@@ -2,7 +2,7 @@ import type { CaseOutput } from './case-files.ts';
 import { compareTexts, factText, readGraphFacts } from './graph-facts.ts';
 import { readSections, withoutReason } from './summary-sections.ts';
 
-/** Facts that each level compares; every level stands alone. */
+/** The comparison levels and what each compares. Each level passes or fails independently. */
 export const LEVELS = {
   1: 'decisions',
   2: 'actions',
@@ -17,7 +17,7 @@ export type Level = keyof typeof LEVELS;
 
 export const ALL_LEVELS = [1, 2, 3, 4, 5, 6, 7] as const;
 
-/** The facts of one level: what is compared, as a multiset. */
+/** Returns the facts that one level compares, as a multiset. */
 export function factsOf(output: CaseOutput, level: Level): string[] {
   switch (level) {
     case 1:
@@ -54,7 +54,7 @@ export function factsOf(output: CaseOutput, level: Level): string[] {
   }
 }
 
-/** As the reference's own runner compares: white space, and two header fields, do not count. */
+/** Normalizes output as Pacemaker's regression runner does, ignoring whitespace and two header fields. */
 function asPrinted(output: CaseOutput): string[] {
   const graph = output.graph.replace(/ (crm_feature_set|batch-limit)="[^"]*"/g, '').replace(/\s+/g, '');
   const scores = output.scores
@@ -71,7 +71,7 @@ function lines(text: string): string[] {
     .filter((line) => line !== '');
 }
 
-/** Facts missing from and added to what is expected; both empty if the level passes. */
+/** The expected facts that are missing, and the unexpected ones. Both are empty if the level passes. */
 export interface LevelDifference {
   readonly missing: readonly string[];
   readonly extra: readonly string[];

@@ -1,4 +1,4 @@
-/** Prints a digest of the output for generated clusters and for every eighth case; see determinism.test.ts. */
+/** Prints a digest of the output for generated clusters and every eighth case; see `determinism.test.ts`. */
 import { createHash } from 'node:crypto';
 import { formatSimulation, simulate, simulationToJson } from '@holdfast/simulate';
 import { listCases } from './case-files.ts';

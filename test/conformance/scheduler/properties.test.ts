@@ -24,7 +24,7 @@ function simulateCase(test: SchedulerCase, pacemakerCompatible: boolean): Simula
   return simulate(parseCib(readInput(test)), { pacemakerCompatible, ...(now === undefined ? {} : { now }) });
 }
 
-/** Violations, unless the reference's graph (as text) has them as well. */
+/** Returns the property violations, except those that Pacemaker's graph (given as XML) also has. */
 function violations(simulation: Simulation, subject: string, graph: () => string | undefined): string[] {
   const always = ALWAYS.flatMap(({ name, check }) => check(simulation).map((found) => `${name}: ${found}`));
   const own = UNLESS_REFERENCE.flatMap((property) => {
@@ -59,7 +59,7 @@ describe('properties of the transitions of generated clusters', () => {
     'hold for every seed, or the reference violates them with the same actions (pacemakerCompatible: %s)',
     { timeout: 300_000 },
     (pacemakerCompatible) => {
-      // Without the reference it cannot be told whose a violation is.
+      // Without Pacemaker, violations that it might share cannot be attributed and are not reported.
       const reference = missingReference() ? undefined : new ReferenceSimulator();
       const violated: string[] = [];
       for (let seed = 1; seed <= SEEDS; seed++) {

@@ -2,10 +2,10 @@ import type { Synapse } from '@holdfast/model';
 import { type NodeInstance, type ResourceInstance, Role } from '@holdfast/policy-engine';
 import { computeLasting, playGraph, type Simulation } from '@holdfast/simulate';
 
-/** Property that every simulated transition must have, whatever the cluster is like. */
+/** An invariant that every simulated transition must satisfy, for any cluster. */
 export interface Property {
   readonly name: string;
-  /** Violations of it. */
+  /** Returns the violations of the property. */
   check(simulation: Simulation): string[];
 }
 
@@ -15,7 +15,7 @@ function key({ action }: Synapse): string {
   return action.internalOperationKey ?? action.operationKey;
 }
 
-/** Everything is sent to nodes that are up; guests and remote nodes may come up in between. */
+/** Checks that resource actions go only to online nodes. Remote and guest nodes may come up mid-transition. */
 function onlyNodesThatAreUp({ current, result }: Simulation): string[] {
   return result.graph.synapses.flatMap(({ action }) => {
     if (action.kind !== 'resource' || action.onNode === undefined) return [];
@@ -25,7 +25,7 @@ function onlyNodesThatAreUp({ current, result }: Simulation): string[] {
   });
 }
 
-/** Checks that the start of a resource that is also stopped waits for each of its stops, directly or not. */
+/** Checks that the start of a resource waits, directly or indirectly, for each of its stops. */
 function stopBeforeStart({ result }: Simulation): string[] {
   const byId = new Map(result.graph.synapses.map((synapse) => [synapse.action.id, synapse]));
   const stops = new Map<string, Synapse[]>();
@@ -56,7 +56,7 @@ function allBefore(synapse: Synapse, byId: ReadonlyMap<number, Synapse>): Set<nu
   return found;
 }
 
-/** True if it could be decided about: managed, and neither blocked nor in maintenance before. */
+/** Returns whether the scheduler controls a resource: managed, not blocked and not in maintenance. */
 function isFree(resource: ResourceInstance | undefined): boolean {
   return resource?.managed === true && !resource.blocked && !resource.maintenance;
 }
@@ -69,7 +69,7 @@ function primitives(simulation: Simulation): { before: ResourceInstance; after: 
   });
 }
 
-/** Nodes where a resource is known to run, without those that are lost. */
+/** Returns the online, clean nodes on which a resource is active. */
 function places(resource: ResourceInstance): NodeInstance[] {
   return resource.runningOn.filter((node) => node.online && !node.unclean);
 }
@@ -82,7 +82,7 @@ function neverTwice(simulation: Simulation): string[] {
   });
 }
 
-/** Whatever was started or moved is where its mandatory colocations allow it to be. */
+/** Checks that the mandatory colocations between managed primitives hold after the transition. */
 function mandatoryColocations(simulation: Simulation): string[] {
   const after = new Map(simulation.revised.allResources.map((resource) => [resource.id, resource]));
   return simulation.result.state.colocations.flatMap((colocation) => {
@@ -100,7 +100,7 @@ function mandatoryColocations(simulation: Simulation): string[] {
 
 const MOST_RUNS = 6;
 
-/** Actions left after everything was done; run after run, until there are none, or they stay the same. */
+/** Runs further transitions until one is empty or repeats the last, and returns the actions of each. */
 export function leftovers({ playback, nowSeconds, current }: Simulation): string[][] {
   const runs: string[][] = [];
   const { pacemakerCompatible } = current;
@@ -117,21 +117,21 @@ export function leftovers({ playback, nowSeconds, current }: Simulation): string
 }
 
 /**
- * Why a second run may have something to do, by what it has to do. The reference leaves the same: these follow from
- * what a simulation can write into a status.
+ * The actions that a second transition may still contain, with the reason. They result from the limits of a simulated
+ * status, and Pacemaker has them too.
  */
 const EXCUSES: readonly (readonly [reason: string, operations: RegExp])[] = [
   ['a shutdown or a fenced node stays up in the simulated status', /^(do_shutdown|stonith)-/],
   ['recurring operations follow one run after the change of role or place', /_(monitor_[1-9]\d*|cancel_.*)$/],
 ];
 
-/** After everything was done nothing is left to do, or only what has an excuse. */
+/** Checks that the next transition is empty, apart from the actions in `EXCUSES`. */
 function secondRunIsEmpty(simulation: Simulation): string[] {
   const [left = []] = leftovers(simulation);
   return left.filter((each) => !EXCUSES.some(([, operations]) => operations.test(each)));
 }
 
-/** Runs on the status that the run before left end within a few, with nothing to do or the same for ever. */
+/** Checks that repeated transitions soon become empty or stop changing. */
 function settles(simulation: Simulation): string[] {
   const runs = leftovers(simulation);
   const last = runs.at(-1) ?? [];
@@ -139,13 +139,13 @@ function settles(simulation: Simulation): string[] {
   return settled ? [] : last;
 }
 
-/** These hold for every input. */
+/** The properties that hold for every input. */
 export const ALWAYS: readonly Property[] = [
   { name: 'no action on a node that is down', check: onlyNodesThatAreUp },
   { name: 'stop before start', check: stopBeforeStart },
 ];
 
-/** These hold unless the reference violates them as well; see reference-violations.ts. */
+/** The properties that hold unless Pacemaker also violates them; see `reference-violations.ts`. */
 export const UNLESS_REFERENCE: readonly Property[] = [
   { name: 'a resource is never active twice', check: neverTwice },
   { name: 'mandatory colocations hold in the revised status', check: mandatoryColocations },

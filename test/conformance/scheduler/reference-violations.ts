@@ -5,16 +5,15 @@ import { playGraph, type Simulation } from '@holdfast/simulate';
 import type { Property } from './properties.ts';
 
 /**
- * Why a property may be violated other than by us. The one reason there is: the reference does the same. It is true of
- * an input if the reference's own graph, played back like ours, violates the property with the same actions or resources.
- * Reasons behind them:
+ * Returns the violations of a property in Pacemaker's graph, executed in the same simulation as Holdfast's. A violation
+ * is tolerated only if Pacemaker has it with the same actions or resources. The known causes are:
  *
- * - a resource active twice: it is blocked after a failed stop, or not managed, and so not stopped where it is;
- * - mandatory colocations: the primary is not managed, or its move is blocked after its dependent was placed;
- * - a second run that is not empty: a playback leaves what only a real cluster changes (digests of changed parameters,
- *   fail counts and entries that are deleted), so that it restarts or deletes again; nodes that come up within a
- *   transition are probed only afterwards; what waited for a fencing or for another stop is started only then;
- * - runs that do not settle: the same, for ever.
+ * - multiply active resource: it is blocked after a failed stop, or unmanaged, and so is not stopped;
+ * - mandatory colocation: the primary is unmanaged, or its move is blocked after the dependent was assigned;
+ * - non-empty second transition: the simulation does not update digests or delete fail counts and histories, so
+ *   restarts and deletes recur; nodes that come up during a transition are probed only in the next one; starts that
+ *   waited for fencing or for another stop happen only in the next one;
+ * - transitions that do not settle: the causes of a non-empty second transition, repeated indefinitely.
  */
 export function violationsOfReference(property: Property, ours: Simulation, graph: ActionGraph): string[] {
   const { nowSeconds, input } = ours;
@@ -26,7 +25,7 @@ export function violationsOfReference(property: Property, ours: Simulation, grap
   return property.check({ ...ours, result: { ...ours.result, graph }, playback, revised });
 }
 
-/** Violations of ours that the reference does not have. */
+/** Returns the violations that Holdfast has and Pacemaker does not. */
 export function ownViolations(property: Property, ours: Simulation, graphText: string): string[] {
   const found = property.check(ours);
   if (found.length === 0) return [];

@@ -14,8 +14,8 @@ const SOURCES = [
 ];
 
 /**
- * Judges a folder, or repeats what the last run said if no source has changed since: asking for one level after
- * another costs one run. Only the shell command uses this; the tests always run the engine.
+ * Runs the cases of a directory, or returns the cached results if no source file has changed. Only the command line
+ * tool uses the cache; the tests always run the engine.
  */
 export function judgeFolderOnce(folder: CaseFolder): CaseResult[] | undefined {
   const file = join(root, 'node_modules/.cache/holdfast', `${folder}.json`);
@@ -33,7 +33,7 @@ function readKept(file: string): { readonly key: string; readonly results: CaseR
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as { key: string; results: CaseResult[] };
   } catch {
-    // None there, or one that was cut off: the cases run again.
+    // The cache file is missing or truncated, so the cases run again.
     return undefined;
   }
 }

@@ -18,7 +18,7 @@ export interface CaseResult {
   readonly error?: string;
 }
 
-/** "Now" of inputs without a date of their own: the reference took the wall clock when the answers were printed. */
+/** The current time for inputs without a date. Pacemaker used the wall clock when the results were recorded. */
 const PRINTED_AT_SECONDS = Date.UTC(2026, 6, 15) / 1000;
 
 /** The options that set the time at which a case was recorded. */
@@ -45,7 +45,7 @@ export function judgeCase(test: SchedulerCase, withFeatures = true): CaseResult 
   }
 }
 
-/** Judges all cases of a folder; undefined if the folder is not there. */
+/** Checks all cases of a directory. Returns undefined if the directory is missing. */
 export function judgeFolder(folder: CaseFolder, withFeatures = true): CaseResult[] | undefined {
   return listCases(folder)?.map((test) => judgeCase(test, withFeatures));
 }

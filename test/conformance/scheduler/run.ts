@@ -1,11 +1,11 @@
 /**
- * Runs the scheduler cases from a shell:
+ * Runs the scheduler cases from the command line:
  *   node --conditions=source test/conformance/scheduler/run.ts [table] [--rewrite [--even-if-worse]] [--folder NAME]
- *   ... failing LEVEL [--feature NAME] [--folder NAME]   cases failing a level, by feature
- *   ... diff CASE LEVEL                                  what differs
- *   ... show CASE                                        what the engine prints
- *   ... worse                                            cases that passed by passed.json and fail now
- *   ... changes                                          the same, and cases that failed and pass now
+ *   ... failing LEVEL [--feature NAME] [--folder NAME]   list the cases that fail a level, by feature
+ *   ... diff CASE LEVEL                                  print the differences
+ *   ... show CASE                                        print the engine's output
+ *   ... worse                                            list the regressions against passed.json
+ *   ... changes                                          list the regressions and the improvements
  */
 
 import { readBaseline, regressions, writeBaseline } from './baseline.ts';
@@ -110,7 +110,7 @@ function show(test: SchedulerCase): void {
   console.log(summary + scores);
 }
 
-/** Prints what changed against passed.json, level by level. */
+/** Prints the changes relative to `passed.json`, by level. */
 function compare(): void {
   for (const [folder, list] of judged()) {
     for (const line of regressions(readBaseline(), list)) console.log(`worse: ${line}`);

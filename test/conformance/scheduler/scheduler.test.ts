@@ -8,7 +8,7 @@ for (const folder of CASE_FOLDERS) {
   describe.skipIf(!there)(
     `${folder}${there ? '' : ` (skipped: ${caseFolderPath(folder)} is not there)`}`,
     () => {
-      it('passes every level of every case that it passed before', { timeout: 600_000 }, () => {
+      it('every case still passes the levels that it passes in the baseline', { timeout: 600_000 }, () => {
         expect(regressions(readBaseline(), judgeFolder(folder, false) ?? [])).toEqual([]);
       });
     },

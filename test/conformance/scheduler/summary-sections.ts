@@ -1,4 +1,4 @@
-/** The sections of a simulator's text, as lines without any white space. */
+/** The sections of `crm_simulate` output, as lines with whitespace normalized. */
 export interface SummarySections {
   /** Lines before the first heading. */
   readonly header: readonly string[];
@@ -16,7 +16,7 @@ const HEADINGS: readonly [string, keyof SummarySections][] = [
   ['Revised Cluster Status:', 'revised'],
 ];
 
-/** Splits a simulator's text at its headings. White space within lines and blank lines do not count. */
+/** Splits `crm_simulate` output at its headings, ignoring blank lines and whitespace within lines. */
 export function readSections(text: string): SummarySections {
   const sections: Record<keyof SummarySections, string[]> = {
     header: [],
@@ -35,7 +35,7 @@ export function readSections(text: string): SummarySections {
   return { ...sections, decisions: sections.decisions.map((line) => line.trim()) };
 }
 
-/** A decision without its reason; that it is blocked stays (printed in brackets only after a reason). */
+/** Strips the reason from a decision but keeps the blocked flag, which is in parentheses only after a reason. */
 export function withoutReason(decision: string): string {
   const blocked = / (blocked|\(blocked\))$/.test(decision) ? '(blocked)' : '';
   const bare = decision

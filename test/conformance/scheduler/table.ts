@@ -1,7 +1,7 @@
 import { ALL_LEVELS, LEVELS } from './levels.ts';
 import type { CaseResult } from './results.ts';
 
-/** The results as Markdown: how many cases pass each level, altogether and by feature. */
+/** Formats the pass rate of each level as a Markdown table, in total and by feature. */
 export function formatTable(title: string, results: readonly CaseResult[]): string {
   const head = ['', 'cases', ...ALL_LEVELS.map((level) => `${level} ${LEVELS[level]}`)];
   const rows = [row('all', results)];

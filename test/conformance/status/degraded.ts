@@ -2,7 +2,7 @@ import { type ClusterInformation, OCF, primitivesOf } from '@holdfast/model';
 
 const DEGRADED: ReadonlySet<number> = new Set([OCF.degraded, OCF.degradedPromoted]);
 
-/** Resources of which something else than a monitor ended as degraded, and all that is in the same clone or group. */
+/** Returns the resources with a degraded result from a non-monitor operation, plus the rest of their clone or group. */
 export function degradedOtherwise({ configuration, status }: ClusterInformation): ReadonlySet<string> {
   const found = status.nodes
     .flatMap(({ resources }) => resources)

@@ -5,12 +5,15 @@ import { dirname, join } from 'node:path';
 import { readXml, type XmlElement } from '@holdfast/formats';
 import { REFERENCE_SIMULATOR } from '../scheduler/fuzz/reference-simulator.ts';
 
-/** The one that came with the newer simulator, else Debian's: under npm our own command of the same name comes first. */
+/**
+ * The path of Pacemaker's `crm_mon`, next to its `crm_simulate`. Under npm, Holdfast's command of the same name comes
+ * first in `PATH`.
+ */
 export const REFERENCE_MONITOR = join(dirname(REFERENCE_SIMULATOR), 'crm_mon');
 
-/** One copy as the reference's monitor shows it. */
+/** One active instance as Pacemaker's `crm_mon` shows it. */
 export interface MonitoredCopy {
-  /** Without the number of an instance: which one has which is nobody's concern. */
+  /** The resource ID without the instance number, which is arbitrary. */
   readonly resource: string;
   readonly node: string;
   readonly role: string;
@@ -20,7 +23,7 @@ export interface MonitoredCopy {
   readonly removed: boolean;
 }
 
-/** Copies that `crm_mon` shows as active for a CIB; undefined if it gives no answer. */
+/** Returns the instances that `crm_mon` shows as active for a CIB, or undefined if it prints none. */
 export function monitoredCopies(document: string): MonitoredCopy[] | undefined {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-monitor-'));
   try {
@@ -28,7 +31,7 @@ export function monitoredCopies(document: string): MonitoredCopy[] | undefined {
     writeFileSync(file, document);
     const env = { ...process.env, CIB_file: file, LC_ALL: 'C', TZ: 'UTC' };
     const run = spawnSync(REFERENCE_MONITOR, ['-1', '--output-as=xml'], { env, encoding: 'utf8' });
-    // A document that it refuses leaves the answer empty, and the exit code 0.
+    // For a CIB that it rejects, `crm_mon` prints an empty result and exits with 0.
     if (run.status !== 0 || !run.stdout.includes('<resources')) return undefined;
     return elements(readXml(run.stdout), 'resource').flatMap(copiesOf);
   } finally {

@@ -1,14 +1,14 @@
-/** Peculiarity of the cluster of `smallCib`. */
+/** Options for `smallCib`. */
 export interface SmallCib {
-  /** `NAME=VALUE` of one cluster option. */
+  /** One cluster option, as `NAME=VALUE`. */
   readonly option?: string;
-  /** Meta attribute of the group that is false. */
+  /** The name of a group meta-attribute to set to false. */
   readonly groupMeta?: string;
-  /** Exit code of the last monitor of the database on n1. */
+  /** The exit code of the last monitor of the database on n1. */
   readonly monitored?: number;
 }
 
-/** Two nodes, a group that runs on n1, a resource by itself, and a promotable clone with its promoted copy on n1. */
+/** Builds a two-node CIB with a group and a primitive on n1, and a promotable clone promoted on n1. */
 export function smallCib({
   option = 'symmetric-cluster=true',
   groupMeta = 'notify',

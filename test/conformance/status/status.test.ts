@@ -19,7 +19,7 @@ const PLAIN = paint(false);
 const SEEDS = Array.from({ length: 150 }, (_unused, index) => index + 1);
 
 describe('the status report of generated clusters', () => {
-  it('says of every copy what the policy engine decides upon', () => {
+  it('lists exactly the instances that the policy engine considers active', () => {
     for (const seed of SEEDS) {
       const cluster = generateCluster(seed);
       const { state, instances } = computeTransition(cluster);
@@ -38,9 +38,9 @@ describe('the status report of generated clusters', () => {
     }
   });
 
-  it('is the same when only what changed is read anew', () => {
+  it('is the same when resources are unpacked incrementally', () => {
     for (const cluster of SEEDS.map(generateCluster)) {
-      // Resources on a remote node depend on its connection; a member's cluster has none.
+      // Resources on a remote node depend on its connection. A live Holdfast cluster has no remote nodes.
       if (cluster.status.nodes.some(({ remoteNode }) => remoteNode)) continue;
       const whole = reportsFor(cluster, byResource(readCluster(cluster).instances));
       const parts = cluster.configuration.resources.flatMap((resource) => readPart(cluster, resource.id));
@@ -58,16 +58,16 @@ function readPart(cluster: ClusterInformation, top: string) {
   return [...byResource(readCluster(partOf(cluster, ids), { definitions: cluster.configuration }).instances)];
 }
 
-describe.skipIf(!existsSync(REFERENCE_MONITOR))('next to crm_mon on the same CIB', () => {
+describe.skipIf(!existsSync(REFERENCE_MONITOR))("compared with Pacemaker's crm_mon on the same CIB", () => {
   it.skipIf(missingReference() !== undefined)(
-    'no fact about a generated cluster is missing or different',
+    'the status of a generated cluster has no missing or different facts',
     () => {
       const nowSeconds = Math.floor(Date.now() / 1000);
       let answered = 0;
       for (const seed of SEEDS.slice(0, 60)) {
         const cluster = generateCluster(seed);
         const document = documentOf(cluster);
-        // Of clones on a node that is not there the reference's monitor is silent; we tell what may run.
+        // On an offline node `crm_mon` omits clone instances, whereas Holdfast reports all that may be running.
         const present = new Set(
           cluster.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name),
         );
@@ -76,12 +76,12 @@ describe.skipIf(!existsSync(REFERENCE_MONITOR))('next to crm_mon on the same CIB
         if (expected === undefined) continue;
         answered++;
         const told = reportsOfDocument(document, nowSeconds).flatMap(asMonitored).filter(isPresent);
-        // With an operation under way the reference says so of every node, we of the one where it is.
+        // `crm_mon` shows a pending operation on every node of the resource, Holdfast only on the node that runs it.
         const isSettled = ({ role }: MonitoredCopy) => !role.endsWith('ing');
         const busy = new Set(
           [...told, ...expected].filter((each) => !isSettled(each)).map((each) => each.resource),
         );
-        // 2.1.5 takes a degraded result for a failure of anything but a monitor.
+        // Pacemaker 2.1.5 treats a degraded result of any operation but a monitor as a failure.
         const older = degradedOtherwise(cluster);
         const settled = (copies: readonly MonitoredCopy[]) =>
           copies
@@ -100,7 +100,7 @@ describe.skipIf(!existsSync(REFERENCE_MONITOR))('next to crm_mon on the same CIB
   it.each([
     ['maintenance', '(maintenance)', 'maintenance-mode=true'],
     ['a normal cluster', 'Started n1\n', 'maintenance-mode=false'],
-  ])('each resource shows: %s', (_what, shown, option) => {
+  ])('shows the state of each resource: %s', (_what, shown, option) => {
     const document = smallCib({ option });
     const reports = reportsOfDocument(document, 1000);
     expect(reports.flatMap(asMonitored)).toEqual(expect.arrayContaining(monitoredCopies(document) ?? []));
@@ -115,14 +115,14 @@ describe.skipIf(!existsSync(REFERENCE_MONITOR))('next to crm_mon on the same CIB
     [191, 'Promoted (degraded) n1, Unpromoted n2'],
     [7, 'FAILED'],
     [1, 'FAILED'],
-  ])('a monitor that returns %i', (monitored, shown) => {
+  ])('shows the result of a monitor that returns %i', (monitored, shown) => {
     const document = smallCib({ monitored });
     const reports = reportsOfDocument(document, 1000);
     expect(reports.flatMap(asMonitored)).toEqual(expect.arrayContaining(monitoredCopies(document) ?? []));
     expect(formatResources(reports, PLAIN).join('\n')).toContain(`Stateful):\t ${shown}`);
   });
 
-  it('an unmanaged group and the promoted copy of a clone are told as they are', () => {
+  it('shows an unmanaged group and the promoted instance of a clone', () => {
     const document = smallCib({ groupMeta: 'is-managed' });
     const reports = reportsOfDocument(document, 1000);
     expect(reports.flatMap(asMonitored)).toEqual(expect.arrayContaining(monitoredCopies(document) ?? []));

@@ -6,7 +6,7 @@ import type { ResourceReport } from '@holdfast/protocol';
 import { byResource, type InstancesByResource } from '../../../packages/node/src/status/resource-reading.ts';
 import { reportResources } from '../../../packages/node/src/status/resource-reports.ts';
 
-/** The status report of the resources, for what was found. */
+/** Builds the resource status reports from the given instances. */
 export function reportsFor(
   { configuration }: ClusterInformation,
   found: InstancesByResource,
@@ -31,7 +31,7 @@ export function reportsFor(
   return reportResources({ primitives, bundles, found, ...nothing });
 }
 
-/** The status report of the resources of a CIB, at a time in epoch seconds. */
+/** Builds the resource status reports for a CIB at a time in epoch seconds. */
 export function reportsOfDocument(document: string, nowSeconds: number): ResourceReport[] {
   const cluster = parseCib(document);
   return reportsFor(cluster, byResource(policyAnswer(computeTransition(cluster, { nowSeconds })).instances));

@@ -1,7 +1,7 @@
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
 import { KNOWN } from './base-cib.ts';
 
-/** A few of the clauses, in their order. */
+/** Returns a random subset of the clauses, in their original order. */
 export function some(random: RandomChoices, clauses: readonly string[], probability: number): string[] {
   return clauses.filter(() => random.chance(probability));
 }
@@ -10,7 +10,7 @@ export function anyNode(random: RandomChoices): string {
   return random.pick(KNOWN.nodes);
 }
 
-/** A resource that constraints can name. */
+/** Returns a random resource that a constraint can name. */
 export function anyResource(random: RandomChoices): string {
   return random.pick([...KNOWN.primitives, ...KNOWN.groups, ...KNOWN.clones]);
 }
@@ -74,7 +74,7 @@ const EXPRESSIONS = [
   'defined',
 ];
 
-/** `rule ...` with or without an id and a score. */
+/** Generates a `rule ...` clause, with or without an ID and a score. */
 export function anyRule(random: RandomChoices, score: string): string {
   const id = random.chance(0.15) ? `$id=r${random.integer(1, 999)} ` : '';
   const role = random.chance(0.08) ? '$role=Promoted ' : '';
@@ -105,7 +105,7 @@ function pairs(random: RandomChoices, names: readonly string[]): string {
   return written.map((name) => `${name}=${random.pick(VALUES)}`).join(' ');
 }
 
-/** Attributes behind a keyword, with what may stand before them. */
+/** Generates an attribute list after a keyword, with an optional ID, score and rule. */
 export function block(random: RandomChoices, keyword: string, names: readonly string[]): string {
   const id = random.chance(0.08) ? `$id=s${random.integer(1, 999)} ` : '';
   const score = random.chance(0.08) ? `${random.integer(1, 9)}: ` : '';
@@ -136,7 +136,7 @@ const META = [
   'container-attribute-target=host',
 ];
 
-/** `meta ...` of a resource. */
+/** Generates the `meta ...` clause of a resource. */
 export function metaOf(random: RandomChoices, more: readonly string[] = []): string {
   return `meta ${some(random, [...more, ...META], 2 / META.length).join(' ')}`.trim();
 }

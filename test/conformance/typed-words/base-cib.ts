@@ -1,4 +1,4 @@
-/** A named value in a set, with the id that tools give it. */
+/** Returns an `nvpair` element with the ID that the tools would generate. */
 export const nvpair = (set: string, name: string, value: string): string =>
   `<nvpair id="${set}-${name}" name="${name}" value="${value}"/>`;
 const dummy = (id: string, inside = ''): string =>
@@ -6,11 +6,11 @@ const dummy = (id: string, inside = ''): string =>
 const meta = (id: string, name: string, value: string): string =>
   `<meta_attributes id="${id}-meta_attributes">${nvpair(`${id}-meta_attributes`, name, value)}</meta_attributes>`;
 
-/** Ids in the CIB that lines are typed into, by what they are. */
+/** The IDs in `BASE_CIB`, by object type. */
 export const KNOWN = {
   nodes: ['n1', 'n2', 'n3'],
   primitives: ['a', 'b', 'c', 'd'],
-  /** Nothing names them: what becomes a part of something else is taken from these. */
+  /** Unreferenced primitives, which generated groups, clones and bundles take as their members. */
   free: ['e1', 'e2', 'e3', 'e4', 'e5', 'e6', 'e7', 'e8'],
   groups: ['g'],
   clones: ['cl', 'pm'],
@@ -21,7 +21,7 @@ export const KNOWN = {
   constraints: ['l0', 'c0', 'o0'],
 } as const;
 
-/** A small cluster with one of each thing, in the schema that the reference knows. */
+/** A small cluster with one object of each type, in a schema that the installed Pacemaker supports. */
 export const BASE_CIB = `<cib have-quorum="1" crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">
 <configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options">
@@ -51,14 +51,14 @@ ${['f1', 'f2'].map((id) => `<primitive id="${id}" class="stonith" type="null"><i
 </cib>
 `;
 
-/** A cluster in which nothing is configured but that it works without fencing. */
+/** A cluster whose only setting disables fencing. */
 export const EMPTY_CIB = `<cib have-quorum="1" crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">
 <configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options">${nvpair('cib-bootstrap-options', 'stonith-enabled', 'false')}</cluster_property_set></crm_config>
 <nodes/><resources/><constraints/></configuration><status/></cib>
 `;
 
-/** The same with what pcs can read of this machine, and with more that its commands are about. */
+/** `BASE_CIB` with a fence agent whose metadata pcs can read, and more objects for pcs commands to act on. */
 export const PCS_CIB = BASE_CIB.replaceAll(
   'class="stonith" type="null"',
   'class="stonith" type="fence_ipmilan"',

@@ -7,18 +7,18 @@ import { environment, isAside, prepareHome, type ShellProgram, withoutColours } 
 import type { Answer, LineTaker } from './typist.ts';
 
 const TIMEOUT_MS = 60_000;
-/** Said by the reference without another exit code. */
+/** Matches an error that Pacemaker's tools print without a nonzero exit code. */
 const NOT_FOUND = /^Attribute '.*' not found for/;
 
-/** Ways to call a program. */
+/** Options for `Caller`. */
 interface CallOptions {
-  /** The exit code counts, too, and nothing that is printed as an error. */
+  /** Whether to compare the exit code and ignore stderr. */
   readonly isExact?: boolean;
-  /** The program is a shell of the machine: it gets the line as it is, where the files for lines are. */
+  /** Whether the program is a system shell, which gets the unsplit line and runs in the fixture directory. */
   readonly isShell?: boolean;
 }
 
-/** Calls a program once for each line, with the words of the line, as at the prompt of a machine. */
+/** Starts a program once for each line, passing the line as its arguments. */
 export class Caller implements LineTaker {
   readonly #program: ShellProgram;
   readonly #isExact: boolean;
@@ -38,7 +38,7 @@ export class Caller implements LineTaker {
     writeFileSync(this.#file, cib);
   }
 
-  /** A call refuses at once. */
+  /** Returns false, because a single invocation reports its errors immediately. */
   async isRefusedLater(): Promise<boolean> {
     return false;
   }

@@ -4,18 +4,18 @@ import { haveCases, loadCases } from '../crm-syntax/cases.ts';
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
 import type { TypedLine } from './generate-lines.ts';
 
-/** Lines that ask an editor, a pager or a wizard, leave or empty the level, or are about the recording. */
+/** Matches lines that open an editor, pager or wizard, leave or reset the level, or control the recording. */
 const ASIDE =
   /^(configure|erase|up|cd|quit|exit|bye|options|script|edit|save|load|commit|_\w+.*|#.*|list|reset|pager.*)\b/;
 const QUESTION = /^show\b/;
 
 let sessions: readonly (readonly string[])[] | undefined;
 
-/** Lines of one of the recorded sessions, or of `designs.txt`, at the level `configure`, changed as somebody else might type them. */
+/** Returns a random mutation of a recorded session or of one from `designs.txt`, at the `configure` level. */
 export function changeRecorded(random: RandomChoices): TypedLine[] {
   sessions ??= [...designs(), ...(haveCases() ? loadRecorded() : [])];
   const lines = random.pick(sessions).filter(() => !random.chance(0.05));
-  // The same change everywhere, so that what names a thing still does.
+  // One object is renamed on every line, so that references to it stay valid.
   const renamed = `${random.pick(['web', 'db', 'vip', 'n'])}${random.integer(1, 99)}`;
   const ids = lines.flatMap((line) => /^(?:primitive|group|clone|node)\s+([\w-]+)/.exec(line)?.[1] ?? []);
   const [from] = ids.length > 0 ? [random.pick(ids)] : [];
@@ -31,7 +31,7 @@ function loadRecorded(): (readonly string[])[] {
   return [...loadCases('session'), ...loadCases('session_show')].map(linesOf);
 }
 
-/** Sessions as administrators type them for databases, storage, virtual machines and their everyday work. */
+/** Loads typical administrator sessions for databases, storage, virtual machines and routine tasks. */
 function designs(): (readonly string[])[] {
   const text = readFileSync(join(import.meta.dirname, 'designs.txt'), 'utf8');
   return text.split('\n\n').map((part) => linesOf({ cli: part.trim().split('\n') }));
@@ -44,7 +44,7 @@ function linesOf({ cli }: { readonly cli: string | readonly string[] }): string[
     .map((line) => line.replaceAll('fencing-enabled', 'stonith-enabled').trim());
 }
 
-/** Another number, value, score, agent or order of attributes, or a word too few. */
+/** Changes the number, value, score, agent, quoting or case of one token, or drops the token. */
 function changed(random: RandomChoices, line: string): string {
   const words = line.split(' ');
   const at = random.integer(1, Math.max(1, words.length - 1));

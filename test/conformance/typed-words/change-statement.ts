@@ -9,7 +9,7 @@ const VALUES = ['5', 'true', '30s', '"a b"', 'x:y', '/srv/x'];
 
 let recorded: readonly string[] | undefined;
 
-/** Statements, most of them recorded ones that somebody else types with another name, value, number or case. */
+/** Returns random statements, mostly recorded ones with a changed name, value, number or letter case. */
 export function changedStatements(random: RandomChoices, count: number): string[] {
   recorded ??= haveCases()
     ? RECORDED.flatMap((kind) => loadCases(kind).map(({ cli }) => String(cli))).filter(

@@ -2,8 +2,8 @@ import { canonical, type Element, readElement } from '../crm-syntax/xml-view.ts'
 import type { Answer } from './typist.ts';
 
 /**
- * Differences between two answers to a line, the first in a few words; undefined: there are none. Only what is printed
- * counts where it was a question.
+ * Returns the kind and the details of the difference between two results, or undefined if they match. For a query, only
+ * the output is compared.
  */
 export function differenceOf(
   ours: Answer,
@@ -23,7 +23,7 @@ export function differenceOf(
     ];
   if (isRefusedHere) return undefined;
   if (isQuestion) {
-    // The newer versions write the unit.
+    // Newer crmsh versions print a zero interval with its unit.
     const [told, wanted] = [ours, theirs].map(({ printed }) =>
       printed
         .join('\n')
@@ -41,17 +41,17 @@ export function differenceOf(
   return isSame ? undefined : ['other text', ...onlyIn(ours, theirs), 'there:', ...onlyIn(theirs, ours)];
 }
 
-/** Lines that the other answer has not; all, if only their number differs. */
+/** Returns the lines that the other result lacks, or all lines if only their number differs. */
 function onlyIn({ printed }: Answer, other: Answer): readonly string[] {
   const known = inOrder(other.printed).split('\n');
   const lines = printed.filter((line) => !known.includes(inOrder([line])));
   return lines.length === 0 && printed.length > other.printed.length ? printed : lines;
 }
 
-/** The moment of the call. */
+/** Matches the timestamp of the invocation in status output. */
 const NOW = /(?<=Last updated: |Last updated: <\/span><span>|<last_update time="|<last_updated>)[^<"]+/;
 
-/** Lines without what a document says of the call itself; attributes have no order, and neither have lists. */
+/** Normalizes output for comparison: removes invocation details, and sorts XML attributes and lines. */
 function inOrder(printed: readonly string[]): string {
   const lines = printed.map((line) =>
     line
@@ -68,7 +68,7 @@ function inOrder(printed: readonly string[]): string {
   return lines.sort().join('\n');
 }
 
-/** Objects that only one of the configurations has. */
+/** Returns the objects that only one of the two configurations contains. */
 export function differentObjects(ours: Pick<Answer, 'xml'>, theirs: Pick<Answer, 'xml'>): string[] {
   const [here, there] = [objectsOf(ours.xml), objectsOf(theirs.xml)];
   const more = here.filter((each) => !there.includes(each));
@@ -87,7 +87,7 @@ const SECTIONS = [
   'fencing-topology',
 ];
 
-/** Objects of a CIB, each as a text that is equal for equal meaning; generated ids inside do not count. */
+/** Returns the objects of a CIB as canonical strings, ignoring generated inner IDs. */
 function objectsOf(xml: string): string[] {
   const cib = readElement(xml);
   const configuration = cib.children.find(({ name }) => name === 'configuration');
@@ -105,11 +105,11 @@ const PRESENT: Readonly<Record<string, string>> = { Master: 'Promoted', Slave: '
 
 function inPresentWords({ name, attributes, children }: Element): Element {
   const entries = Object.entries(attributes).map(([key, value]) => {
-    // The newer versions write the unit.
+    // Newer crmsh versions write a zero interval with its unit.
     const isNone = name === 'op' && key === 'interval' && value === '0';
     return [key, isNone ? '0s' : (PRESENT[value] ?? fromNow(value))] as const;
   });
-  // The newer versions write the folder, which is the same without it.
+  // Newer crmsh versions write the default `trace_dir` explicitly, which does not change the meaning.
   const isUsual = ({ attributes: { name: key, value } }: Element): boolean =>
     key === 'trace_dir' && value === '/var/lib/heartbeat/trace_ra';
   const inside = children
@@ -117,7 +117,7 @@ function inPresentWords({ name, attributes, children }: Element): Element {
     .map(inPresentWords)
     .filter((each) => !isEmptySet(each));
   const present = { attributes: Object.fromEntries(entries), children: inside };
-  // Permissions and operations have no order.
+  // The order of permissions and operations is not significant.
   if (name === 'acl_role' || name === 'operations')
     return { name, ...present, children: inside.toSorted(byText) };
   const isPromotable =
@@ -132,13 +132,13 @@ function inPresentWords({ name, attributes, children }: Element): Element {
   return { ...present, name: 'clone', children: [...others, meta] };
 }
 
-/** Left by the reference where the last value was deleted. */
+/** Returns whether an element is an empty set, which Pacemaker's tools leave after deleting the last value. */
 function isEmptySet({ name, attributes, children }: Element): boolean {
   const isSet = ['instance_attributes', 'meta_attributes', 'storage', 'utilization'].includes(name);
   return isSet && children.length === 0 && !('id-ref' in attributes);
 }
 
-/** A time that a shell has computed, which both do in their own second. */
+/** Rounds a timestamp to a relative time, because the two shells compute it at slightly different moments. */
 function fromNow(value: string): string {
   if (!/^\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\dZ$/.test(value)) return value;
   return `in ${Math.round((Date.parse(value.replace(' ', 'T')) - Date.now()) / 600_000)}0 minutes`;

@@ -25,15 +25,15 @@ import {
 } from './typed-shell.ts';
 import { type Answer, type LineTaker, Typist } from './typist.ts';
 
-/** A line with what became of it. */
+/** An input line with the result of its comparison. */
 export interface ComparedLine extends TypedLine {
-  /** Undefined: the same in both. The first is the kind of difference. */
+  /** The kind of difference followed by its details, or undefined if both programs agree. */
   readonly difference: readonly string[] | undefined;
-  /** The difference is wanted. */
+  /** Whether the difference is intentional. */
   readonly isOnPurpose?: boolean;
 }
 
-/** Ours and the reference, by how lines reach them. */
+/** The runners for Holdfast and for the original tool, by invocation mode. */
 const PAIRS: Readonly<Record<Through, () => readonly [ours: LineTaker, theirs: LineTaker]>> = {
   shell: () => [new Typist(OURS), new Typist(REFERENCE)],
   crm: () => [new Caller(OURS), new Caller(REFERENCE)],
@@ -43,10 +43,10 @@ const PAIRS: Readonly<Record<Through, () => readonly [ours: LineTaker, theirs: L
   pcs: () => [new Caller(OUR_PCS), new Caller(REFERENCE_PCS)],
 };
 
-/** Configurations in which there is more for the lines to be about. */
+/** The invocation modes that need a CIB with more objects than `BASE_CIB`. */
 const CIBS: Partial<Record<Through, string>> = { pcs: PCS_CIB, option: TOOL_CIB };
 
-/** Types the same lines into the reference and into ours. */
+/** Runs the same lines through the original tool and through Holdfast, and compares the results. */
 export class Comparison {
   readonly #ours: LineTaker;
   readonly #theirs: LineTaker;
@@ -55,12 +55,12 @@ export class Comparison {
     [this.#ours, this.#theirs] = PAIRS[through]();
   }
 
-  /** Every line of a seed. Behind a difference both begin anew, so that it is told once. */
+  /** Compares the lines of a seed. Both sides are reset after a difference, so that it is reported only once. */
   run(seed: number, family: Family): AsyncGenerator<ComparedLine> {
     return this.compare(generateLines(seed, family), family);
   }
 
-  /** Lines of one session, as somebody has typed them. */
+  /** Compares the given lines of one session. */
   async *compare(lines: readonly TypedLine[], family: Family): AsyncGenerator<ComparedLine> {
     const { at, inRow, whole, through }: FamilyOfLines = FAMILIES[family];
     const cib = whole ? EMPTY_CIB : (CIBS[through ?? 'shell'] ?? BASE_CIB);
@@ -73,11 +73,11 @@ export class Comparison {
         const answers = await this.#answers(typed.line);
         difference = differenceOf(...answers, typed.isQuestion);
         if (!typed.isQuestion && (await this.#isRefusedLater(difference))) difference = undefined;
-        // The reference makes some of what it refuses.
+        // The original tool partly applies some of the commands that it refuses.
         const goesOn = whole ? differentObjects(...answers).length === 0 : !answers[0].isRefused;
         isFresh = difference === undefined && inRow > 1 && goesOn;
       } catch (error) {
-        // The reference fails at some lines.
+        // The original tool crashes on some lines, which are skipped.
         if (String(error).includes('Traceback')) continue;
         difference = ['no answer', String(error)];
       }
@@ -86,13 +86,13 @@ export class Comparison {
     }
   }
 
-  /** One of them refuses some things only when they are committed. */
+  /** Returns whether the side that accepted a line would refuse it at commit time. */
   async #isRefusedLater(difference: readonly string[] | undefined): Promise<boolean> {
     if (difference?.[0] === 'refused here') return this.#theirs.isRefusedLater();
     return difference?.[0] === 'taken here' && (await this.#ours.isRefusedLater());
   }
 
-  /** Waits for both, also where one fails: what comes late would be taken for the next answer. */
+  /** Waits for both sides even if one fails, because late output would be mistaken for the next result. */
   async #answers(line: string): Promise<[Answer, Answer]> {
     const [ours, theirs] = await Promise.allSettled([this.#ours.type(line), this.#theirs.type(line)]);
     if (theirs.status === 'rejected') throw theirs.reason;
@@ -100,7 +100,7 @@ export class Comparison {
     return [ours.value, theirs.value];
   }
 
-  /** Ends the shells. */
+  /** Terminates both shells. */
   async close(): Promise<void> {
     await Promise.all([this.#ours.close(), this.#theirs.close()]);
   }

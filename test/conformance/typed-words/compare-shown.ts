@@ -5,13 +5,13 @@ import { parseCib, printConfiguration } from '@holdfast/formats';
 
 const PRINTER = join(import.meta.dirname, 'show-documents.py');
 
-/** An object of a CIB that the installed crmsh and ours show with other words. */
+/** A CIB object that the installed crmsh and Holdfast print differently. */
 export interface ShownObject {
   readonly file: string;
   readonly theirs: string;
 }
 
-/** Compares the statements that both make of every CIB in a folder. */
+/** Compares the statements that crmsh and Holdfast print for every CIB in a directory. */
 export function differentShown(folder: string): {
   readonly objects: number;
   readonly different: ShownObject[];
@@ -40,7 +40,7 @@ export function differentShown(folder: string): {
   return { objects, different };
 }
 
-/** One line for each statement, in the words of the newer versions. */
+/** Returns one line per statement, normalized to the syntax of newer crmsh versions. */
 function statements(text: string): string[] {
   return text
     .replace(/ *\\\n\s*/g, ' ')

@@ -6,14 +6,14 @@ import { canonical, readElement, statementElement } from '../crm-syntax/xml-view
 
 const PARSER = join(import.meta.dirname, 'parse-lines.py');
 
-/** A statement that the parser of the installed crmsh and ours read differently; undefined: it is refused. */
+/** A statement that crmsh and Holdfast parse differently. An undefined result means that it was rejected. */
 export interface Difference {
   readonly line: string;
   readonly ours: string | undefined;
   readonly theirs: string | undefined;
 }
 
-/** Compares what both parsers make of statements, without a cluster or other objects. */
+/** Compares the results of both parsers on standalone statements, without a cluster or other objects. */
 export function differentStatements(lines: readonly string[]): Difference[] {
   const { status, stdout, stderr } = spawnSync('/usr/bin/python3', [PARSER], {
     input: JSON.stringify(lines),
@@ -25,7 +25,7 @@ export function differentStatements(lines: readonly string[]): Difference[] {
   return lines.flatMap((line, at) => {
     const answer = answers[at];
     const [ours, theirs] = [read(line), answer ? inOurWords(canonical(readElement(answer))) : undefined];
-    // There targets are those of the cluster, and here there is none.
+    // crmsh takes the fencing targets from the cluster's nodes, and there is no cluster in this test.
     const isWithoutNodes = theirs === '<fencing-topology></>' && ours !== undefined;
     return ours === theirs || isWithoutNodes ? [] : [{ line, ours, theirs }];
   });
@@ -40,7 +40,10 @@ function read(line: string): string | undefined {
   }
 }
 
-/** The newer versions write the unit, and one element for all who have roles; ids of recipients come later here. */
+/**
+ * Normalizes known differences: newer crmsh versions write interval units and use `acl_target` for users, and Holdfast
+ * assigns recipient IDs later.
+ */
 function inOurWords(text: string): string {
   return text
     .replace(/ interval="0"/g, ' interval="0s"')

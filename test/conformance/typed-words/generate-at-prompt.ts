@@ -5,7 +5,7 @@ import type { TypedLine } from './generate-lines.ts';
 
 type Writer = (random: RandomChoices) => string;
 
-/** Statements as a script has them; some are refused, as what they make is there already. */
+/** Statements for generated scripts. Some are refused because their object already exists. */
 const STATEMENTS = [
   'primitive q Dummy op monitor interval=10s',
   'primitive q ocf:pacemaker:Dummy params fake="a b"',
@@ -25,7 +25,7 @@ const STATEMENTS = [
   'rename b beta',
 ];
 
-/** Lines of a script that ends as scripts do: by its own word, by leaving the level, or just so. */
+/** Generates a script of one to three statements, followed by `commit`. */
 function script(random: RandomChoices): readonly string[] {
   const count = random.integer(1, 3);
   const lines = Array.from({ length: count }, () => random.pick(STATEMENTS));
@@ -93,7 +93,7 @@ const QUESTIONS: Readonly<Record<string, Writer>> = {
     ]),
 };
 
-/** A line of a machine's shell that calls `crm`. */
+/** Generates a system shell command line that calls `crm`. */
 export function generateAtPrompt(random: RandomChoices): TypedLine {
   const isQuestion = random.chance(0.4);
   const writers = isQuestion ? QUESTIONS : WRITERS;

@@ -11,7 +11,7 @@ const RESOURCES = [...KNOWN.primitives, ...KNOWN.groups, ...KNOWN.clones, 'g1', 
 const resource = (random: RandomChoices): string => (random.chance(0.06) ? 'nobody' : random.pick(RESOURCES));
 const node = (random: RandomChoices): string => (random.chance(0.06) ? 'nowhere' : random.pick(KNOWN.nodes));
 
-/** `set`, `delete` or `show` of one value. */
+/** Generates a `set`, `delete` or `show` subcommand for one attribute. */
 function value(random: RandomChoices, names: readonly string[]): string {
   const name = random.pick(names);
   const to = random.pick(['1', 'Stopped', '"a b"', 'true', '-5', "'x'"]);
@@ -123,7 +123,7 @@ const CONFIGURE: Readonly<Record<string, Writer>> = {
 
 const LEVELS = { resource: RESOURCE, node: NODE, configure: CONFIGURE } as const;
 
-/** A whole command, as behind `crm`. */
+/** Generates a complete command of one level, as it would follow `crm` on the command line. */
 export function generateCommand(random: RandomChoices, level: keyof typeof LEVELS): TypedLine {
   const writers: Readonly<Record<string, Writer>> = LEVELS[level];
   const kind = random.pick(Object.keys(writers));
@@ -141,7 +141,7 @@ const SINGLE: readonly ((random: RandomChoices) => TypedLine)[] = [
   (random) => generateCommand(random, 'node'),
 ];
 
-/** A call of `crm` with all words of a command. */
+/** Generates the arguments of a single `crm` invocation. */
 export function generateSingle(random: RandomChoices): TypedLine {
   const { kind, line, isQuestion } = random.pick(SINGLE)(random);
   const whole = /^(configure|resource|node) /.test(line) ? line : `configure ${line}`;

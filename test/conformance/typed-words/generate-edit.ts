@@ -58,7 +58,7 @@ const PROPERTIES = [
   'nothing',
   'batch-limit',
 ];
-/** Words behind `show` that choose objects. */
+/** Object selectors for the `show` command. */
 const CHOICES = [
   '',
   '',
@@ -100,13 +100,13 @@ const QUESTIONS: Readonly<Record<string, Writer>> = {
   'get-property': (random) => `${random.pick(['get-property', 'get_property'])} ${random.pick(PROPERTIES)}`,
 };
 
-/** A command of the level `configure` that changes what is there. */
+/** Generates a `configure` command that modifies existing objects. */
 export function generateEdit(random: RandomChoices): TypedLine {
   const kind = random.pick(Object.keys(EDITS));
   return { kind, line: EDITS[kind]?.(random) ?? '' };
 }
 
-/** A command of the level `configure` that prints. */
+/** Generates a read-only `configure` command. */
 export function generateQuestion(random: RandomChoices): TypedLine {
   const kind = random.pick(['show', 'show', 'show', ...Object.keys(QUESTIONS)]);
   return { kind, line: QUESTIONS[kind]?.(random) ?? '', isQuestion: true };

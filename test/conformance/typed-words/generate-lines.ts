@@ -9,40 +9,42 @@ import { generateStatement, STATEMENT_KINDS } from './generate-statement.ts';
 import { formOfTool, generateTool } from './generate-tool.ts';
 import type { TypedAt } from './typed-shell.ts';
 
-/** A line that somebody might type. */
+/** A generated input line. */
 export interface TypedLine {
-  /** Its row in the table. */
+  /** The category under which the line is counted in the summary table. */
   readonly kind: string;
   readonly line: string;
-  /** Its answer is what it prints. */
+  /** Whether the line is a query, whose output is compared instead of the resulting CIB. */
   readonly isQuestion?: true;
 }
 
-/** How lines reach a program: one after the other into a shell, or each in a call of its own. */
+/** The invocation mode: either one interactive shell for all lines, or one process per line. */
 export type Through = 'shell' | 'crm' | 'prompt' | 'pcs' | 'tool' | 'option';
 
-/** A kind of session. */
+/** A kind of generated session. */
 export interface FamilyOfLines {
-  /** The level at which the lines are typed. */
+  /** The crmsh level at which the lines are entered. */
   readonly at: TypedAt;
-  /** Each line finds what those before it left behind. */
+  /** The number of lines in a session. Each line sees the changes of the earlier ones. */
   readonly inRow: number;
   /** @default shell */
   readonly through?: Through;
   readonly next: (random: RandomChoices, place: number, seed: number) => TypedLine;
-  /** The answers are what is printed, also of lines from a file. */
+  /** Whether all lines are queries, including those read with `--lines`. */
   readonly isQuestion?: true;
-  /** All lines at once, in place of `next`. They end with the first difference: the rest stands on it. */
+  /**
+   * Generates the whole session instead of `next`. It stops at the first difference, since later lines depend on it.
+   */
   readonly whole?: (random: RandomChoices) => readonly TypedLine[];
 }
 
-/** Kinds of sessions. */
+/** The kinds of generated sessions, by name. */
 export const FAMILIES = {
   statement: {
     at: 'configure',
     inRow: 12,
     next: (random, place) => {
-      // The reference takes one only.
+      // crmsh accepts only one `fencing_topology` statement.
       const kinds = STATEMENT_KINDS.filter((each) => each !== 'fencing_topology' || place === 0);
       const kind = random.pick(kinds);
       return { kind, line: generateStatement(random, kind, `x${place}`) };
@@ -79,9 +81,9 @@ export const FAMILIES = {
 
 export type Family = keyof typeof FAMILIES;
 
-/** The lines of a seed, in the order in which they are typed on the CIB of `base-cib.ts`. */
+/** Generates the lines of a seed, in the order in which they run against the CIB of `base-cib.ts`. */
 export function generateLines(seed: number, family: Family): TypedLine[] {
-  // Neighbouring seeds begin alike.
+  // The seed is scrambled because consecutive seeds would start with similar values.
   const random = new RandomChoices(Math.imul(seed, 0x9e3779b1));
   const { inRow, next, whole }: FamilyOfLines = FAMILIES[family];
   if (whole) return [...whole(random)];

@@ -236,24 +236,24 @@ const linesOf = (file: string): string[] =>
     .trim()
     .split('\n');
 
-/** Every form that the help of pcs 0.11 has and that works on a file, also with what it refuses. */
+/** Every command form in the help of pcs 0.11 that works on a file, including invalid variants. */
 const FORMS = linesOf('./pcs-forms.txt');
-/** The same of what only shows something. */
+/** Every read-only command form in the help of pcs 0.11 that works on a file. */
 const VIEWS = linesOf('./pcs-views.txt');
 
-/** One of the forms: seeds from 0 on type them all, in their order. */
+/** Returns the pcs command form for a seed. Seeds from 0 enumerate all forms in order. */
 export function formOfPcs(seed: number): TypedLine {
   const line = FORMS[seed % FORMS.length] ?? '';
   return { kind: line.split(' ')[0] ?? '', line };
 }
 
-/** One of the questions: seeds from 0 on ask them all, in their order. */
+/** Returns the read-only pcs command for a seed. Seeds from 0 enumerate all of them in order. */
 export function viewOfPcs(seed: number): TypedLine {
   const line = VIEWS[seed % VIEWS.length] ?? '';
   return { kind: line.split(' ')[0] ?? '', line, isQuestion: true };
 }
 
-/** A call of `pcs` on a file. */
+/** Generates a `pcs` command that works on a CIB file. */
 export function generatePcs(random: RandomChoices): TypedLine {
   const kind = random.pick(Object.keys(WRITERS));
   return { kind, line: WRITERS[kind]?.(random) ?? '' };

@@ -3,7 +3,7 @@ import { generateEdit, generateQuestion } from './generate-edit.ts';
 import type { TypedLine } from './generate-lines.ts';
 import { generateStatement, STATEMENT_KINDS } from './generate-statement.ts';
 
-/** Files in the folder where a shell begins, for lines that load them. */
+/** The files placed in the shell's working directory for `load` commands. */
 export const FILES: Readonly<Record<string, string>> = {
   'more.crm': `# of another cluster
 primitive m1 Dummy \\
@@ -42,7 +42,7 @@ const WHOLE = [
   '# a remark',
 ];
 
-/** A line of a session at the level `configure`: statements, edits and questions in any order, files and commits. */
+/** Generates one line of a `configure` session: a statement, edit, query, file command or commit. */
 export function generateInSession(random: RandomChoices, place: number): TypedLine {
   const choice = random.integer(1, 20);
   if (choice <= 9) {

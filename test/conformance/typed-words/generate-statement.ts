@@ -14,7 +14,7 @@ import { KNOWN } from './base-cib.ts';
 
 type Writer = (random: RandomChoices, id: string) => string;
 
-/** Without those that the reference finds no description of on this machine. */
+/** The agents to use, limited to those whose metadata crmsh can find on the test host. */
 const AGENTS = [
   'Dummy',
   'ocf:pacemaker:Dummy',
@@ -37,7 +37,7 @@ function resourceBody(random: RandomChoices): string[] {
   ];
 }
 
-/** Sets of resources, in brackets of any kind or none. */
+/** Generates resource sets in parentheses, in square brackets or without either. */
 function sets(random: RandomChoices, one: () => string): string {
   return Array.from({ length: random.integer(1, 3) }, () => {
     const members = Array.from({ length: random.integer(1, 3) }, one).join(' ');
@@ -238,10 +238,10 @@ const WRITERS: Readonly<Record<string, Writer>> = {
     `monitor ${random.pick([...KNOWN.primitives, 'pa'])}${random.pick(['', '', ':Started', ':Promoted', ':Master'])} ${random.pick(['60s', '30', '60s:30s', '1min:20', '10s:', '5m:60'])}`,
 };
 
-/** Kinds of statements that can be generated. */
+/** The kinds of statements that can be generated. */
 export const STATEMENT_KINDS: readonly string[] = Object.keys(WRITERS);
 
-/** A statement of one kind as somebody might type it. */
+/** Generates a statement of one kind, sometimes with a typo or an unusual layout. */
 export function generateStatement(
   random: RandomChoices,
   kind: string,
@@ -252,7 +252,7 @@ export function generateStatement(
   return random.chance(0.1) ? laidOut(random, written) : written;
 }
 
-/** The same words as people lay them out: in several lines, with more blanks, a first word in capitals. */
+/** Varies the layout of a statement with continuation lines, extra spaces, an uppercase keyword or `id=`. */
 function laidOut(random: RandomChoices, statement: string): string {
   const at = statement.indexOf(' ', random.integer(1, statement.length));
   const [before, after] = at < 0 ? [statement, ''] : [statement.slice(0, at), statement.slice(at + 1)];
@@ -266,7 +266,7 @@ function laidOut(random: RandomChoices, statement: string): string {
   ]);
 }
 
-/** One word is missing, doubled, at another place or written otherwise. */
+/** Drops, duplicates or respells one token of a statement. */
 function mistyped(random: RandomChoices, statement: string): string {
   const words = statement.split(' ');
   const at = random.integer(1, words.length - 1);

@@ -10,7 +10,7 @@ const resource = (random: RandomChoices): string =>
 const node = (random: RandomChoices): string => random.pick([...KNOWN.nodes, ...KNOWN.nodes, 'nowhere']);
 const form = (random: RandomChoices): string => random.pick(['', '', ' --output-as=xml']);
 
-/** Calls of Pacemaker's programs that change the configuration, by the program. */
+/** Generators for Pacemaker tool commands that change the configuration, by tool and option. */
 const CHANGES: Readonly<Record<string, Writer>> = {
   'crm_resource -p': (random) => {
     const section = random.pick(['', ' -m', ' --meta', ' -z']);
@@ -30,7 +30,7 @@ const CHANGES: Readonly<Record<string, Writer>> = {
   'crm_standby -v': (random) => `crm_standby -N ${node(random)} ${random.pick(['-v on', '-v off', '-D'])}`,
 };
 
-/** Calls that print. */
+/** Generators for read-only Pacemaker tool commands. */
 const QUESTIONS: Readonly<Record<string, Writer>> = {
   'crm_resource -l': (random) => `crm_resource -l${form(random)}`,
   'crm_resource -L': (random) => `crm_resource -L${form(random)}`,
@@ -45,18 +45,18 @@ const QUESTIONS: Readonly<Record<string, Writer>> = {
   crmadmin: (random) => `crmadmin -N${random.pick(['', ' cluster', ' remote'])}${form(random)}`,
 };
 
-/** The options that the help of each program has, also as scripts of older versions write them. */
+/** Commands that cover every option in each tool's help, including the forms that older scripts use. */
 const FORMS = readFileSync(new URL('./tool-forms.txt', import.meta.url), 'utf8')
   .trim()
   .split('\n');
 
-/** One of the forms: seeds from 0 on type them all, in their order. */
+/** Returns the tool command form for a seed. Seeds from 0 enumerate all forms in order. */
 export function formOfTool(seed: number): TypedLine {
   const line = FORMS[seed % FORMS.length] ?? '';
   return { kind: line.split(' ')[0] ?? '', line };
 }
 
-/** A call of one of Pacemaker's programs, by which scripts ask and change what crmsh and pcs do, too. */
+/** Generates a Pacemaker tool command of the kind that scripts use to query or change the configuration. */
 export function generateTool(random: RandomChoices): TypedLine {
   const isQuestion = random.chance(0.4);
   const writers = isQuestion ? QUESTIONS : CHANGES;

@@ -1,135 +1,138 @@
-/** A difference that is wanted; the READMEs of crm-syntax and pcs-commands say why, in the tables at their ends. */
+/**
+ * An intentional difference from crmsh, pcs or Pacemaker's tools. The tables at the end of the crm-syntax and
+ * pcs-commands READMEs give the reasons.
+ */
 interface Wanted {
   readonly line: RegExp;
-  /** Found in what differs. */
+  /** A pattern for the description of the difference. */
   readonly difference: RegExp;
 }
 
 const WANTED: readonly Wanted[] = [
-  // The tag follows.
+  // Holdfast updates the tags that refer to a renamed resource.
   { line: /^(configure )?rename [ac] /, difference: /obj_ref id="new/ },
   { line: /^rename /, difference: /there: <primitive [^>]*template=/ },
-  // It would name nothing.
+  // Holdfast refuses a tag that refers to a nonexistent resource.
   { line: /^(configure )?tag /, difference: /refers to resource \S+, which does not exist/ },
-  // Any word for yes and no.
+  // Holdfast accepts any spelling of a boolean.
   { line: /^resource maintenance \S+ no$/, difference: /Expected <resource> \[on\|off/ },
-  // The reference asks it of the clone, which has none.
+  // crmsh sets the utilization of a cloned primitive on the clone, which cannot have any.
   { line: /^resource utilization /, difference: /Invalid configuration/ },
-  // Values that the reference keeps and Pacemaker ignores.
+  // Holdfast refuses invalid values that crmsh stores and Pacemaker ignores.
   {
     line: /^resource (meta|utilization) /,
     difference: /the configuration is not valid: .* is not (a score|a whole number|one of)/,
   },
-  // A slip.
+  // Holdfast treats an unknown object type as a typo.
   { line: /^show /, difference: /is no type of object/ },
   { line: /^show .*type:user/, difference: /acl_target/ },
-  // Old and new ways to say that a clone is promotable are one.
+  // Holdfast does not distinguish `ms` from a clone with `promotable=true`.
   { line: /^show\b/, difference: /there: .*^ms \S+/ms },
   { line: /^show .*type:(ms|clone)/, difference: /promotable/ },
-  // Newer versions leave out what is assumed.
+  // Like newer crmsh versions, Holdfast omits the default comparison type.
   { line: /^show /, difference: /there: .*string:(eq|ne) /s },
-  // Pacemaker knows more parts of dates, and periods without an end.
+  // Like Pacemaker, Holdfast accepts more date spec fields than crmsh, and ranges without an end.
   { line: /date spec seconds=/, difference: /near <seconds=1>/ },
   { line: /date in start=\S+ (?!end=|\w+=\d)/, difference: /Expected at least 2 name-value pairs/ },
-  // Told when it is typed, or when it is committed.
+  // Holdfast reports an invalid value either when it is entered or when it is committed.
   {
     line: /^commit/,
     difference: /the configuration is not valid: .* is not (a score|a whole number|one of)/,
   },
-  // An agent that has no promote.
+  // Holdfast refuses a promotable clone of an agent that has no promote action.
   { line: /^(verify|configure )/, difference: /cannot be promoted/ },
-  // No schema knows operators in capitals.
+  // crmsh keeps uppercase operators, which no CIB schema allows.
   { line: /./, difference: /there: .* operation="[A-Z]+"/ },
-  // Capacities have no name of a node.
+  // For `nodeutil:`, crmsh selects `utilization` by a `uname` attribute that the element does not have.
   { line: /^\s*role .*nodeutil:/i, difference: /there: .*\/utilization\[@uname=/ },
-  // Attributes may stand behind parameters.
+  // Holdfast allows the attributes of an operation after its parameters.
   { line: / op /, difference: /Attribute order error/ },
-  // The way to load may be left out.
+  // Holdfast allows `load` without a method.
   { line: /^load \S+$/, difference: /Expected 2 arguments/ },
-  // The reference stumbles over tags, whose members go first.
+  // crmsh fails on tags because it deletes their members first.
   { line: /^(load|erase)\b/, difference: /^there: ERROR: object \S+ does not exist$/m },
-  // One set for all attributes of a node.
+  // Holdfast keeps all attributes of a node in one set.
   {
     line: /^node (ready|maintenance|attribute) /,
     difference: /there: <node .*<\/><\/><instance_attributes>/,
   },
-  // Said of what is managed anyway.
+  // Like newer crmsh versions, Holdfast removes `is-managed=true` when it sets maintenance.
   { line: /^resource maintenance /, difference: /there: .*name="is-managed" value="true"/ },
-  // Options go into a set of another kind that has the same id.
+  // crmsh puts options into a set of another kind that has the same ID. Holdfast refuses the duplicate ID.
   { line: /^(property|rsc_defaults|op_defaults) /, difference: /there is already an object set\d+/ },
-  // A default that a set has already is changed there.
+  // Holdfast updates a default in the set that already contains it. crmsh adds a second set.
   {
     line: /^\s*(rsc|op)_defaults (?!set|\$id|rule)/i,
     difference: /there: (rsc|op)_defaults: <meta_attributes id="(rsc|op)-options">/,
   },
-  // The same statement twice in a text does no harm.
+  // Holdfast accepts the same statement twice in one input.
   { line: /^filter /, difference: /Duplicate resource: / },
-  // Levels of new targets are added.
+  // Holdfast merges a second `fencing_topology` into the existing one.
   { line: /^fencing_topology /, difference: /Found existing fencing_topology/ },
-  // Force is against the word of agents, not for what no Pacemaker can use.
+  // In Holdfast, `-F` overrides checks against agent metadata but does not commit an invalid configuration.
   { line: /^-F /, difference: /the configuration is not valid/ },
-  // Kinds of events count together.
+  // Holdfast merges multiple `select` clauses of an alert.
   {
     line: /^alert .* select .* select /,
     difference: /<\/select_\w+><\/><select>|<select_\w+><\/><\/><select>/,
   },
   { line: /^configure alert .* select .* select /, difference: /Extra element alerts/ },
-  // Old options become the defaults that they were.
+  // Holdfast converts legacy `default-*` properties to the equivalent defaults.
   { line: /^configure property default-/, difference: /there: .*nvpair/ },
-  // Newer versions of pcs refuse what this one calls deprecated.
+  // Like newer pcs versions, Holdfast refuses what pcs 0.11 only reports as deprecated.
   { line: /^stonith /, difference: /is deprecated and will be removed/ },
-  // The tag loses what is removed.
+  // Holdfast removes a deleted resource from its tags. pcs refuses the deletion.
   { line: /^(resource|stonith) (delete|remove) /, difference: /it is referenced in the tag/ },
-  // Sets name the clone, too.
+  // When a resource is cloned, Holdfast also updates resource sets to name the clone.
   { line: /^resource (clone|promotable) /, difference: /here: .*<resource_set>/ },
-  // Whole clones and bundles can be moved.
+  // Holdfast can move whole clones and bundles.
   { line: /^resource move-with-constraint /, difference: /cannot move (cloned|bundle) resources/ },
-  // Bundles have meta attributes.
+  // Holdfast allows `resource meta` on a bundle.
   { line: /^resource meta /, difference: /unable to find a resource\/clone\/group: bu/ },
-  // The provider that a statement means without one.
+  // Holdfast resolves an agent name without a provider to `heartbeat`. pcs refuses it as ambiguous.
   { line: /^resource create /, difference: /Multiple agents match/ },
-  // Nobody can use a value that is none, forced or not.
+  // Holdfast refuses an invalid property value even with `--force`.
   { line: /^property set .* --force$/, difference: /the configuration is not valid/ },
-  // A value that is none would be ignored by Pacemaker, or refused when it is too late.
+  // Holdfast refuses invalid values that Pacemaker would ignore or reject only later.
   {
     line: /^(resource|stonith|constraint location) /,
     difference: /is no value of|is not a (score|duration)|is not a number from 1 to 9|refers to resource/,
   },
-  // The agent does not know it.
+  // Holdfast refuses an operation that the agent does not support.
   { line: /^resource op add /, difference: /has no operation/ },
-  // A rule about nodes in a set without values changes nothing.
+  // Holdfast refuses a defaults set that has a node rule but no values, because it would have no effect.
   { line: /^resource op defaults set create /, difference: /there is no value for them/ },
-  // A lost machine would keep its resources.
+  // Holdfast refuses to disable the last fence device, because a lost node could then not be recovered.
   { line: /^stonith disable /, difference: /no fence device would be left/ },
-  // The whole rule may be one word, as in defaults.
+  // Holdfast accepts a whole rule as one quoted argument, as it does for defaults.
   { line: /^constraint location \S+ rule "[^"]+"$/, difference: /not a valid rule expression/ },
-  // What is said again, or to several at once, does no harm.
+  // Holdfast can delete several resources at once, and tolerates a repeated ID.
   { line: /^resource (delete|remove) \S+ \S/, difference: /Usage: pcs resource (delete|remove)/ },
   { line: /^alert remove (\S+) \1$/, difference: /does not exist/ },
-  // A file may be another machine's, whose services are not known here.
+  // Holdfast accepts an unknown system service in a CIB file, which may be meant for another host.
   { line: /^resource create \S+ (systemd|lsb|service):/, difference: /does not provide valid metadata/ },
-  // Fence devices are not among the resources, and machines without a vote are members.
+  // Holdfast refuses fence devices in `resource` commands, and has non-voting nodes instead of remote nodes.
   { line: /^resource /, difference: /pcs stonith create|which no group has|are members, too/ },
-  // What only a running cluster can do there is done to the file.
+  // Holdfast applies to a CIB file some commands that pcs supports only on a live cluster.
   { line: /^(resource|stonith) /, difference: /there: Error: .*'(-f|--force|--brief)'/ },
   { line: /^constraint location \S+ rule /, difference: /unexpected '(to|days=1)'/ },
   { line: /^resource defaults set .* days=/, difference: /invalid duration option 'days'/ },
-  // The score of an order is the old word for its kind.
+  // Holdfast converts the legacy score of an ordering to the equivalent kind.
   { line: /^constraint order .* score=/, difference: /^other result/ },
-  // It is the name that the cluster shows.
+  // Holdfast allows changing `cluster-name`, which is only the displayed name.
   {
     line: /^property (un)?set .*cluster-name/,
     difference: /invalid cluster property option|cannot be removed/,
   },
-  // The reference's own schema has no type of this name.
+  // Pacemaker prints the node type `cluster`, which its own schema does not allow.
   { line: /^crmadmin .*--output-as=xml$/, difference: /there: .*type="cluster"/s },
-  // A value that is none.
+  // Holdfast refuses an invalid value for `no-quorum-policy`.
   { line: /^crm_attribute .*no-quorum-policy /, difference: /is not one of/ },
-  // One line moves members from group to group.
+  // Holdfast lets one `filter` command move members from one group to another.
   { line: /^filter /, difference: /Child primitive:\S+ already in group/ },
 ];
 
-/** True for a difference between the shells that is wanted. */
+/** Returns whether a difference between the original tool and Holdfast is intentional. */
 export function isOnPurpose(line: string, difference: readonly string[]): boolean {
   const text = difference.join('\n');
   return WANTED.some((each) => each.line.test(line) && each.difference.test(text));

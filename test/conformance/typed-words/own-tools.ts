@@ -8,12 +8,12 @@ import { splitWords } from './split-words.ts';
 import { isAside, OUR_TOOLS, withoutColours } from './typed-shell.ts';
 import type { Answer, LineTaker } from './typist.ts';
 
-/** Answers calls of Pacemaker's programs in this process: hundreds of them would start as many of Node. */
+/** Runs Holdfast's versions of Pacemaker's tools in this process, to avoid starting hundreds of Node processes. */
 export class OwnTools implements LineTaker {
   readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-own-tools-'));
   readonly #file = join(this.#folder, 'cib.xml');
 
-  /** For programs that stand for themselves. */
+  /** The fallback for tools that must run as a separate process. */
   readonly #others = new Caller(OUR_TOOLS, { isExact: true });
 
   async reset(at: unknown, cib: string): Promise<void> {
@@ -21,16 +21,16 @@ export class OwnTools implements LineTaker {
     await this.#others.reset(at, cib);
   }
 
-  /** A call refuses at once. */
+  /** Returns false, because a single invocation reports its errors immediately. */
   async isRefusedLater(): Promise<boolean> {
     return false;
   }
 
   async type(line: string): Promise<Answer> {
     const [program = '', ...args] = splitWords(line);
-    // Files are looked for where the program is called.
+    // Commands that name a file need a subprocess, because the path is relative to the working directory.
     if (!PROGRAMS.includes(program) || line.includes('cib.xml')) return this.#others.type(line);
-    // Questions about agents look there.
+    // Agent queries find the CIB through this environment variable.
     process.env['CIB_file'] = this.#file;
     process.env['CIB_shadow_dir'] = this.#folder;
     const { code, stdout } = await answerHere(program, args, { file: this.#file });

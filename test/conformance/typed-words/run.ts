@@ -1,10 +1,10 @@
 /**
- * Types generated lines into the installed crmsh and into ours, and compares what comes of them:
+ * Runs generated lines through the installed crmsh and through Holdfast, and compares the results:
  *   node --conditions=source test/conformance/typed-words/run.ts [--seed FIRST] [--count N] [--family NAME,...]
- * Prints each difference that is not wanted, and the share of right answers by kind. With `--parsed COUNT` it is about
- * single statements, which only the parsers read: some thousand in a few seconds. With `--shown FOLDER` it is about the
- * statements that both make of the CIBs there. With `--lines FILE` the lines of a file are typed in place of generated
- * ones, into one family; empty lines part its sessions.
+ * Prints each unintentional difference and the pass rate by kind. `--parsed COUNT` compares only the parsers on single
+ * statements, at thousands in a few seconds. `--shown FOLDER` compares the statements printed for the CIBs in a
+ * directory. `--lines FILE` runs the lines of a file in one family instead of generated ones; blank lines separate its
+ * sessions.
  */
 import { readFileSync } from 'node:fs';
 import { RandomChoices } from '../scheduler/fuzz/random.ts';
@@ -59,10 +59,10 @@ function comparisonOf(family: Family): Comparison {
   return found;
 }
 
-/** Lines whose answer is what they print. */
+/** Matches queries, whose output is compared instead of the resulting CIB. */
 const ASKS = /^(crm )?(configure )?(show|get-property)\b| show\b/;
 
-/** Sessions of a family with their numbers. */
+/** Returns the sessions of a family, each with its seed or its position in the `--lines` file. */
 function sessionsOf(family: Family): readonly (readonly [number, readonly TypedLine[]])[] {
   const typed = option('--lines', '');
   if (typed === '')

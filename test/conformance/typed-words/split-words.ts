@@ -1,4 +1,4 @@
-/** Words of a line as a shell hands them to a program: quotes keep blanks together and are taken away. */
+/** Splits a line into arguments as a shell does. Quotes group spaces and are removed. */
 export function splitWords(line: string): string[] {
   const words = [...line.matchAll(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g)];
   return words.map(([word]) => word.replace(/'([^']*)'|"([^"]*)"/g, '$1$2'));

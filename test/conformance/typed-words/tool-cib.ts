@@ -2,14 +2,14 @@ import { BASE_CIB, nvpair } from './base-cib.ts';
 
 interface Done {
   readonly operation: string;
-  /** Milliseconds; 0: it does not come again. */
+  /** The interval in milliseconds, or 0 for a non-recurring operation. */
   readonly interval?: number;
   readonly code?: number;
 }
 
 const KEY = '11111111-1111-1111-1111-111111111111';
 
-/** The operations of a node with a resource. */
+/** Returns the `lrm_resource` XML with the operations of one resource on one node. */
 function history(
   resource: string,
   operations: readonly Done[],
@@ -91,7 +91,7 @@ const ATTRIBUTES: Readonly<Record<string, string>> = {
   2: `<instance_attributes id="nodes-2">${nvpair('nodes-2', 'standby', 'on')}</instance_attributes>`,
 };
 
-/** A cluster in which things run, have failed and were moved, for the options of Pacemaker's programs. */
+/** A CIB with running, failed and moved resources, for testing the options of Pacemaker's tools. */
 export const TOOL_CIB = BASE_CIB.replace(
   /<node id="([12])" uname="(\w+)"\/>/g,
   (_, id: string, name: string) => `<node id="${id}" uname="${name}">${ATTRIBUTES[id]}</node>`,

@@ -4,19 +4,19 @@ import { join } from 'node:path';
 import { KNOWN } from './base-cib.ts';
 import { FILES } from './generate-session.ts';
 
-/** Where lines are typed: it decides how a shell is asked for the sign that it has done with one. */
+/** The crmsh level at which lines are entered. It determines the sentinel command that follows each line. */
 export type TypedAt = 'root' | 'configure';
 
-/** A shell that takes the lines of crmsh. */
+/** A program to run, with its fixed arguments. */
 export interface ShellProgram {
   readonly command: string;
   readonly args: readonly string[];
 }
 
 const ROOT = join(import.meta.dirname, '../../..');
-/** Id of something that is not there: both name it when they are asked to show it. */
+/** A nonexistent object ID. Both shells print it in an error for `show`, which marks the end of the output. */
 const SIGN = 'typed-words-sign';
-/** Printed by both shells for the two questions below. */
+/** Matches the output of either shell for the sentinel commands in `QUESTION`. */
 const SIGN_LINE = new RegExp(`^(core.skill_level = .*|skill-level ".*|(ERROR|error): .*${SIGN}.*)$`);
 const QUESTION: Readonly<Record<TypedAt, string>> = {
   root: 'options show core.skill_level',
@@ -25,15 +25,15 @@ const QUESTION: Readonly<Record<TypedAt, string>> = {
 const TIMEOUT_MS = 60_000;
 
 const BUNDLE = join(ROOT, 'packages/cli/dist/bundle');
-/** The file in the folder of a call. */
+/** The pcs arguments that select the CIB file in the working directory. */
 const ON_FILE = ['-f', 'cib.xml'];
 
-/** The programs of this repository; they must have been built. */
+/** Holdfast's `crm` program. The bundle must have been built. */
 export const OURS: ShellProgram = { command: join(BUNDLE, 'crm'), args: [] };
 export const OUR_PCS: ShellProgram = { command: join(BUNDLE, 'pcs'), args: ON_FILE };
-/** Takes the name of one of Pacemaker's programs before its arguments. */
+/** Holdfast's versions of Pacemaker's tools. The tool name is the first argument. */
 export const OUR_TOOLS: ShellProgram = { command: join(BUNDLE, 'holdfast'), args: ['tool'] };
-/** Names of nodes are those of the loopback interface, in a network and with a table of hosts of their own. */
+/** Sets up private network and mount namespaces in which the node names resolve to the loopback address. */
 const APART = [
   'ip link set lo up',
   'hosts=$(mktemp)',
@@ -49,45 +49,45 @@ const apart = (command: string, args: readonly string[] = []): ShellProgram => (
 
 const flat = ({ command, args }: ShellProgram): readonly string[] => [command, ...args];
 
-/** The one of Debian: some of its commands ping the nodes they name. */
+/** Debian's crmsh. It runs in its own network namespace because some commands ping the nodes they name. */
 export const REFERENCE: ShellProgram = apart('/usr/sbin/crm');
-/** A shell of the machine, for lines that call `crm`, also with pipes and files. */
+/** A system shell in which `crm` is Holdfast's, for command lines with pipes and redirections. */
 export const OUR_PROMPT: ShellProgram = {
   command: '/bin/sh',
   args: ['-c', `crm() { '${OURS.command}' "$@"; }; eval "$0"`],
 };
 export const REFERENCE_PROMPT: ShellProgram = apart('/bin/sh', ['-c', 'eval "$0"']);
-/** The one of Debian, installed or in the path. */
+/** Debian's pcs, found through `PATH`. */
 export const REFERENCE_PCS: ShellProgram = apart('pcs', ON_FILE);
 
-/** Pacemaker's programs, by their names. */
+/** Pacemaker's tools. The tool name is the first argument. */
 export const REFERENCE_TOOLS: ShellProgram = apart('env');
-/** The same on a machine that is a node of the configuration: some options are for the local one. */
+/** Pacemaker's tools with the hostname set to a configured node, because some options use the local node. */
 export const REFERENCE_TOOLS_ON_NODE: ShellProgram = {
   command: 'unshare',
   args: ['--uts', '/bin/sh', '-c', `hostname ${KNOWN.nodes[0]}; exec "$0" "$@"`, ...flat(REFERENCE_TOOLS)],
 };
 
-/** Version of a reference; undefined where it cannot run, or not apart from the network. */
+/** Returns the version of an installed tool, or undefined if it cannot run in its own network namespace. */
 export function referenceVersion({ command, args }: ShellProgram = REFERENCE): string | undefined {
   const { status, stdout } = spawnSync(command, [...args, '--version'], { encoding: 'utf8' });
   return status === 0 ? /\d+(\.\d+)+/.exec(stdout)?.[0] : undefined;
 }
 
-/** A running shell that works on a file. What it prints is told line by line of what was typed. */
+/** An interactive shell process that works on a CIB file and returns the output of each input line. */
 export class TypedShell {
   readonly #process: ChildProcess;
   #printed = '';
   #arrived: () => void = () => undefined;
   #ended = false;
 
-  /** @param file the CIB it works on, which others may replace between two lines typed at the root */
+  /** @param file the CIB file, which the caller may replace between two lines entered at the root level */
   constructor(
     { command, args }: ShellProgram,
     { file, home }: { readonly file: string; readonly home: string },
   ) {
-    // One pipe for both streams, so that they stay in order. What Node gives a child is a socket, which a hundred short
-    // lines fill: the rest would come behind the sign.
+    // Both streams go through one real pipe so that they stay in order. Node gives a child a socket, which about a
+    // hundred short lines fill, and the rest would then arrive after the sentinel.
     this.#process = spawn('/bin/sh', ['-c', '"$0" "$@" 2>&1 | cat', command, ...args], {
       env: environment({ file, home }),
       cwd: home,
@@ -105,7 +105,7 @@ export class TypedShell {
     });
   }
 
-  /** Types a line; returns its answer. @throws Error when the shell ends, or is silent for a minute */
+  /** Sends a line and returns its output. @throws Error if the shell exits or does not respond within a minute */
   async type(line: string, at: TypedAt): Promise<string[]> {
     this.#printed = '';
     this.#process.stdin?.write(`${line}\n${QUESTION[at]}\n`);
@@ -127,29 +127,29 @@ export class TypedShell {
     }
   }
 
-  /** Ends the process. */
+  /** Kills the shell and waits for it to exit. */
   async close(): Promise<void> {
     if (this.#ended) return;
     const closed = new Promise((resolve) => this.#process.once('close', resolve));
-    // All of the pipeline, which is a group of its own.
+    // The negative PID signals the whole pipeline, which has its own process group.
     if (this.#process.pid !== undefined) process.kill(-this.#process.pid, 'SIGKILL');
     await closed;
   }
 }
 
-/** Remarks of crmsh about how a command was written, and advice of ours, which may come behind the sign. */
+/** Matches crmsh's notes on command syntax and Holdfast's hints, which may arrive after the sentinel. */
 const ASIDE =
   /is deprecated, please use|is accepted as|^ {2}(why|do): |^cib\.commit: |^error: Could not connect to controller/;
 
-/** Colours of a page. */
+/** Matches a CSS rule in HTML output. */
 const STYLE = /^(<style>)?[.\w][\w., -]* \{ [^{}]* \}(<\/style>)?$/;
 
-/** True for a line that says nothing of what became of a command. */
+/** Returns whether an output line is irrelevant to the result of a command. */
 export function isAside(line: string): boolean {
   return ASIDE.test(line) || STYLE.test(line) || line.startsWith('Deprecation Warning: ');
 }
 
-/** Variables of a program that works on a file. @param home a folder that `prepareHome` has filled */
+/** Returns the environment for a program that works on a CIB file. @param home a directory set up by `prepareHome` */
 export function environment({
   file,
   home,
@@ -168,13 +168,16 @@ export function environment({
   };
 }
 
-/** A line as it looks on a terminal without colours. */
+/** Strips ANSI color codes and trailing whitespace from a line. */
 export function withoutColours(line: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what is printed
   return line.replace(/\x1b\[[\d;]*m/g, '').trimEnd();
 }
 
-/** Files to load, an editor that changes `Dummy` to `Stateful`, and who tells the ids of nodes where no cluster runs. */
+/**
+ * Creates the files for `load`, an editor that changes `Dummy` to `Stateful`, and a stub `crm_node` that lists the node
+ * IDs without a cluster.
+ */
 export function prepareHome(home: string): void {
   const members = KNOWN.nodes.map((name, at) => `echo ${at + 1} ${name} member`);
   writeFileSync(join(home, 'crm_node'), ['#!/bin/sh', ...members, ''].join('\n'), { mode: 0o755 });

@@ -10,7 +10,7 @@ import { OURS, REFERENCE, REFERENCE_PCS, referenceVersion, type ShellProgram } f
 
 const isBuilt = existsSync(OURS.command);
 
-/** Undefined: the reference can be asked. */
+/** Returns why the comparison with an installed tool cannot run, or undefined if it can. */
 function missing(name: string, program: ShellProgram, wanted: string): string | undefined {
   const version = referenceVersion(program);
   if (isBuilt && version?.startsWith(wanted)) return undefined;
@@ -21,10 +21,10 @@ const withoutCrm = missing('crmsh', REFERENCE, '4.4');
 const withoutPcs = missing('pcs', REFERENCE_PCS, '0.11');
 
 const withoutParser = referenceVersion(REFERENCE)?.startsWith('4.4') ? undefined : 'needs crmsh 4.4';
-/** Statements of 500 that may differ. */
+/** The number of statements out of 500 that may differ. */
 const MOST_DIFFERENT = 12;
 
-/** Options are answered without starting a program: every seventh line is typed, and of questions to pcs a few. */
+/** Returns the seeds to test. Tool options run in process, so every seventh is tested; pcs queries get a few. */
 function seedsOf(family: Family, first: number): number[] {
   const count = { option: 120, view: 12 }[family as string] ?? 1;
   return Array.from({ length: count }, (_, at) => first + 7 * at);
@@ -34,19 +34,19 @@ function skipNote(reason: string | undefined): string {
   return reason === undefined ? '' : ` (skipped: ${reason})`;
 }
 
-describe('typed words', () => {
+describe('generated command lines', () => {
   test('are determined by their seed', () => {
     expect(generateLines(7, 'statement')).toEqual(generateLines(7, 'statement'));
     expect(generateLines(7, 'statement')).not.toEqual(generateLines(8, 'statement'));
   });
 
   test.skipIf(withoutParser !== undefined || !haveCases())(
-    `nearly all statements say the same to the parser of crmsh and to ours${skipNote(withoutParser)}`,
+    `nearly all statements parse the same in crmsh and in Holdfast${skipNote(withoutParser)}`,
     { timeout: 60_000 },
     () => {
       const lines = changedStatements(new RandomChoices(7), 500);
       const different = differentStatements(lines);
-      // The rest are letters in another case, which mean the same here.
+      // The tolerated differences are in letter case, which Holdfast ignores.
       expect(different.map(({ line }) => line).slice(MOST_DIFFERENT)).toEqual([]);
     },
   );
@@ -65,7 +65,7 @@ describe('typed words', () => {
     ['view', 0, 1, withoutPcs],
   ] as const)('%s', (family, seed, least, reason) => {
     test.skipIf(reason !== undefined)(
-      `lines have the same result in the installed program and in ours${skipNote(reason)}`,
+      `lines have the same result in the installed tool and in Holdfast${skipNote(reason)}`,
       { timeout: 180_000 },
       async () => {
         const { through }: FamilyOfLines = FAMILIES[family];

@@ -4,29 +4,29 @@ import { join } from 'node:path';
 import { isRefused } from './is-refused.ts';
 import { prepareHome, type ShellProgram, type TypedAt, TypedShell } from './typed-shell.ts';
 
-/** A program's answer to a line. */
+/** The result of running one input line. */
 export interface Answer {
   readonly printed: readonly string[];
   readonly isRefused: boolean;
-  /** Of a program that was called for the line. */
+  /** The exit code, if a process was started for this line. */
   readonly code?: number;
-  /** The draft behind a line of the configuration, else the CIB. */
+  /** The uncommitted configuration after a line at the `configure` level, otherwise the CIB file. */
   readonly xml: string;
 }
 
-/** Takes lines, each of which finds what those before it left behind. */
+/** Runs input lines in sequence. Each line sees the changes of the earlier ones. */
 export interface LineTaker {
-  /** Goes back to the CIB with which every case begins. */
+  /** Restores the initial CIB and goes to the level `at`. */
   reset(at: TypedAt, cib: string): Promise<void>;
-  /** Types a line behind those before it. @throws Error where there is no answer */
+  /** Runs the next line. @throws Error if the program does not respond */
   type(line: string): Promise<Answer>;
-  /** True when what the line left behind is called invalid, so that it could not be committed. */
+  /** Returns whether the resulting configuration fails verification and so could not be committed. */
   isRefusedLater(): Promise<boolean>;
-  /** Ends what runs, and removes the files. */
+  /** Stops any running process and removes the temporary files. */
   close(): Promise<void>;
 }
 
-/** Types lines into one of the shells, in a folder of its own. */
+/** Runs lines in one interactive shell, either crmsh or Holdfast's, in a temporary directory. */
 export class Typist implements LineTaker {
   readonly #program: ShellProgram;
   readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-typed-'));
@@ -47,7 +47,7 @@ export class Typist implements LineTaker {
       this.#shell = new TypedShell(this.#program, { file: this.#file, home: this.#home });
       this.#at = 'root';
     }
-    // Both shells keep what they read, and commit a draft that is left.
+    // Both shells cache the CIB and commit pending changes on leaving the level, so a refresh is needed first.
     await this.#shell.type(this.#at === 'root' ? 'configure refresh' : 'refresh', this.#at);
     if (this.#at !== at) await this.#shell.type(at === 'root' ? 'up' : 'configure', at);
     this.#at = at;
@@ -58,7 +58,7 @@ export class Typist implements LineTaker {
     return isRefused(await this.#shell.type(this.#at === 'root' ? 'configure verify' : 'verify', this.#at));
   }
 
-  /** A shell that does not answer is ended. */
+  /** Runs a line, and kills the shell if it does not respond. */
   async type(line: string): Promise<Answer> {
     const shell = this.#shell;
     if (!shell) throw new Error('reset first');

@@ -7,36 +7,36 @@ import { foresee } from '../../../packages/node/test/foresee.ts';
 import { computePolicy } from '../compute-policy.ts';
 import { narrowed } from './narrowed-design.ts';
 
-/** A lost machine stays away for so long: the others have certainly begun all that they can do. Milliseconds. */
+/** How long a lost node stays down, enough for the others to start all possible recovery. Milliseconds. */
 const AWAY_MS = 45_000;
-/** A machine that came back has its services again, and what moved for them is in its place. Milliseconds. */
+/** Time for a node to rejoin and for the resources to return to their final placement. Milliseconds. */
 const REST_MS = 30_000;
 const MOST_WAIT_MS = 120_000;
-/** Drawn apart from the scenario's own chance. */
+/** Separates this file's random sequence from that of the scenario. */
 const STREAM = 0x6c6f7373;
 
-/** Record of one loss, as sentences to be compared. */
+/** The forecast and the actual outcome of one node loss, as comparable strings. */
 export interface Loss {
   readonly member: string;
-  /** Without a proof of its end. */
+  /** True if the forecast says that fencing of the node cannot be confirmed. */
   readonly unproven: boolean;
   readonly forecast: string;
-  /** The same question asked by the command line, with the state that the leader asked about. */
+  /** The forecast that the command line computes from the same state as the leader. */
   readonly asked: string;
   readonly outcome: string;
 }
 
 export interface Losses {
   readonly losses: readonly Loss[];
-  /** Of the world's checkers, or that something could not be tried. */
+  /** The findings of the simulator's checkers, and any loss that could not be tested. */
   readonly findings: readonly string[];
   readonly story: readonly string[];
 }
 
 /**
- * Generates a cluster, and really loses each of its members, one after the other; each comes back before the next.
+ * Generates a cluster and powers off each node in turn. Each node rejoins before the next is lost.
  *
- * @param outOfReach members that have no way to the fence device
+ * @param outOfReach the nodes that cannot reach the fence device
  */
 export function loseEachMember(seed: number, traceLines = 0, outOfReach: readonly string[] = []): Losses {
   const random = new SeededRandom(seed ^ STREAM);
@@ -90,7 +90,7 @@ export function loseEachMember(seed: number, traceLines = 0, outOfReach: readonl
   return { losses, findings, story: world.trace.lines() };
 }
 
-/** Sentence about a loss without its reasons, which only a forecast has. */
+/** Describes a loss without the reasons, which only a forecast has. */
 function sentence(member: string, quorum: boolean, stops: readonly LostService[]): string {
   const gone = new Set(stops.filter(({ unpromoted }) => !unpromoted).map(({ resource }) => resource));
   const named = stops
@@ -107,8 +107,8 @@ function serviceOf(name: string): LostService {
 }
 
 /**
- * Trouble from before: a service failed on its host, where a single failure may count for good; an agent is not
- * installed somewhere, which the probes of the daemon's next life have found; somebody put a member in standby.
+ * Randomly adds earlier problems: a service failure, which may ban its node permanently; a missing agent, which the
+ * probes after a daemon restart discover; and a node in standby.
  */
 function prepare(run: Scenario, random: SeededRandom): void {
   const { design, services } = run.world;
@@ -132,7 +132,7 @@ function prepare(run: Scenario, random: SeededRandom): void {
   run.run(20_000);
 }
 
-/** The forecast of all members in contact, as soon as the cluster is at rest and knows it. */
+/** Waits until the leader has a forecast for every node that is powered on, and returns it. */
 function forecastOf(run: Scenario): readonly LossForecast[] | undefined {
   const all = run.world.design.hostNames.filter((name) => run.world.isOn(name)).length;
   const latest = () => leaderOf(run)?.node?.status()?.forecast;

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { loseEachMember } from './lose-each-member.ts';
 
-/** Drawn once: among them are members without a vote, a witness, a pair, and clusters without fencing. */
+/** These seeds include non-voting nodes, a witness, a two-node cluster and clusters without fencing. */
 const SEEDS = [1, 3, 5, 8, 11, 13, 44, 53, 61, 74];
 
-/** A pair and a cluster of three, with services on n1 that only fencing lets go. */
+/** Clusters of two and three nodes with services on n1 that can be recovered only after fencing. */
 const FAR = [61, 74];
 
-describe('what is forecast for the loss of a member', () => {
-  it.each(SEEDS)('comes true in generated cluster %i', { timeout: 120_000 }, (seed) => {
+describe('the forecast for the loss of a node', () => {
+  it.each(SEEDS)('matches the outcome in generated cluster %i', { timeout: 120_000 }, (seed) => {
     const { losses, findings } = loseEachMember(seed);
     expect(findings).toEqual([]);
     expect(losses.length).toBeGreaterThan(1);
@@ -16,7 +16,7 @@ describe('what is forecast for the loss of a member', () => {
     expect(losses.map(({ asked }) => asked)).toEqual(losses.map(({ outcome }) => outcome));
   });
 
-  it.each(FAR)('comes true in cluster %i, where only n1 reaches the fence device', (seed) => {
+  it.each(FAR)('matches the outcome in cluster %i, where only n1 reaches the fence device', (seed) => {
     const { losses, findings } = loseEachMember(seed, 0, ['n2', 'n3']);
     expect(findings).toEqual([]);
     expect(losses.filter(({ unproven }) => unproven).map(({ member }) => member)).toEqual(['n1']);

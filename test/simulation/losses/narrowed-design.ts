@@ -1,7 +1,7 @@
 import type { AttributeBlock, Clone, Constraint, Primitive, Resource } from '@holdfast/model';
 import type { ClusterDesign, SeededRandom } from '@holdfast/simulator';
 
-/** Capacity that every node gets, and what a service takes of it, in the same unit. */
+/** The possible capacities of a node and utilizations of a service, in the same unit. */
 const ROOM = [2, 3, 4] as const;
 const TAKES = [1, 1, 2] as const;
 
@@ -11,8 +11,8 @@ function block(id: string, values: Readonly<Record<string, string>>): AttributeB
 }
 
 /**
- * A design with more ways to have no other place: bans, services that keep apart, nodes that are too small, a few
- * copies of a clone, few failures that are forgiven, fence devices that do not reach everybody.
+ * Adds random obstacles to recovery to a design: bans, anti-colocation, small node capacities, a clone with few
+ * instances, a low migration threshold, and fence devices that cover only some nodes.
  */
 export function narrowed(drawn: ClusterDesign, random: SeededRandom): ClusterDesign {
   const hosts = drawn.hostNames.filter((name) => !drawn.roles.get(name)?.witness);
@@ -32,7 +32,7 @@ export function narrowed(drawn: ClusterDesign, random: SeededRandom): ClusterDes
     attributes: [],
     utilization: [block(`${name}-room`, { slots: String(random.pick(ROOM)) })],
   }));
-  // One plan may lead to another one, which an idle cluster makes at its next look: here soon, so that it is seen.
+  // A transition may lead to another at the next recheck. A short interval lets the test observe that.
   const options = {
     'cluster-recheck-interval': '10s',
     ...(sized ? { 'placement-strategy': random.pick(['utilization', 'balanced'] as const) } : {}),
@@ -50,7 +50,7 @@ function isDevice(resource: Resource): boolean {
   return resource.kind === 'primitive' && resource.class === 'stonith';
 }
 
-/** `strict`: a single failure is enough to stay away from that node. */
+/** Sets `migration-threshold=1` if `strict`, so that one failure bans the node. */
 function careful(one: Primitive, strict: boolean): Primitive {
   if (!strict) return one;
   return { ...one, meta: [...one.meta, block(`${one.id}-strict`, { 'migration-threshold': '1' })] };
@@ -100,7 +100,7 @@ function bans(placed: readonly string[], hosts: readonly string[], random: Seede
   );
 }
 
-/** Two single services that never share a node. */
+/** Randomly returns a constraint that keeps two primitives on different nodes. */
 function apart(resources: readonly Resource[], random: SeededRandom): Constraint[] {
   const singles = resources.filter((each) => each.kind === 'primitive' && !isDevice(each));
   const [one, other] = singles.slice(-2);

@@ -1,9 +1,9 @@
 /**
- * Loses each member of many generated clusters, and prints where the forecast was wrong.
+ * Powers off each node of many generated clusters, and prints the cases where the forecast was wrong.
  *
  *   node --conditions=source test/simulation/losses/run-losses.ts [--first SEED] [--count N] [--story LINES]
  *
- * Exits 1 when a forecast was wrong.
+ * Exits with 1 if a forecast was wrong.
  */
 import { parseArgs } from 'node:util';
 import { loseEachMember } from './lose-each-member.ts';

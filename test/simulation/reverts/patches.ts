@@ -9,7 +9,7 @@ export interface Patch {
   readonly replacement: string;
 }
 
-/** Returns a patch that evaluates another expression in place of one while the fix is reverted. */
+/** Returns a patch that evaluates `reverted` instead of `fixed` while the fix is reverted. */
 export function expression(file: string, fixed: string, reverted: string): Patch {
   return { file, original: fixed, replacement: `(REVERTED ? (${reverted}) : (${fixed}))` };
 }

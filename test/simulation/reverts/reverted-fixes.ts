@@ -1,11 +1,11 @@
 import { expression, type Patch } from './patches.ts';
 
-/** A safety fix, the patches that undo it, and the finding with which the simulator has to notice that. */
+/** A safety fix, the patches that revert it, and the finding that the simulator must then report. */
 export interface RevertedFix {
   readonly patches: readonly Patch[];
   /** Matches "CHECKER: message". */
   readonly finding: RegExp;
-  /** The first seed of the operator mode that has the finding. It is tried first, and may be out of date. */
+  /** The first seed of the operator mode that produces the finding. It is tried first, and may be out of date. */
   readonly seed: number;
 }
 

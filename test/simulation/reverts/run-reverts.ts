@@ -1,11 +1,11 @@
 /**
  * Reverts safety fixes one at a time, in memory, and searches the operator mode of the simulator for a seed that
- * notices it.
+ * detects the revert.
  *
  *   node --conditions=source test/simulation/reverts/run-reverts.ts [--recorded] [--all-seeds] [FIX...]
  *
- * Prints the first such seed of each fix. `--recorded` tries the recorded seed before the others, and `--all-seeds`
- * lists every such seed. Exits 1 if a revert is not noticed within 300 seeds.
+ * Prints the first such seed for each fix. `--recorded` tries the recorded seed first, and `--all-seeds` lists every
+ * such seed. Exits with 1 if a revert is not detected within 300 seeds.
  */
 import { parseArgs } from 'node:util';
 import { installPatches, selectRevertedFix } from './patches.ts';

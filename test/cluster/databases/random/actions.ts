@@ -4,12 +4,12 @@ import type { Machine } from '../../namespaces/machine.ts';
 import { writeSetting } from './engines.ts';
 import type { Step } from './faults.ts';
 
-/** A command that a DBA runs, and the evidence that it has done its work. */
+/** A command that a DBA runs, and a check that it had its effect. */
 export interface PreparedCommand {
   readonly words: string;
   /**
-   * Called as soon as the command has exited with status 0. Returns what it has left undone. `isDisturbed`: a fault may
-   * have changed the state again, so only lasting evidence counts.
+   * Called when the command has exited with status 0. Returns the effects that are missing. If `isDisturbed`, a fault
+   * may have changed the state again, so only permanent effects are checked.
    */
   readonly verify: (startedMs: number, isDisturbed: boolean) => Promise<string[]>;
 }
@@ -17,7 +17,7 @@ export interface PreparedCommand {
 /** Prepares a command while the cluster is still healthy. */
 export type Action = (step: Step) => Promise<PreparedCommand>;
 
-/** The default of PostgreSQL; that of MariaDB is 151. */
+/** PostgreSQL's default. MariaDB's is 151. */
 const FIRST_MAX_CONNECTIONS = 100;
 
 function switchover({ cluster }: Step, words: string, candidates: readonly Machine[]): PreparedCommand {
@@ -54,7 +54,7 @@ async function changeMaxConnections(step: Step, direction: 1 | -1): Promise<Prep
   const { cluster, choices, log } = step;
   const { configurationFile, reload } = cluster.engine;
   const present = cluster.maxConnections ?? FIRST_MAX_CONNECTIONS;
-  // Lowering approaches a floor, so that the clients always fit.
+  // The value approaches a floor, so that there are always enough connections for the clients.
   const value = direction > 0 ? present + choices.between(5, 60) : Math.floor((present + 50) / 2);
   log(`max_connections is set to ${value} on all nodes`);
   cluster.maxConnections = value;

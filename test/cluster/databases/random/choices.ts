@@ -11,12 +11,12 @@ export class Choices {
     this.#next = randomNumbers(createHash('sha256').update(name).digest().readUInt32BE());
   }
 
-  /** An independent sequence. */
+  /** Returns an independent sequence. */
   fork(name: string): Choices {
     return new Choices(`${this.#name}/${name}`);
   }
 
-  /** An integer from `least` up to, but not including, `limit`. */
+  /** Returns an integer from `least` up to, but not including, `limit`. */
   between(least: number, limit: number): number {
     return least + Math.floor(this.#next() * (limit - least));
   }

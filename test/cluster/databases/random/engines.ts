@@ -101,7 +101,7 @@ const mariadb: Engine = {
     const id = Date.now();
     for (const replica of replicas)
       await query(replica, `set sql_log_bin = 0; insert into app.conflicts values (${id}, true)`);
-    // As the application's user, who cannot write if this server has become a replica in the meantime.
+    // Write as the application's user, who cannot write if this server has become a replica meanwhile.
     const client = ownMariadb.client(primary.options.addresses[0]);
     await primary.exec('timeout', '15', ...client, '-e', `insert into conflicts values (${id}, false)`);
   },

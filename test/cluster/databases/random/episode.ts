@@ -7,9 +7,9 @@ import type { EpisodePlan } from './plan.ts';
 import type { RunReport } from './run-report.ts';
 import { DETECTION_MS, RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
 
-/** Limit for each step of a command. */
+/** Timeout for each step of a command. */
 const COMMAND_WAIT_SECONDS = 90;
-/** By then a node has been declared lost, and nodes without quorum have begun to stop their resources. */
+/** Time within which a failed node is declared lost and nodes without quorum start stopping resources. */
 const REACTION_MS = 2.5 * DETECTION_MS;
 
 /** One episode: faults and commands on a healthy cluster, then the repairs, until it is healthy again. */
@@ -18,9 +18,9 @@ export class Episode {
   readonly #report: RunReport;
   readonly #choices: Choices;
   readonly #repairs: Repairs = { transient: [], hardware: [], manual: [] };
-  /** Epoch milliseconds; 0 before the first fault. */
+  /** Time of the last fault in epoch milliseconds, or 0 before the first. */
   #lastFaultMs = 0;
-  /** From then on the status has to reflect every fault. Epoch milliseconds. */
+  /** Time from which the status must reflect every fault. Epoch milliseconds. */
   #noticedMs = 0;
 
   constructor(cluster: TestedCluster, report: RunReport, choices: Choices) {
@@ -29,7 +29,7 @@ export class Episode {
     this.#choices = choices;
   }
 
-  /** Returns the primary afterwards. @throws Error if the database does not recover */
+  /** Runs the episode and returns the primary afterwards. @throws Error if the database does not recover */
   async run({ steps, holdMs, lossCheck }: EpisodePlan, primary: Machine): Promise<Machine> {
     const cluster = this.#cluster;
     const replicas = cluster.room.machines.filter((node) => node !== primary);
@@ -64,7 +64,7 @@ export class Episode {
       this.#report.count(`fault, ${kind}`);
     } catch (error) {
       if (isFirst) throw error;
-      // The first step may have taken away the node or the server.
+      // The first step may have taken down the node or the server.
       step.log(`${kind} was not possible: ${lastLines(error)}`);
       this.#report.count('faults that were not possible');
     }
@@ -93,12 +93,15 @@ export class Episode {
     log(`"${words}" succeeded`);
     this.#report.count(`command, ${kind}, succeeded`);
     let undone = await verify(startedMs, this.#lastFaultMs > 0);
-    // A fault may have begun during the verification.
+    // A fault may have started during the verification.
     if (undone.length > 0 && this.#lastFaultMs > 0) undone = await verify(startedMs, true);
     for (const problem of undone) this.#report.violate(`"${words}" exited with status 0, but ${problem}`);
   }
 
-  /** Takes the status at its word. `waitsForPrimary`: the primary is lost as soon as the status names it. */
+  /**
+   * Powers off a node that the status reports as safe to lose, and checks that no commit is lost. With
+   * `waitsForPrimary`, waits until the status reports that of the primary, and powers off the primary.
+   */
   async #loseSafeNode(waitsForPrimary: boolean): Promise<void> {
     const cluster = this.#cluster;
     const report = this.#report;
@@ -130,7 +133,7 @@ export class Episode {
         `${claim.name} was called safe to lose, but writes stopped without it: ${status}`,
       );
     }
-    // Before the node returns, since it might bring back commits that only it has.
+    // Check before the node returns, because it might bring back commits that only it has.
     const count = cluster.commits.length;
     const values = await until('the values', RECOVERY_MS, () => cluster.ask(`${cluster.engine.readValues};`));
     const { length } = cluster.missingFrom(values, count);
@@ -155,7 +158,7 @@ function pauseUntil(epochMs: number): Promise<void> {
   return pause(Math.max(0, epochMs - Date.now()));
 }
 
-/** The end of a program's output, without the command line that precedes it. */
+/** Returns the last lines of a failed program's output, without the command line. */
 function lastLines(error: unknown): string {
   const text = String(error).replace(/^Error: nsenter .*?: /, '');
   return text.trim().split('\n').slice(-3).join(' | ');

@@ -5,7 +5,7 @@ import type { Network } from '../../namespaces/switch.ts';
 import type { Choices } from './choices.ts';
 import { RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
 
-/** The surroundings of one step of an episode. The roles are those at the start of the episode. */
+/** The context of one step of an episode. The roles are those at the start of the episode. */
 export interface Step {
   readonly cluster: TestedCluster;
   readonly choices: Choices;
@@ -16,7 +16,7 @@ export interface Step {
 
 /** A fault registers its repairs before it acts, so that one that fails halfway is repaired too. */
 export interface Repairs {
-  /** Conditions that end by themselves, and therefore also end while a lost node is away. */
+  /** Repairs of conditions that clear by themselves, and therefore also while a lost node is down. */
   readonly transient: (() => Promise<unknown>)[];
   /** Repairs of disks, networks and processes. Power is always restored after them. */
   readonly hardware: (() => Promise<unknown>)[];
@@ -30,10 +30,10 @@ export interface Fault {
   readonly noticeMs?: number;
 }
 
-/** The detection timeout and a few monitor intervals: until then the status cannot know of a fault. */
+/** The detection timeout plus a few monitor intervals. Until then the status may not reflect a fault. */
 export const NOTICE_MS = 15_000;
 const MONITOR_TIMEOUT_MS = 30_000;
-/** A command may wait for a lagging replica, and the repairs wait for the command. */
+/** Limit on an injected lag, because a command may wait for the replica while the repairs wait for the command. */
 const LONGEST_LAG_MS = 30_000;
 /** Replication uses link0, the cluster link0 and link1, and clients the public network. */
 const PARTITIONS: readonly (readonly Network[])[] = [
@@ -41,10 +41,10 @@ const PARTITIONS: readonly (readonly Network[])[] = [
   ['link0', 'link1'],
   ['link0', 'link1', 'public'],
 ];
-/** Below the agents' threshold of 64 MB, and no room at all. */
+/** Free space to leave: just below the agents' threshold of 64 MB, or none. */
 const FREE_BYTES = [48 * 1024 ** 2, 0];
 
-/** The primary in half of all cases. */
+/** Picks a random node, which is the primary in half of all cases. */
 function anyNode({ choices, primary, replicas }: Step): Machine {
   return choices.pick([primary, primary, ...replicas]);
 }
@@ -57,7 +57,7 @@ function namesOf(nodes: readonly Machine[]): string {
   return nodes.map(({ name }) => name).join(', ');
 }
 
-/** The PID file of a server that is down may name another process. */
+/** Returns the PID of a running server. A stale PID file may name another process. */
 async function runningServer({ cluster }: Step, node: Machine): Promise<string> {
   const pid = await cluster.serverPid(node.name);
   const program = (await node.exec('cat', `/proc/${pid}/comm`)).trim();
@@ -78,7 +78,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
       const order = choices.shuffle(room.machines);
       log(`all nodes lose power, and boot in the order ${namesOf(order)}`);
       await Promise.all(order.map((node) => room.losePower(node)));
-      // The last node returns with the repairs.
+      // The last node is powered on by the repairs.
       for (const node of order.slice(0, -1)) {
         await pause(choices.between(0, 5000));
         await room.restorePower(node);
@@ -100,7 +100,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
       const pid = await runningServer(step, node);
       await node.exec('kill', '-STOP', pid);
       const children = await node.exec('cat', `/proc/${pid}/task/${pid}/children`);
-      // The processes may have ended, or the node may have been fenced.
+      // The processes may have exited, or the node may have been fenced.
       const signal = (name: string) =>
         node.script(`kill -${name} ${pid} ${children.trim()}`).catch(() => undefined);
       repairs.hardware.push(async () => node.poweredOn && signal('CONT'));

@@ -2,14 +2,14 @@ import { ACTIONS } from './actions.ts';
 import type { Choices } from './choices.ts';
 import { FAULTS } from './faults.ts';
 
-/** The moment at which a node that the status calls safe to lose is switched off. */
+/** When to power off a node that the status reports as safe to lose. */
 export type LossCheck = 'never' | 'before the repair' | 'after the repair';
 
 export interface EpisodePlan {
   readonly number: number;
   /** Names of faults and of at most one action, each with its delay from the start of the episode. */
   readonly steps: readonly { readonly kind: string; readonly delayMs: number }[];
-  /** Time for which the faults last after the last step. */
+  /** How long the faults last after the last step. */
   readonly holdMs: number;
   readonly lossCheck: LossCheck;
 }
@@ -23,7 +23,7 @@ const LOSS_CHECKS: readonly LossCheck[] = [
   'after the repair',
 ];
 
-/** Plans an episode from the seed and its number alone. Every kind leads one episode in each round. */
+/** Plans an episode from the seed and its number alone. Each kind comes first in one episode per round. */
 export function planEpisode(seed: Choices, number: number): EpisodePlan {
   const round = Math.floor((number - 1) / KINDS.length);
   const first = seed.fork(`round ${round}`).shuffle(KINDS)[(number - 1) % KINDS.length] ?? '';

@@ -10,7 +10,7 @@ export class RunReport {
   }
 
   log(message: string): void {
-    // Vitest would add a heading to each line of the console.
+    // Write to stdout directly, because Vitest adds a heading to each `console.log`.
     process.stdout.write(`${new Date().toISOString()} ${this.#name}: ${message}\n`);
   }
 
@@ -18,7 +18,7 @@ export class RunReport {
     this.#counts.set(what, (this.#counts.get(what) ?? 0) + amount);
   }
 
-  /** The run continues after a violation, so that one long run shows all of them. */
+  /** Records a violation. The run continues, so that one long run shows all of them. */
   violate(message: string): void {
     this.violations.push(`${this.episodes.at(-1) ?? 'start'}: ${message}`);
     this.log(`VIOLATION: ${message}`);

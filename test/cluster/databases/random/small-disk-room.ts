@@ -7,14 +7,17 @@ import { run, until } from '../../namespaces/run-command.ts';
 
 const DISK_BYTES = 3 * 1024 ** 3;
 
-/** Nodes whose data is on a small file system of their own, which survives a power loss and can be made full. */
+/** A cluster in which each node has its own small file system, which survives power loss and can be filled. */
 export class SmallDiskRoom extends MachineRoom {
-  /** The logs and the data stay after the test. */
+  /** If true, the logs and the data are kept after the test. */
   keepsFiles = Boolean(process.env.HOLDFAST_KEEP);
   readonly #mounts: string[] = [];
   readonly #powerChanges = new Map<Machine, Promise<unknown>>();
 
-  /** With the host's boot ID, a daemon would take a power loss for its own restart, and restore its attributes. */
+  /**
+   * Gives each boot a new boot ID. Otherwise a daemon would mistake a power loss for a restart of its process and
+   * restore its attributes.
+   */
   override equip = async (machine: Machine): Promise<void> => {
     const bootId = join(machine.options.directory, 'boot-id');
     writeFileSync(bootId, `${randomUUID()}\n`);
@@ -29,7 +32,7 @@ export class SmallDiskRoom extends MachineRoom {
       this.#mounts.push(disk);
     }
     await super.open(count, settings);
-    // Nothing here reads its samples, and it would collect them for the whole run.
+    // The observer's samples are not used here, and would accumulate for the whole run.
     this.observer?.stop();
   }
 
@@ -66,7 +69,7 @@ export class SmallDiskRoom extends MachineRoom {
 
   /** Shrinks the file system until only `freeBytes` are left. */
   async fillDisk({ disk }: Machine, freeBytes: number): Promise<void> {
-    // The kernel refuses a size that the server has outgrown in the meantime.
+    // Retry, because the kernel rejects the size if the server has written more in the meantime.
     await until('a full disk', 10_000, async () => {
       const { blocks, bfree, bsize } = statfsSync(disk);
       await resize(disk, (blocks - bfree) * bsize + freeBytes);
@@ -78,12 +81,12 @@ export class SmallDiskRoom extends MachineRoom {
     return resize(disk, DISK_BYTES);
   }
 
-  /** Copies the data and the server logs to `saved-disk`, since the file systems end with the test. */
+  /** Copies the data and the server logs to `saved-disk` before the file systems are unmounted. */
   async #saveDisks(): Promise<void> {
     for (const disk of this.#mounts) await run('cp', ['-aT', disk, join(disk, '../saved-disk')], 120_000);
   }
 
-  /** The test and the fence device switch the same node at the same time. */
+  /** Serializes power changes, because the test and the fence device may switch a node concurrently. */
   #serialize(machine: Machine, change: () => Promise<void>): Promise<void> {
     const done = (this.#powerChanges.get(machine) ?? Promise.resolve()).then(change);
     this.#powerChanges.set(

@@ -8,15 +8,15 @@ import { WriteObserver } from '../write-observer.ts';
 import type { Engine, Query } from './engines.ts';
 import { SmallDiskRoom } from './small-disk-room.ts';
 
-/** Long enough that a busy host is not mistaken for a lost node. */
+/** The detection timeout, long enough that a busy host is not mistaken for a lost node. */
 export const DETECTION_MS = 4000;
-/** Limit for a failover or a recovery, which may include monitor timeouts and a new replica. */
+/** Timeout for a failover or a recovery, which may include monitor timeouts and rebuilding a replica. */
 export const RECOVERY_MS = 240_000;
 const COMMAND_MS = 600_000;
 const WRITE_PAUSE_MS = 40;
-/** One client for each timeout. The patient ones receive the acknowledgements that an old primary sends late. */
+/** One client per timeout. Those with long timeouts receive late acknowledgements from an old primary. */
 const CLIENT_TIMEOUTS_MS = [2000, 5000, 20_000];
-/** Each `db status` starts a process, which competes with the cluster for the processor. */
+/** Delay between polls, because each `db status` starts a process that competes with the cluster for CPU. */
 const STATUS_PAUSE_MS = 700;
 
 /** The fields of `holdfast db status --json` that the test reads. */
@@ -36,7 +36,7 @@ export class TestedCluster extends DatabaseRoom {
   override readonly room = new SmallDiskRoom();
   readonly engine: Engine;
   readonly commits: PromisedWrite[] = [];
-  /** The value in the configuration files, once the test has set one. */
+  /** The `max_connections` in the configuration files, once the test has set it. */
   maxConnections: number | undefined;
   /** The number of commits that every server must have, as of the last health check. */
   replicatedCommits = 0;
@@ -79,7 +79,7 @@ export class TestedCluster extends DatabaseRoom {
     return run('nsenter', ['-t', String(node.pid), '-n', '-m', '-p', '-u', '-i', ...command], COMMAND_MS);
   }
 
-  /** The status on the first node that answers. */
+  /** Returns the database status from the first node that responds. */
   async databaseStatus(nodes: readonly Machine[] = this.room.machines): Promise<DatabaseStatus> {
     let problem: unknown = 'no database is listed';
     for (const node of nodes) {
@@ -97,20 +97,20 @@ export class TestedCluster extends DatabaseRoom {
     return (await this.query(node, this.database.writable ?? '')).split(/\s+/)[1] === '1';
   }
 
-  /** Waits for a commit that was begun after this call. */
+  /** Waits for a commit that started after this call. */
   async awaitCommit(timeoutMs: number): Promise<void> {
-    // Each client may have one acknowledgement on its way.
+    // Each client may have one acknowledgement in flight.
     const enough = this.commits.length + CLIENT_TIMEOUTS_MS.length;
     await until('an acknowledged commit', timeoutMs, () => this.commits.length > enough);
   }
 
-  /** The acknowledged commits among the first `count` that are not in the output of `readValues`. */
+  /** Returns the acknowledged commits among the first `count` that are missing from the `readValues` output. */
   missingFrom(output: string, count: number): PromisedWrite[] {
     const present = new Set(output.split(/\s+/).map(Number));
     return this.commits.slice(0, count).filter(({ value }) => !present.has(value));
   }
 
-  /** Waits for one primary and two synchronous replicas, by the status and by the servers. Returns the primary. */
+  /** Waits until the status and the servers show a primary with two synchronous replicas. Returns the primary. */
   awaitHealthy(): Promise<Machine> {
     return until('a primary with two synchronous replicas', RECOVERY_MS, async () => {
       try {
@@ -122,7 +122,7 @@ export class TestedCluster extends DatabaseRoom {
     });
   }
 
-  /** Removes the data directories that the agents have set aside, as the manual asks. Returns their number. */
+  /** Removes the data directories that the agents have set aside, as the manual advises. Returns their number. */
   removeSetAside(): number {
     const paths = this.room.machines.flatMap(({ disk }) => {
       const data = join(disk, this.engine.dataDirectory);
@@ -146,7 +146,7 @@ export class TestedCluster extends DatabaseRoom {
         3000,
         async () => (await this.query(node, newest)) !== '',
       );
-    // Replicas apply commits in order, and that one began after the earlier ones had been acknowledged.
+    // Replicas apply commits in order, and the newest one started after the earlier ones were acknowledged.
     this.replicatedCommits = earlier;
     const status = await this.databaseStatus();
     const primary = status.copies.find(({ role, trouble }) => role === 'primary' && !trouble)?.node;

@@ -7,20 +7,20 @@ import { knownThings } from './known-things.ts';
 import { REASONS_FOR_NONE } from './reasons-for-none.ts';
 import { thingsIn } from './things-in.ts';
 
-/** How many generated clusters are looked at, from seed 1 on. */
+/** The number of generated clusters to examine, starting at seed 1. */
 const GENERATED = 2000;
 
-/** How often something the scheduler knows is exercised. */
+/** How often one input feature of the scheduler is exercised. */
 export interface Coverage {
   readonly section: string;
   readonly thing: string;
-  /** Recorded cases that have it. */
+  /** The number of recorded cases that use the feature. */
   readonly cases: number;
-  /** Of the first 2000 generated clusters, those that have it. */
+  /** The number of clusters among the first 2000 generated that use the feature. */
   readonly generated: number;
 }
 
-/** Counts everything the scheduler knows; undefined if a folder of recorded cases is not there. */
+/** Counts the uses of every known feature. Returns undefined if a case directory is missing. */
 export function measureCoverage(): Coverage[] | undefined {
   const folders = CASE_FOLDERS.map(listCases);
   if (folders.includes(undefined)) return undefined;
@@ -46,7 +46,7 @@ function countThings(documents: readonly (() => string | Uint8Array)[]): Readonl
   return counts;
 }
 
-/** Options count by their current names, whatever the input calls them. */
+/** Replaces a legacy option name with its current name, so that both are counted together. */
 function withCurrentName(thing: string): string {
   return thing.replace(/^option ([^=]+)/, (_all, name: string) => `option ${currentOptionName(name)}`);
 }

@@ -7,12 +7,12 @@ import { REASONS_FOR_NONE } from './reasons-for-none.ts';
 
 const FILE = join(import.meta.dirname, 'table.md');
 
-describe('what the scheduler knows', () => {
-  it('is listed, whatever attribute the engine reads', () => {
+describe('the list of scheduler input features', () => {
+  it('includes every attribute that the policy engine reads', () => {
     expect(namesLeftOut()).toEqual([]);
   });
 
-  it('is exercised by a recorded case or a generated cluster, or has a reason', {
+  it('is covered by recorded cases or generated clusters, except for documented omissions', {
     timeout: 300_000,
   }, (test) => {
     const coverage = measureCoverage();

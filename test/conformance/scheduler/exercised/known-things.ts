@@ -4,13 +4,13 @@ import { CLUSTER_OPTIONS, currentOptionName, OCF, OP_STATUS, RESOURCE_META } fro
 
 const ENGINE = join(import.meta.dirname, '../../../../packages/policy-engine/src');
 
-/** Names, each with the values that are told apart; without any only the name counts. */
+/** Names, each with the values to count separately. An empty list counts only the name. */
 type Names = Readonly<Record<string, readonly string[]>>;
 
 const ROLES = ['Started', 'Stopped', 'Promoted', 'Unpromoted', 'Master', 'Slave'];
 const ACTIONS = ['start', 'stop', 'promote', 'demote'];
 
-/** Elements and attributes of the CIB that the scheduler reads, by the words of the schema; see `things-in.ts`. */
+/** The CIB elements and attributes that the scheduler reads, by their schema names; see `things-in.ts`. */
 const WRITTEN: Readonly<Record<string, Names>> = {
   Resources: {
     'primitive class': ['ocf', 'stonith', 'systemd', 'service', 'lsb'],
@@ -166,13 +166,13 @@ const WRITTEN: Readonly<Record<string, Names>> = {
   },
 };
 
-/** Names that the engine reads from attributes it or the executor has set itself, which no configuration holds. */
+/** Attributes that the engine or the executor sets internally and that no configuration contains. */
 const INTERNAL: ReadonlySet<string> = new Set([
   ...['addr', 'container', 'external-ip', 'interval', 'op_target_rc'],
   ...['notify_key_operation', 'notify_operation', 'notify_type', 'stonith_action', 'stonith-action'],
 ]);
 
-/** Everything the scheduler knows, by section. */
+/** Returns every input feature that the scheduler supports, by section. */
 export function knownThings(): Readonly<Record<string, readonly string[]>> {
   const source = engineSource();
   const readBy = (scope: string, names: ReadonlyMap<string, unknown>): string[] =>
@@ -195,14 +195,14 @@ export function knownThings(): Readonly<Record<string, readonly string[]>> {
   };
 }
 
-/** Names of attributes that the engine's source reads and the sections above do not have. */
+/** Returns the attribute names that the engine's source reads but `knownThings` does not list. */
 export function namesLeftOut(): string[] {
   const listed = new Set(
     Object.values(knownThings())
       .flat()
       .map((thing) => thing.replace(/=.*/, '').split(' ').at(-1)),
   );
-  // Actions are looked up by their task the same way, which is no attribute.
+  // The lookbehind excludes lookups of actions by task, which use the same syntax but read no attribute.
   const read = engineSource().matchAll(/(?<!Task\.)\b(?:get|meta|attributeIsTrue)\((?:\w+, )?'([^']+)'\)/g);
   const names = new Set([...read].map(([, name]) => currentOptionName(name as string)));
   return [...names].filter((name) => !listed.has(name) && !INTERNAL.has(name));

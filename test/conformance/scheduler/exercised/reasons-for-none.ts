@@ -1,6 +1,6 @@
 const GONE = 'gone since 3.0; `older-settings.test.ts` of the engine has it';
 
-/** Why something that the scheduler knows is in no recorded case and in no generated cluster. */
+/** The features that no recorded case or generated cluster exercises, each with the reason. */
 export const REASONS_FOR_NONE: Readonly<Record<string, string>> = {
   'option remove-after-stop': GONE,
   lifetime: GONE,

@@ -1,8 +1,8 @@
 import type { XmlElement } from '@holdfast/formats';
 
 /**
- * Everything in a CIB: elements (`group`), one in another (`clone > group`), attributes (`rsc_order kind`) and their values
- * (`rsc_order kind=Serialize`). Names in blocks of attributes go by what they are about (`option`, `meta`, `op`).
+ * Returns the features that a CIB uses: elements (`group`), nestings (`clone > group`), attributes (`rsc_order kind`)
+ * and their values (`rsc_order kind=Serialize`). An nvpair name is prefixed with its scope (`option`, `meta`, `op`).
  */
 export function thingsIn(cib: XmlElement): ReadonlySet<string> {
   const found = new Set<string>();
@@ -20,7 +20,7 @@ function visit(element: XmlElement, outer: readonly XmlElement[], found: Set<str
   for (const child of children) visit(child, inside, found);
 }
 
-/** Node attributes that are named after a resource, an operation or an agent's own choice. */
+/** Prefixes of node attributes whose names end in a resource, an operation or an agent-defined suffix. */
 const PREFIXES = ['fail-count-', 'last-failure-', 'master-', '#health-'];
 
 function note(found: Set<string>, scope: string, name: string, value = ''): void {
@@ -30,7 +30,7 @@ function note(found: Set<string>, scope: string, name: string, value = ''): void
   found.add(`${about}=${/^\d{9,}$/.test(value) ? 'TIME' : value}`);
 }
 
-/** The subject of a block of attributes. */
+/** Returns the scope of an attribute set, given the enclosing elements. */
 function scopeOf(outer: readonly XmlElement[]): string {
   const [owner, block] = outer.slice(-2).map(({ name }) => name);
   if (block === 'cluster_property_set') return 'option';

@@ -1,10 +1,10 @@
 import type { Resource } from '@holdfast/model';
 
-/** The task at the end of an action's key, `NAME_TASK_INTERVAL`; the name may have underscores, too. */
+/** Matches the task at the end of an action key, `NAME_TASK_INTERVAL`. The name may contain underscores. */
 const TASK = String.raw`(?:\S*(?:pre|post)_notify_\w+?|migrate_(?:to|from)|clear_failcount|lrm_delete|[^\s_]+)_\d+(?: |$)`;
 const ACTION = new RegExp(String.raw`^(?:rsc_op|pseudo_event|crm_event) (\S+?)_${TASK}`);
 
-/** True if a decision or action is about one of these resources. */
+/** Returns whether a decision or action concerns one of the named resources. */
 export function isAbout(fact: string, names: ReadonlySet<string>): boolean {
   const match =
     /^\*(?:Re-promote|Restart|Recover|Promote|Demote|Migrate|Reload|Start|Stop|Move)([^(]+)\(/.exec(fact) ??
@@ -14,7 +14,7 @@ export function isAbout(fact: string, names: ReadonlySet<string>): boolean {
   return names.has(name) || names.has(bundleOf(name));
 }
 
-/** The bundle, if it is the name of a replica's address, container or connection. */
+/** Returns the bundle ID if `name` is the IP address, container or connection of a replica. */
 function bundleOf(name: string): string {
   return name.replace(/(-(docker|podman|rkt))?-\d+$|-ip-[\d.]+$/, '');
 }
@@ -23,7 +23,7 @@ function withoutNumber(name: string): string {
   return name.replace(/:\d+$/, '');
 }
 
-/** A resource and everything inside it, the connections to guest nodes included. */
+/** Returns the IDs of a resource and its descendants, including guest node connections. */
 export function namesOf(resource: Resource): string[] {
   switch (resource.kind) {
     case 'primitive':
@@ -33,7 +33,7 @@ export function namesOf(resource: Resource): string[] {
     case 'clone':
       return [resource.id, ...namesOf(resource.child)];
     case 'bundle':
-      // The clone in it, of which nobody reads in the configuration, is named after whether it is promotable.
+      // The name of the bundle's implicit clone depends on whether it is promotable.
       return [
         resource.id,
         ...(resource.child ? [resource.child.id, `${resource.id}-master`, `${resource.id}-clone`] : []),
@@ -41,7 +41,7 @@ export function namesOf(resource: Resource): string[] {
   }
 }
 
-/** The connections to guest nodes that are started with a resource. */
+/** Returns the guest node connections that a resource creates with `remote-node`. */
 function guestsOf(resource: Resource): string[] {
   const pairs = resource.meta.flatMap((block) => block.pairs);
   return pairs.flatMap(({ name, value }) => (name === 'remote-node' && value !== undefined ? [value] : []));

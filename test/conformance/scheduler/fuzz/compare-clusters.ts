@@ -9,15 +9,18 @@ import { inOlderWords } from './older-words.ts';
 import type { ReferenceSimulator } from './reference-simulator.ts';
 
 /**
- * The document our simulator gets; the reference gets the same in older words. By older feature sets, or none, fail
- * counts would have other names, and digests leave out other parameters.
+ * Returns the CIB for Holdfast's simulator. Pacemaker gets the same CIB with legacy names. The feature set is fixed
+ * because with an older one, or none, fail counts have other names and digests omit other parameters.
  */
 export function documentOf(cluster: ClusterInformation): string {
   const header = { ...cluster.header, crm_feature_set: '3.16.0' };
   return formatCib(withoutDropped({ ...cluster, header }));
 }
 
-/** Reading its schemas takes the reference more than half its time; it is asked to only if something differs. */
+/**
+ * Returns the CIB for Pacemaker with validation disabled. Loading the schemas takes more than half of its run time, so
+ * the CIB is validated only when the results differ.
+ */
 function uncheckedDocumentOf(cluster: ClusterInformation): string {
   const older = inOlderWords(cluster);
   return documentOf({ ...older, header: { ...older.header, 'validate-with': 'none' } });
@@ -26,13 +29,13 @@ function uncheckedDocumentOf(cluster: ClusterInformation): string {
 export interface Comparison {
   readonly level: Level;
   readonly difference: LevelDifference;
-  /** All that the reference's answer says at this level. */
+  /** All facts in Pacemaker's output at this level. */
   readonly expected: readonly string[];
 }
 
 /**
- * For each of the clusters whether both sides answer alike at these levels, of which 3 is the highest, or the reference
- * gives no answer. Quick, because nothing is played back and the reference starts once for all.
+ * Returns for each cluster whether Holdfast and Pacemaker agree at the given levels (at most 3), or whether Pacemaker
+ * produced no output. It is fast because no graph is executed and Pacemaker starts only once.
  */
 export function compareAhead(
   clusters: readonly ClusterInformation[],
@@ -58,8 +61,8 @@ export function compareAhead(
 }
 
 /**
- * The levels at which our answer differs from the reference's, and how; `refused` if the reference gives no answer: it
- * refuses the document, ends with an assertion, or cannot play its own graph back. With `alsoEqual` all levels are there.
+ * Returns the levels at which Holdfast differs from Pacemaker, or all levels with `alsoEqual`. Returns `refused` if
+ * Pacemaker rejects the CIB, fails an assertion, or cannot execute its own graph.
  */
 export function compareCluster(
   cluster: ClusterInformation,

@@ -1,7 +1,7 @@
 import type { ClusterInformation, Resource } from '@holdfast/model';
 import { namesOf } from './affected-resources.ts';
 
-/** The names of some resources and of all that is placed with them or ordered after them, however far. */
+/** Returns the given resources plus all that are transitively colocated with or ordered after them. */
 export function withDependents(
   { configuration }: ClusterInformation,
   first: ReadonlySet<string>,
@@ -35,7 +35,7 @@ function follow(
   for (const name of namesUnder(resources, to)) found.add(name);
 }
 
-/** In sets all may depend on each other. */
+/** Treats all resources in a constraint's sets as dependent on each other. */
 function followSets(
   resources: readonly Resource[],
   found: Set<string>,

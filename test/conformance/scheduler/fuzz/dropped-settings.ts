@@ -1,6 +1,6 @@
 import type { ClusterInformation, Constraint } from '@holdfast/model';
 
-/** Leaves out what Pacemaker 3 has no more and we still have: an option, and lifetimes of constraints. */
+/** Removes `remove-after-stop` and constraint lifetimes, which Holdfast supports but Pacemaker 3 dropped. */
 export function withoutDropped(cluster: ClusterInformation): ClusterInformation {
   const { configuration } = cluster;
   const options = configuration.options.map((block) => ({

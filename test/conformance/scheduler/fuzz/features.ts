@@ -1,6 +1,6 @@
 import type { RandomChoices } from './random.ts';
 
-/** Features of a generated cluster besides plain resources and constraints. Each is rare, so most meet only a few. */
+/** The probability of each optional feature. They are low, so that most clusters combine only a few. */
 const CHANCES = {
   groups: 0.4,
   clones: 0.4,
@@ -36,7 +36,7 @@ export function pickFeatures(random: RandomChoices): Features {
   return Object.fromEntries(entries) as Features;
 }
 
-/** Two to four features and nothing else, so that they meet in every way. */
+/** Picks only two to four features, so that their interactions are tested thoroughly. */
 export function pickFewFeatures(random: RandomChoices): Features {
   const names = Object.keys(CHANCES);
   const few = new Set(Array.from({ length: random.integer(2, 4) }, () => random.pick(names)));

@@ -16,7 +16,7 @@ describe('generated clusters', () => {
   });
 
   it.skipIf(missing)(
-    `are decided as by the reference simulator${missing ? ` (skipped: ${missing})` : ''}`,
+    `get the same decisions as from Pacemaker's crm_simulate${missing ? \` (skipped: ${missing})` : ''}`,
     { timeout: 600_000 },
     () => {
       const reference = new ReferenceSimulator();

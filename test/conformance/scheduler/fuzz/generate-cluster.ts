@@ -11,12 +11,12 @@ import type { RandomChoices as Random } from './random.ts';
 import { RandomChoices } from './random.ts';
 import { varyCluster } from './variations/vary-cluster.ts';
 
-/** A valid cluster with a history, determined by the seed. */
+/** Generates a valid cluster with an operation history from a seed. */
 export function generateCluster(seed: number): ClusterInformation {
   return generate(seed, false);
 }
 
-/** The same with few features, but many constraints between them. */
+/** Generates a cluster with few features but many constraints. */
 export function generateDenseCluster(seed: number): ClusterInformation {
   return generate(seed, true);
 }

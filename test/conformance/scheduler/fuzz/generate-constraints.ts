@@ -5,16 +5,16 @@ import type { RandomChoices } from './random.ts';
 
 const SCORES = ['INFINITY', '-INFINITY', '100', '-100', '10', '500'];
 
-/** Tickets that constraints and the status name. */
+/** The tickets that generated constraints and ticket states use. */
 export const TICKETS = ['ticketA', 'ticketB'];
 
-/** Parts that constraints are made of. */
+/** The inputs from which constraints are generated. */
 interface Context {
   readonly random: RandomChoices;
   readonly features: Features;
   readonly resources: readonly Resource[];
   readonly nodes: readonly string[];
-  /** Members of groups count as names too. */
+  /** The resource IDs that constraints may name, sometimes including group members. */
   readonly names: readonly string[];
   readonly promotable: ReadonlySet<string>;
 }
@@ -45,8 +45,8 @@ export function generateConstraints(
 }
 
 /**
- * No cluster has a group that must be with, away from or after its own members, or members that a constraint joins or
- * parts once more: of each resource one name stays. Without two of them there is no constraint.
+ * Keeps only one reference to each top-level resource, because real clusters do not colocate or order a group with its
+ * own members, or the members with each other. Drops the constraint if fewer than two resources remain.
  */
 function withoutOwnParts(constraint: Constraint, resources: readonly Resource[]): Constraint[] {
   if (constraint.kind !== 'colocation' && constraint.kind !== 'order') return [constraint];
@@ -108,7 +108,7 @@ function generateLocation(context: Context, id: string, resource: string): Const
   return { ...base, ...target, ...role, node: random.pick(nodes), score: random.pick(SCORES) };
 }
 
-/** On a node attribute, on time, or with the score of an attribute. */
+/** Generates a rule on a node attribute or a date, sometimes with `score-attribute`. */
 function locationRule(random: RandomChoices, id: string, promotable: boolean): Rule {
   const role = promotable && random.chance(0.4) ? { role: 'Master' } : {};
   if (random.chance(0.3)) return { ...dateRule(random, id, random.pick(SCORES)), ...role };
@@ -181,7 +181,7 @@ function generateTicket({ random, names, promotable }: Context, id: string): Con
   };
 }
 
-/** Two sets, or one, over some of the resources. */
+/** Generates a colocation or ordering of one or two resource sets. */
 function generateSets({ random, names }: Context, id: string): Constraint {
   const shuffled = [...names].sort((a, b) => (a < b ? -1 : 1));
   for (let at = shuffled.length - 1; at > 0; at--) {

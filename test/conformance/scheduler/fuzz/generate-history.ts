@@ -8,7 +8,7 @@ export interface Step {
   readonly intervalMs?: number;
   readonly rc: number;
   readonly expected?: number;
-  /** Not finished yet. */
+  /** Whether the operation is still pending. */
   readonly pending?: boolean;
   readonly source?: string;
   readonly target?: string;
@@ -16,19 +16,19 @@ export interface Step {
 
 export interface HistoryInit {
   readonly primitive: Primitive;
-  /** Name of the instance on this node. */
+  /** The ID of the instance on this node. */
   readonly id: string;
   readonly node: string;
   readonly steps: readonly Step[];
-  /** Parameters used by the executor differ from the configuration: `full`, or reloadable ones only. */
+  /** Which of the recorded parameters differ from the configuration: all, or only reloadable ones. */
   readonly changed?: 'full' | 'reloadable' | undefined;
-  /** Leave digests out. */
+  /** Whether to omit the digests. */
   readonly withoutDigests?: boolean;
-  /** The newest result is as old as this, in seconds. */
+  /** The age of the newest result, in seconds. */
   readonly ageSeconds: number;
 }
 
-/** The digest an executor would have recorded; recurring operations hold their timeout too. */
+/** Returns the digest that an executor would record. For recurring operations it includes the timeout. */
 function digestOf(primitive: Primitive, task: string, intervalMs: number): string {
   const values = new Map(
     primitive.params.flatMap(({ pairs }) => pairs.map(({ name, value }) => [name, value])),
@@ -50,11 +50,11 @@ function md5(parameters: string): string {
   return createHash('md5').update(` <parameters${parameters}/>\n`).digest('hex');
 }
 
-/** The history of one resource on one node, as the executor keeps it. */
+/** Builds the history of one resource on one node, as the executor records it. */
 export function makeHistory(init: HistoryInit): ResourceHistory {
   const { primitive, id } = init;
   const operations = init.steps.map((step, index) => makeRecord(init, step, index));
-  // A later result of the same id takes the place of the earlier one, as the executor keeps them.
+  // As in the executor, a later result replaces an earlier one with the same ID.
   const last = operations.filter(
     (operation, index) => !operations.slice(index + 1).some(({ id: later }) => later === operation.id),
   );
@@ -106,6 +106,6 @@ function digests(
   if (changed === undefined) return { opDigest: now };
   const before = md5(' fake="earlier"');
   if (changed === 'full' || intervalMs > 0 || task !== 'start') return { opDigest: before };
-  // Everything but what needs a restart (nothing) has changed: a reload will do.
+  // The restart digest is unchanged, so a reload is sufficient.
   return { opDigest: before, opForceRestart: ' state ', opRestartDigest: md5('') };
 }

@@ -4,7 +4,7 @@ import type { Features } from './features.ts';
 import { GENERATED_NOW } from './generated-now.ts';
 import type { RandomChoices } from './random.ts';
 
-/** Cluster options; what a feature needs is set if the cluster has the feature. */
+/** Generates the cluster options, including those that the selected features require. */
 export function generateOptions(random: RandomChoices, features: Features): AttributeBlock[] {
   const sometimes = (probability: number, values: readonly string[]): string | undefined =>
     random.chance(probability) ? random.pick(values) : undefined;
@@ -37,7 +37,7 @@ export function generateOptions(random: RandomChoices, features: Features): Attr
   });
 }
 
-/** A date expression around the time of all generated clusters: true, false, or open on one side. */
+/** Generates a rule with a date expression that may be true or false at `GENERATED_NOW`. */
 export function dateRule(random: RandomChoices, id: string, score = 'INFINITY'): Rule {
   const before = new Date((GENERATED_NOW - 86_400) * 1000).toISOString().slice(0, 10);
   const after = new Date((GENERATED_NOW + 86_400) * 1000).toISOString().slice(0, 10);
@@ -62,7 +62,7 @@ export function dateRule(random: RandomChoices, id: string, score = 'INFINITY'):
   };
 }
 
-/** Defaults of resources or operations, perhaps only while a rule holds. */
+/** Generates resource or operation defaults, sometimes conditional on a date rule. */
 export function generateDefaults(
   random: RandomChoices,
   id: string,

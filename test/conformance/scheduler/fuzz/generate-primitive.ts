@@ -3,7 +3,7 @@ import { block } from './blocks.ts';
 import type { Features } from './features.ts';
 import type { RandomChoices } from './random.ts';
 
-/** Name of the template that some primitives refer to. */
+/** The ID of the template that some primitives refer to. */
 export const TEMPLATE_ID = 'common';
 
 function operations(
@@ -53,7 +53,7 @@ function operations(
 
 export interface PrimitiveOptions {
   readonly promotable?: boolean;
-  /** Inside a group, clone or bundle: some options are the collection's. */
+  /** Whether the primitive is inside a group, clone or bundle. */
   readonly inside?: boolean;
 }
 
@@ -95,7 +95,7 @@ export function generatePrimitive(
   };
 }
 
-/** A device that can fence every node. */
+/** Generates a fence device that can fence every node. */
 export function generateFenceDevice(random: RandomChoices): Primitive {
   return {
     kind: 'primitive',

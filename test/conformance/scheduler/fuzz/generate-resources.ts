@@ -6,7 +6,7 @@ import type { RandomChoices } from './random.ts';
 
 type Kind = 'primitive' | 'group' | 'clone' | 'promotable' | 'bundle' | 'guest' | 'remote';
 
-/** Resources of the kinds that the features name, and always plain ones. */
+/** Generates resources of the kinds that the features enable. Primitives are always possible. */
 export function generateResources(random: RandomChoices, features: Features): Resource[] {
   const kinds: Kind[] = ['primitive', 'primitive'];
   if (features.groups) kinds.push('group', 'group');
@@ -91,7 +91,7 @@ function cloneMeta(
   });
 }
 
-/** Replicas, perhaps with a network, so perhaps with a resource inside. */
+/** Generates a bundle. It may have a network and, if so, a bundled resource. */
 function generateBundle(random: RandomChoices, features: Features, id: string): Bundle {
   const withChild = random.chance(0.7);
   const promotable = withChild && random.chance(0.4);
@@ -125,7 +125,7 @@ function generateBundle(random: RandomChoices, features: Features, id: string): 
   };
 }
 
-/** A virtual machine that is a node of its own. */
+/** Generates a virtual machine that provides a guest node. */
 function generateGuestHost(random: RandomChoices, features: Features, id: string): Primitive {
   const host = generatePrimitive(random, { ...features, templates: false }, id);
   const [meta] = host.meta;
@@ -161,7 +161,7 @@ function generateRemote(random: RandomChoices, id: string): Primitive {
   };
 }
 
-/** Nodes that exist because of a resource: remote nodes, and guests. */
+/** Returns the names of the remote and guest nodes that the resources create. */
 export function impliedNodes(resources: readonly Resource[]): string[] {
   return resources.flatMap((resource) => {
     if (resource.kind !== 'primitive') return [];

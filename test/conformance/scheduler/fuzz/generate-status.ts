@@ -9,11 +9,11 @@ import type { RandomChoices } from './random.ts';
 
 type Condition = 'up' | 'down' | 'failed' | 'pending' | 'leaving';
 
-/** A node for which a state is to be made. */
+/** A node for which a node state is generated. */
 export interface StatefulNode {
   readonly id: string;
   readonly name: string;
-  /** Remote or guest node. */
+  /** Whether it is a remote or guest node. */
   readonly remote: boolean;
 }
 
@@ -21,12 +21,12 @@ interface Context {
   readonly random: RandomChoices;
   readonly features: Features;
   readonly nodes: readonly StatefulNode[];
-  /** Places where plain resources run, and where clones are promoted; '': nowhere. */
+  /** The node on which each non-cloned resource runs, or an empty string. `promotedHome` is the promoted node. */
   readonly home: ReadonlyMap<string, string>;
   readonly promotedHome: ReadonlyMap<string, string>;
 }
 
-/** The states of all nodes: who is there, what runs where. */
+/** Generates the state of every node: its membership, attributes and resource histories. */
 export function generateNodeStates(
   random: RandomChoices,
   features: Features,
@@ -80,7 +80,7 @@ function generateNodeState(context: Context, parts: readonly Leaf[], node: State
   };
 }
 
-/** The histories of a part on a node; failures and promotion scores go to the attributes. */
+/** Generates the histories of a primitive on a node, and adds fail counts and promotion scores to `attributes`. */
 function generateLeafHistories(
   context: Context,
   leaf: Leaf,
@@ -90,7 +90,7 @@ function generateLeafHistories(
   const { random, features, home, promotedHome } = context;
   const { primitive, cloned, promotable } = leaf;
   const { name } = node;
-  // Connections run on cluster nodes only.
+  // Remote connections run only on cluster nodes.
   if (node.remote && primitive.type === 'remote') return [];
   const active = cloned ? random.chance(0.75) : home.get(primitive.id) === name || random.chance(0.02);
   if (promotable && active && random.chance(0.8))
@@ -107,7 +107,7 @@ function generateLeafHistories(
   return [makeHistory({ primitive, id, node: name, steps, changed, ageSeconds })];
 }
 
-/** Fail count and time of a failed operation, as the attribute manager would hold them. */
+/** Sets the fail count and last-failure attributes of a failed operation, as the attribute manager would. */
 function noteFailure(
   { random }: Context,
   primitive: Primitive,
@@ -152,7 +152,7 @@ function activeSteps(context: Context, leaf: Leaf, node: StatefulNode, promoted:
   return steps;
 }
 
-/** A migration to or from this node, that worked, failed or is under way; a start where there is no other node. */
+/** Returns a successful, failed or pending migration to or from the node, or a start if it is the only node. */
 function migrationSteps({ random, nodes }: Context, node: StatefulNode): Step[] {
   const others = nodes.filter((each) => each !== node && !each.remote).map(({ name }) => name);
   const other = others.length === 0 ? node.name : random.pick(others);

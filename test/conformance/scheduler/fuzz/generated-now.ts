@@ -1,2 +1,2 @@
-/** The time at which all generated clusters are looked at, epoch seconds (2023-11-14 22:13:20 UTC, a Tuesday). */
+/** The current time of every generated cluster, in epoch seconds (Tuesday, 2023-11-14 22:13:20 UTC). */
 export const GENERATED_NOW = 1_700_000_000;

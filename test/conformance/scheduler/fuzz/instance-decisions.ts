@@ -1,24 +1,24 @@
 import type { Clone } from '@holdfast/model';
 
-/** Place and role of something, now or later. */
+/** The node and role of an instance before or after a decision. */
 interface End {
   readonly node: string;
-  /** Only the promoted role is told apart: what is started is unpromoted if the clone is promotable. */
+  /** `Promoted` or empty. Started and Unpromoted are equivalent in a promotable clone. */
   readonly role: string;
 }
 
-/** Part of a decision (as the levels compare it) about an instance of a primitive. */
+/** A parsed decision about a clone instance, in the form that the comparison levels use. */
 interface InstanceDecision {
   readonly verb: string;
   readonly from: End | undefined;
   readonly to: End | undefined;
-  /** `(blocked)` or nothing. */
+  /** The suffix: `(blocked)` or empty. */
   readonly rest: string;
 }
 
 const ROLE = '(Promoted|Unpromoted|Started|Stopped)?';
 
-/** A decision about something of such a name; undefined about others. */
+/** Parses a decision whose subject matches the pattern `name`. Returns undefined for other subjects. */
 function readInstanceDecision(name: string, decision: string): InstanceDecision | undefined {
   const about = new RegExp(`^\\*([A-Z][a-z-]*?)${name}\\((.*?)\\)(.*)$`);
   const [, verb, place = '', rest = ''] = about.exec(decision) ?? [];
@@ -42,26 +42,26 @@ function roleOf(role: string | undefined): string {
   return role === 'Promoted' ? role : '';
 }
 
-/** The primitives of which a clone has instances. */
+/** Returns the IDs of the primitives in a clone. */
 export function leavesOf({ child }: Clone): string[] {
   return child.kind === 'group' ? child.members.map(({ id }) => id) : [child.id];
 }
 
-/** A decision about an instance, or an action of the clone, of one of its groups or instances. */
+/** Returns a pattern that matches the decisions and actions of a clone, its groups and its instances. */
 export function factAbout(clone: Clone): RegExp {
   const id = `(${[clone.id, clone.child.id, ...leavesOf(clone)].join('|')})`;
   return new RegExp(`^(\\*[A-Z][a-z-]*?${id}:\\d+\\(|(pseudo_event|rsc_op|crm_event) ${id}(:\\d+)?_)`);
 }
 
-/** Sum of decisions about one primitive of a clone. */
+/** The combined effect of the decisions about one cloned primitive. */
 interface Effect {
-  /** Nodes from which an active instance goes away. */
+  /** The nodes that an active instance leaves. */
   readonly left: readonly string[];
-  /** Nodes on which an instance stays and something happens to it, other than that its role changes. */
+  /** The nodes on which an instance stays but undergoes something other than a role change. */
   readonly disturbed: readonly string[];
-  /** Nodes on which the role of an instance changes. */
+  /** The nodes on which an instance changes role. */
   readonly roles: readonly string[];
-  /** Number of instances more that there will be in a role on a node. */
+  /** The net change in the number of instances, by role and node. */
   readonly net: ReadonlyMap<string, number>;
 }
 
@@ -93,7 +93,7 @@ function count(net: Map<string, number>, key: string, by: number): void {
   else net.set(key, sum);
 }
 
-/** True if there will be equally many instances in each role on each node. */
+/** Returns whether both effects leave the same number of instances in each role on each node. */
 export function sameNet(a: Effect, b: Effect): boolean {
   return a.net.size === b.net.size && [...a.net].every(([key, sum]) => b.net.get(key) === sum);
 }

@@ -3,8 +3,8 @@ import type { LevelDifference } from '../levels.ts';
 import { effectOf, factAbout, leavesOf, sameNet } from './instance-decisions.ts';
 
 /**
- * Facts without those about anonymous clones that differ in the numbers of the instances only: as many come to and
- * leave each node, in the same roles, and the actions without the numbers are the same.
+ * Removes the differences in anonymous clones that consist only of instance numbers: the same number of instances
+ * arrive at and leave each node in the same roles, and the actions are equal apart from the numbers.
  */
 export function withoutNumbers(
   { configuration }: ClusterInformation,
@@ -19,7 +19,7 @@ export function withoutNumbers(
   return left;
 }
 
-/** Agents of other standards have no instances that differ, whatever their clone says. */
+/** The agent classes that support unique instances. Clones of other classes are always anonymous. */
 const UNIQUE_CLASSES: ReadonlySet<string | undefined> = new Set(['ocf', 'stonith']);
 
 function isUnique({ meta, child }: Clone): boolean {
@@ -58,7 +58,7 @@ function withoutSame(about: RegExp, { missing, extra }: LevelDifference): LevelD
   return { missing: unmatched, extra: rest };
 }
 
-/** An action as it is without instances: `rsc_op web_start_0 on n1`. */
+/** Strips the instance numbers from an action, giving for example `rsc_op web_start_0 on n1`. */
 function unnumbered(fact: string): string {
   return fact.replace(/ \[[^\]]*\]/, '').replace(/:\d+/g, '');
 }

@@ -2,7 +2,7 @@ import { parseCib } from '@holdfast/formats';
 import { describe, expect, test } from 'vitest';
 import { judge } from './judge.ts';
 
-/** An order after a clone or something else. */
+/** A cluster in which `c` is ordered after either `a-clone` or `b`. */
 const CLUSTER = parseCib(`<cib validate-with="pacemaker-3.9" have-quorum="1" execution-date="1700000000">
   <configuration>
     <crm_config/>
@@ -24,7 +24,10 @@ const CLUSTER = parseCib(`<cib validate-with="pacemaker-3.9" have-quorum="1" exe
   <status/>
 </cib>`);
 
-/** Actions left of those that are missing; the decisions may differ in the number of an instance that starts. */
+/**
+ * Returns the missing actions that stay unexplained. With `renumbered`, the decisions also differ in an instance
+ * number.
+ */
 function unexplained(missing: readonly string[], renumbered = false): readonly string[] {
   const decisions = renumbered
     ? { missing: ['*Starta:0(n1)'], extra: ['*Starta:1(n1)'] }
@@ -36,20 +39,20 @@ function unexplained(missing: readonly string[], renumbered = false): readonly s
   return judge(CLUSTER, levels).unexplained?.left.missing ?? [];
 }
 
-describe('the mark of an order after any of several', () => {
+describe('a missing one-or-more pseudo-action', () => {
   const mark = 'pseudo_event one-or-more:o-set1';
 
-  test('has the reason that the decision about one of them has', () => {
+  test('is explained by an accepted difference in the decision about one of its resources', () => {
     expect(unexplained([mark], true)).toEqual([]);
   });
 
-  test('needs one of its own without that, or if it is something else that differs', () => {
+  test('stays unexplained without such a difference, or if another action differs', () => {
     expect(unexplained([mark])).toEqual([mark]);
     expect(unexplained(['pseudo_event b_start_0', mark])).toContain(mark);
   });
 });
 
-test('what is not promoted for the sake of an attribute is not promoted in the graph either', () => {
+test('an accepted node-attribute difference in promotion also covers the actions in the graph', () => {
   const { configuration, ...rest } = CLUSTER;
   const together = parseCib(`<cib><configuration><constraints>
     <rsc_colocation id="together" rsc="a-clone" rsc-role="Promoted" with-rsc="b" with-rsc-role="Promoted"

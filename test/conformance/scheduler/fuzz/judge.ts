@@ -4,14 +4,14 @@ import { isAbout, namesOf } from './affected-resources.ts';
 import type { Comparison } from './compare-clusters.ts';
 import { REASONS } from './reasons.ts';
 
-/** Rest of a difference without the facts that have a reason. */
+/** The differences from Pacemaker, split into unexplained facts and the accepted differences that applied. */
 export interface Judged {
-  /** The facts without reason at the first level that has some. */
+  /** The unexplained facts at the first level that has any. */
   readonly unexplained: (Comparison & { readonly left: LevelDifference }) | undefined;
   readonly reasons: readonly string[];
 }
 
-/** Goes through the levels, the decisions first, until one has facts that no reason accounts for. */
+/** Checks the levels in order, decisions first, until one has facts that no accepted difference explains. */
 export function judge(cluster: ClusterInformation, comparisons: readonly Comparison[]): Judged {
   const reasons = new Set<string>();
   const decided = comparisons.find(({ level }) => level === 1);
@@ -27,7 +27,7 @@ function size({ missing, extra }: LevelDifference): number {
   return missing.length + extra.length;
 }
 
-/** Part of a difference that no reason accounts for; notes the reasons that account for something. */
+/** Returns the facts that no accepted difference explains, and adds the ones that applied to `found`. */
 function withoutReasons(
   cluster: ClusterInformation,
   decisions: LevelDifference,
@@ -52,10 +52,10 @@ function withoutReasons(
 }
 
 /**
- * Without the marks for orders of which one of several is enough, if these are with something that for a reason is
- * decided otherwise or has another mark of its own: they are named after the constraint.
+ * Removes the `one-or-more` pseudo-actions of orderings whose resources have an accepted difference. They need separate
+ * handling because they are named after the constraint, not the resource.
  *
- * @param differing decisions that differ, and the other facts that a reason accounts for
+ * @param differing the differing decisions, and the other facts that an accepted difference explains
  */
 function withoutMarksOfConstraints(
   { configuration }: ClusterInformation,

@@ -1,16 +1,16 @@
 import type { Bundle, Primitive, Resource } from '@holdfast/model';
 import { isPromotable } from './generate-constraints.ts';
 
-/** A primitive with what matters for its history. */
+/** A primitive with the properties that determine its generated history. */
 export interface Leaf {
   readonly primitive: Primitive;
   readonly cloned: boolean;
   readonly promotable: boolean;
-  /** Instances go by names of their own (`web:0`). */
+  /** Whether the instances are globally unique and so have numbered IDs (`web:0`). */
   readonly unique?: boolean;
 }
 
-/** The primitives that nodes have histories of. */
+/** Returns the primitives of a resource for which nodes record histories. */
 export function leaves(resource: Resource): Leaf[] {
   switch (resource.kind) {
     case 'primitive':
@@ -27,7 +27,7 @@ export function leaves(resource: Resource): Leaf[] {
   }
 }
 
-/** The containers of a bundle; what is inside has its history on the replicas' own nodes. */
+/** Returns the containers and connections of a bundle. The bundled resource has its history on bundle nodes. */
 function bundleLeaves(bundle: Bundle): Leaf[] {
   const { runtime, attributes } = bundle.container;
   const implicit = (id: string, provider: string, type: string): Leaf => ({

@@ -1,6 +1,7 @@
 /**
- * How wide the reasons are: in each cluster on which both sides agree, one decision is taken to be missing on ours.
- * That is a fault whatever the versions; a reason that accounts for it would hide such faults.
+ * Measures how broad the accepted differences are. In each cluster on which Holdfast and Pacemaker agree, it pretends
+ * that Holdfast omitted one decision. That is always a bug, so an accepted difference that explains it would hide real
+ * bugs.
  *   node --conditions=source test/conformance/scheduler/fuzz/measure-reasons.ts [--seed FIRST] [--count N]
  */
 import { compareCluster } from './compare-clusters.ts';
@@ -25,7 +26,7 @@ for (let seed = first; seed < first + count; seed++) {
   const cluster = generateCluster(seed);
   const found = compareCluster(cluster, reference, [1], { alsoEqual: true });
   const [comparison] = found === 'refused' ? [] : found;
-  // Where something differs anyway the fault may rightly be taken for its consequence.
+  // Clusters that already differ are skipped, because the injected fault could be a valid consequence.
   if (
     comparison === undefined ||
     comparison.difference.missing.length + comparison.difference.extra.length > 0

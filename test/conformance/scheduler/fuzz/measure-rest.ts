@@ -1,7 +1,8 @@
 /**
- * Counts generated clusters whose plans never end: each plan, carried out, leads to another one.
+ * Counts the generated clusters that never converge, because each transition leads to another one.
  *   node --conditions=source test/conformance/scheduler/fuzz/measure-rest.ts [--seed FIRST] [--count N] [--reference]
- * Names each with what its last plans decide. With `--reference` plans are made as the reference makes them.
+ * Prints each such cluster with the decisions of its last transitions. `--reference` computes the transitions as
+ * Pacemaker does.
  */
 import { parseArgs } from 'node:util';
 import type { ClusterInformation } from '@holdfast/model';

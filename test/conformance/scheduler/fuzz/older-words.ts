@@ -1,6 +1,6 @@
 import type { AttributeBlock, Bundle, ClusterInformation, Resource } from '@holdfast/model';
 
-/** Options that have another name in 3.0.0. */
+/** Maps current option names to their names in Pacemaker 3.0.0. */
 const OLD_NAMES: Readonly<Record<string, string>> = {
   'fencing-enabled': 'stonith-enabled',
   'fencing-action': 'stonith-action',
@@ -11,8 +11,8 @@ const OLD_NAMES: Readonly<Record<string, string>> = {
 };
 
 /**
- * The same cluster in the words of 3.0.0, which does not know the names and values that came later and some that it has
- * dropped. What it decides by them can then be compared, and needs no reason.
+ * Translates a cluster to the option names and values of Pacemaker 3.0.0, which lacks the later ones and has dropped
+ * some older ones. The results can then be compared without an accepted difference.
  */
 export function inOlderWords(cluster: ClusterInformation): ClusterInformation {
   const { header, configuration } = cluster;
@@ -27,7 +27,7 @@ export function inOlderWords(cluster: ClusterInformation): ClusterInformation {
   };
 }
 
-/** The number of promoted replicas has but one name. */
+/** Replaces `masters` with `promoted-max`, the only name that Pacemaker 3.0.0 accepts in a bundle. */
 function withNewLimit(resource: Resource): Resource {
   if (resource.kind !== 'bundle') return resource;
   const { masters, ...attributes } = resource.container.attributes;
@@ -40,7 +40,7 @@ function withNewLimit(resource: Resource): Resource {
 }
 
 function withOldNames(block: AttributeBlock): AttributeBlock {
-  // An option by its new name that says nothing leaves the word to the old name.
+  // If an option is `#default` under its new name, the value under its old name applies.
   const said = block.pairs.filter(({ name = '', value }) => value !== '#default' || !(name in OLD_NAMES));
   const replaced = new Set(said.map(({ name = '' }) => OLD_NAMES[name]));
   const pairs = said
@@ -55,6 +55,6 @@ function withOldNames(block: AttributeBlock): AttributeBlock {
 
 function olderValue(name: string, value: string): string {
   if (name === 'no-quorum-policy' && value === 'fence') return 'suicide';
-  // Dropped in 3.0, so that the default holds.
+  // Pacemaker 3.0 dropped `poweroff`, so the default applies.
   return name === 'stonith-action' && value === 'poweroff' ? 'reboot' : value;
 }

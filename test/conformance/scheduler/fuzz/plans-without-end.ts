@@ -4,12 +4,12 @@ import { forgetFailures, playGraph } from '@holdfast/simulate';
 import { CHANGING_OPERATIONS } from '../../../../packages/simulate/src/plan/changing-operations.ts';
 import { GENERATED_NOW } from './generated-now.ts';
 
-/** Failures lead to more plans than changes do, and those to a few at most. */
+/** The limit for convergence. A change causes at most a few transitions, and a failure somewhat more. */
 const MOST_PLANS = 12;
-/** Enough to see what takes turns with what. */
+/** The number of transitions to report, which is enough to show the cycle. */
 const SHOWN = 4;
 
-/** The last plans of a cluster that never comes to rest, in words; undefined if it does. */
+/** Describes the last transitions of a cluster that never converges. Returns undefined if it converges. */
 export function plansWithoutEnd(
   cluster: ClusterInformation,
   compute: (input: ClusterInformation, options: ComputeOptions) => PolicyResult,
@@ -19,8 +19,8 @@ export function plansWithoutEnd(
   while (plans.length < MOST_PLANS) {
     const { graph, decisions } = compute(information, { explain: false, nowSeconds: GENERATED_NOW });
     const played = playGraph(graph, information, { nowSeconds: GENERATED_NOW, failures: [] });
-    // A playback does not carry out what only tidies up (`cancel`, `lrm_delete`, `clear_failcount`, `do_shutdown`), so that
-    // each plan has it again.
+    // Housekeeping actions (`cancel`, `lrm_delete`, `clear_failcount`, `do_shutdown`) are ignored, because the
+    // simulation does not apply them and they recur in every transition.
     const changes = played.executed.some(
       ({ kind, task }) => kind === 'resource' && CHANGING_OPERATIONS.has(task),
     );
@@ -31,7 +31,7 @@ export function plansWithoutEnd(
   return plans.slice(-SHOWN);
 }
 
-/** Members keep no records of notifications; those of generated ones are numbered out of line with a playback's. */
+/** Removes notify records. Real nodes keep none, and the call IDs of generated ones conflict with simulated ones. */
 function withoutNotifications({ status, ...rest }: ClusterInformation): ClusterInformation {
   const nodes = status.nodes.map((node) => ({
     ...node,
@@ -43,7 +43,7 @@ function withoutNotifications({ status, ...rest }: ClusterInformation): ClusterI
   return { ...rest, status: { ...status, nodes } };
 }
 
-/** Failures that a plan has forgotten are, which a playback leaves. */
+/** Applies the `clear_failcount` actions of a transition, which the simulation does not do. */
 function tidied(cluster: ClusterInformation, { synapses }: ActionGraph): ClusterInformation {
   let information = cluster;
   for (const { action } of synapses) {
@@ -60,7 +60,7 @@ function inWords({ verb, subject, fromNode, toNode, toRole, blocked }: Decision)
   return [verb, subject, toRole, place, blocked ? '(blocked)' : ''].filter(Boolean).join(' ');
 }
 
-/** Members that were let in again remember it, as the leader of a running cluster has them do; a playback does not. */
+/** Records unfencing in the node attributes, as the leader of a live cluster does and the simulation does not. */
 function withUnfenced(
   { status, ...rest }: ClusterInformation,
   { synapses }: ActionGraph,

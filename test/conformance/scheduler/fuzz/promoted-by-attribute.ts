@@ -6,7 +6,7 @@ import { withDependents } from './dependents.ts';
 const PROMOTED: ReadonlySet<string | undefined> = new Set(['Promoted', 'Master']);
 const ANY_ROLE: ReadonlySet<string | undefined> = new Set([undefined, 'Started']);
 
-/** Resources of which the promoted copies are to be with a role of others by an attribute of nodes. */
+/** Returns the resources whose promoted role is colocated with a role of another resource by `node-attribute`. */
 export function promotedByAttribute({ configuration }: ClusterInformation): ReadonlySet<string> {
   const { resources, constraints } = configuration;
   const found = constraints.flatMap((each) => {
@@ -17,10 +17,12 @@ export function promotedByAttribute({ configuration }: ClusterInformation): Read
   return new Set(all.filter((names) => found.some((id) => names.includes(id))).flat());
 }
 
-/** Facts that differ because a copy is promoted or not. */
+/** Matches the facts that can depend on whether an instance is promoted. */
 const FOLLOWING = /promot|demot|^\*(Start|Stop|Demote|Restart)|_monitor_[1-9]/i;
 
-/** Facts without those about such resources, and what depends on them once anything about them differs. */
+/**
+ * Removes the facts about resources promoted by `node-attribute` and, if any of them differ, about their dependents.
+ */
 export function withoutPromotedByAttribute(
   cluster: ClusterInformation,
   decisions: LevelDifference,

@@ -1,4 +1,4 @@
-/** A seeded source of choices (mulberry32): the same seed gives the same sequence everywhere. */
+/** A seeded random number generator (mulberry32) that gives the same sequence on every platform. */
 export class RandomChoices {
   #state: number;
 
@@ -6,7 +6,7 @@ export class RandomChoices {
     this.#state = seed >>> 0;
   }
 
-  /** At least 0, below 1. */
+  /** Returns a number in the range [0, 1). */
   fraction(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let t = this.#state;
@@ -15,7 +15,7 @@ export class RandomChoices {
     return ((t ^ (t >>> 14)) >>> 0) / 4_294_967_296;
   }
 
-  /** An integer of `low` to `high`, both included. */
+  /** Returns an integer from `low` to `high`, inclusive. */
   integer(low: number, high: number): number {
     return low + Math.floor(this.fraction() * (high - low + 1));
   }

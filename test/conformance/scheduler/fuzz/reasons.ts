@@ -4,14 +4,14 @@ import { withoutNumbers } from './interchangeable-instances.ts';
 import { promotedByAttribute, withoutPromotedByAttribute } from './promoted-by-attribute.ts';
 
 /**
- * Why an answer may differ from that of the reference, Pacemaker 3.0.0: the answers of 2026 in the conformance folders,
- * which have the last word, are newer; or ours is another one on purpose.
+ * An accepted difference from Pacemaker 3.0.0. Either the recorded conformance results of 2026 are newer and take
+ * precedence, or Holdfast differs intentionally.
  */
 export interface Reason {
   readonly name: string;
-  /** True if the cluster has what the difference comes from; without it the reason cannot hold. */
+  /** Returns whether the cluster has the feature that causes this difference. */
   applies(cluster: ClusterInformation): boolean;
-  /** Rest of a difference of any level, given that of the decisions. */
+  /** Removes the explained facts from a difference at any level, given the difference in the decisions. */
   without(
     cluster: ClusterInformation,
     decisions: LevelDifference,
@@ -21,13 +21,13 @@ export interface Reason {
 
 export const REASONS: readonly Reason[] = [
   {
-    // On purpose: nobody can tell which is which. 3.0.0 also takes into account where the nodes stand.
+    // This is intentional: anonymous instances are indistinguishable. Pacemaker 3.0.0 also considers node order.
     name: 'anonymous instances are interchangeable: the same is done on each node, to other numbers',
     applies: ({ configuration }) => configuration.resources.some(({ kind }) => kind === 'clone'),
     without: withoutNumbers,
   },
   {
-    // Case promotable-colocation-with-node-attribute.
+    // See the recorded case `promotable-colocation-with-node-attribute`.
     name: 'promoted copies are with a role of others by an attribute of nodes (3.0.0: on the same node only)',
     applies: (cluster) => promotedByAttribute(cluster).size > 0,
     without: withoutPromotedByAttribute,

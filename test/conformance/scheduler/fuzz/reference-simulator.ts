@@ -4,32 +4,35 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { CaseOutput } from '../case-files.ts';
 
-/** A path, since under npm our own command of the same name comes first. The default is Debian's. */
+/**
+ * The path of Pacemaker's `crm_simulate`, by default Debian's. It is a full path because under npm Holdfast's command
+ * of the same name comes first in `PATH`.
+ */
 export const REFERENCE_SIMULATOR = process.env['HOLDFAST_REFERENCE'] ?? '/usr/sbin/crm_simulate';
 
-/** Why there is nothing to compare with, or undefined if `REFERENCE_SIMULATOR` is Pacemaker 3.0. */
+/** Returns why the comparison cannot run, or undefined if `REFERENCE_SIMULATOR` is Pacemaker 3.0. */
 export function missingReference(): string | undefined {
   let version = 'none';
   try {
     const text = execFileSync(REFERENCE_SIMULATOR, ['--version'], { encoding: 'utf8' });
     version = /Pacemaker (\S+)/.exec(text)?.[1] ?? 'another program';
   } catch {
-    // There is none, or it does not start.
+    // The program is missing or does not start.
   }
   return version.startsWith('3.0.') ? undefined : `needs crm_simulate 3.0, found ${version}`;
 }
 
-/** True if `decideAll` can be used. */
+/** Returns whether a C compiler is available, which `decideAll` requires. */
 export function hasCompiler(): boolean {
   return spawnSync('cc', ['--version']).status === 0;
 }
 
-/** Runs the reference simulator on documents, in a scratch folder of its own. */
+/** Runs Pacemaker's `crm_simulate` on CIB documents in a temporary directory. */
 export class ReferenceSimulator {
   readonly #folder = mkdtempSync(join(tmpdir(), 'scheduler-fuzz-'));
   #manyRuns: string | undefined;
 
-  /** Output for a document; undefined if it refuses it. */
+  /** Returns the output for a CIB, or undefined if Pacemaker rejects it. */
   run(document: string): CaseOutput | undefined {
     const input = join(this.#folder, 'input.xml');
     const graph = join(this.#folder, 'graph.xml');
@@ -45,8 +48,8 @@ export class ReferenceSimulator {
   }
 
   /**
-   * Has many documents decided by one start of the simulator, without scores and playback. Undefined for those that get
-   * no answer. Needs a C compiler.
+   * Computes the transitions of many CIBs with one start of `crm_simulate`, without scores or execution. The result is
+   * undefined for a CIB that produces no output. Requires a C compiler.
    */
   decideAll(documents: readonly string[]): (CaseOutput | undefined)[] {
     const folders = documents.map((document, index) => {
@@ -81,7 +84,7 @@ export class ReferenceSimulator {
     return { ...process.env, ...own, LC_ALL: 'C', TZ: 'UTC' };
   }
 
-  /** The library that makes one start serve many documents. */
+  /** Builds the `LD_PRELOAD` library that lets one start of `crm_simulate` process many CIBs, and returns its path. */
   #preloaded(): string {
     if (this.#manyRuns === undefined) {
       this.#manyRuns = join(this.#folder, 'many-runs.so');
@@ -92,7 +95,7 @@ export class ReferenceSimulator {
   }
 }
 
-/** The scores are printed between the status and the decisions, if asked for. */
+/** Separates the scores from the summary. `crm_simulate -s` prints them between the status and the decisions. */
 function withoutScores(text: string): Pick<CaseOutput, 'summary' | 'scores'> {
   const from = text.search(/\n(Allocation|Assignment) Scores:\n/);
   const to = text.indexOf('\nTransition Summary:\n');

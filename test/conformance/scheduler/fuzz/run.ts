@@ -1,12 +1,12 @@
 /**
- * Compares generated clusters with the installed reference simulator:
+ * Compares Holdfast with the installed Pacemaker `crm_simulate` on generated clusters:
  *   node --conditions=source test/conformance/scheduler/fuzz/run.ts [--seed FIRST] [--count N] [--levels 123]
- *     [--limit N] [--whole] [--brief]     print each difference as the smallest cluster that still shows it
- *     --again FILE                        only the seeds that an earlier output names
+ *     [--limit N] [--whole] [--brief]     print each difference with the smallest cluster that reproduces it
+ *     --again FILE                        run only the seeds listed in an earlier output
  *     --show SEED                         print the generated cluster
- *     --dense                             few features in each cluster, and many constraints
- *     --cases                             change recorded cases instead; the first seeds are the cases themselves
- * `--whole` does not shrink, `--brief` does not print the cluster. Ends with how many were compared and how fast.
+ *     --dense                             generate few features and many constraints in each cluster
+ *     --cases                             mutate recorded cases instead; the first seeds are the unchanged cases
+ * `--whole` skips shrinking and `--brief` omits the cluster. Finally prints the cluster count and the rate.
  */
 import { readFileSync } from 'node:fs';
 import type { ClusterInformation } from '@holdfast/model';
@@ -32,7 +32,7 @@ const levels: readonly Level[] = ALL_LEVELS.filter((level) =>
 );
 const limit = Number(option('--limit', '10'));
 
-/** Made from nothing, or from a recorded case. */
+/** Returns the cluster for a seed, either generated or mutated from a recorded case. */
 function clusterOf(seed: number): ClusterInformation {
   if (words.includes('--cases')) return varyCase(seed).cluster;
   return words.includes('--dense') ? generateDenseCluster(seed) : generateCluster(seed);
@@ -43,7 +43,7 @@ if (words.includes('--show')) {
   process.exit(0);
 }
 
-/** Those in a row, or those with a difference in an earlier output. */
+/** Yields consecutive seeds or, with `--again`, the seeds that differed in an earlier output. */
 function* seeds(): Generator<number> {
   if (!words.includes('--again')) {
     for (let seed = first; seed < first + count; seed++) yield seed;
@@ -60,7 +60,7 @@ if (missing !== undefined) {
 }
 const reference = new ReferenceSimulator();
 
-/** Unexplained facts at a level; those before it may be the reason. */
+/** Returns the unexplained facts at a level. Lower levels are also compared because they may explain them. */
 function unexplainedAt(cluster: ClusterInformation, level: Level): Judged['unexplained'] {
   const upToThere = levels.filter((each) => each <= level);
   const found = compareCluster(cluster, reference, upToThere);
@@ -70,7 +70,10 @@ function unexplainedAt(cluster: ClusterInformation, level: Level): Judged['unexp
 
 const AS_RECORDED = 'the recorded case itself has another answer than that of 3.0.0';
 
-/** True if the case a cluster was made of differs as well: its recorded answer, which is ours, is the newer one. */
+/**
+ * Returns whether the unmutated case also differs. Its recorded result, which Holdfast matches, is then newer than
+ * Pacemaker 3.0.0.
+ */
 function differsAsRecorded(seed: number): boolean {
   const { recorded, varies } = varyCase(seed);
   if (!varies) return false;
@@ -78,10 +81,10 @@ function differsAsRecorded(seed: number): boolean {
   return found === 'refused' || judge(recorded, found).unexplained !== undefined;
 }
 
-/** Most clusters differ in nothing; with a compiler that is found out of so many at once. */
+/** The batch size for the quick comparison, which needs a C compiler. Most clusters show no difference. */
 const AHEAD = levels.every((level) => level <= 3) && hasCompiler() ? 50 : 1;
 
-/** Seeds with their clusters, and what is known of the comparison already. */
+/** Yields each seed with its cluster and the result of the quick batch comparison. */
 function* clusters(): Generator<{ seed: number; cluster: ClusterInformation; known: string }> {
   const all = [...seeds()];
   for (let from = 0; from < all.length; from += AHEAD) {
@@ -92,7 +95,7 @@ function* clusters(): Generator<{ seed: number; cluster: ClusterInformation; kno
   }
 }
 
-/** For each whether it may differ. */
+/** Returns for each cluster whether the quick comparison leaves a difference possible. */
 function mayDiffer(some: readonly ClusterInformation[]): boolean[] {
   if (AHEAD === 1) return some.map(() => true);
   return compareAhead(some, reference, levels).map((known) => known === 'differs');

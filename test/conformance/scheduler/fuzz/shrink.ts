@@ -1,13 +1,13 @@
 import type { AttributeBlock, ClusterInformation, NodeState, Resource } from '@holdfast/model';
 
-/** So many smaller clusters are asked about at once. */
+/** The number of candidates that are passed to `mayFail` at once. */
 const PORTION = 20;
 
 /**
- * Makes a cluster smaller while `fails` stays true: drops constraints, resources, histories, options. What could not be
- * dropped is tried again only in the next round, which follows as long as the last one dropped something.
+ * Shrinks a cluster while `fails` stays true, by dropping constraints, resources, histories and options. A part that
+ * could not be dropped is retried only in the next round. Rounds continue until one drops nothing.
  *
- * @param mayFail tells quickly of several which of them `fails` need not be asked about
+ * @param mayFail a fast batch filter that returns false for the candidates that need no call to `fails`
  */
 export function shrink(
   cluster: ClusterInformation,

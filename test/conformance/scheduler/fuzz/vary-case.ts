@@ -9,19 +9,19 @@ import { varyStructure } from './variations/vary-structure.ts';
 
 let cases: readonly SchedulerCase[] | undefined;
 
-/** The cases that can be varied, in the order of their lists. */
+/** Returns all recorded cases in list order. */
 function allCases(): readonly SchedulerCase[] {
   cases ??= CASE_FOLDERS.flatMap((folder) => listCases(folder) ?? []);
   return cases;
 }
 
-/** A recorded case, and the cluster that a seed makes of it by changes in a few places. */
+/** A recorded case and the cluster that a seed derives from it by a few mutations. */
 export interface VariedCase {
   readonly name: string;
   readonly recorded: ClusterInformation;
-  /** False for the first seeds. */
+  /** Whether the case was mutated. False for the first seeds. */
   readonly varies: boolean;
-  /** The recorded one itself for the first seeds, one for each case. */
+  /** The mutated cluster. The first seeds, one per case, give the recorded cluster unchanged. */
   readonly cluster: ClusterInformation;
 }
 
@@ -36,7 +36,7 @@ export function varyCase(seed: number): VariedCase {
   return { name: test.name, recorded, varies, cluster };
 }
 
-/** Changes values, structure or both. */
+/** Mutates the values of a cluster, its structure, or both. */
 function vary(random: RandomChoices, recorded: ClusterInformation): ClusterInformation {
   const cluster = random.chance(0.7) ? varyCluster(random, recorded) : structuredClone(recorded);
   if (random.chance(0.5)) varyStructure(random, cluster as Cluster);
@@ -49,7 +49,7 @@ function readCluster(test: SchedulerCase): ClusterInformation {
   return { ...cluster, header: { 'execution-date': String(GENERATED_NOW), ...header } };
 }
 
-/** Documents share their empty lists after reading: a change of one would be one of all. */
+/** Returns a deep copy. Parsed documents share their empty lists, so mutating one would change all of them. */
 function withOwnLists(cluster: ClusterInformation): ClusterInformation {
   return JSON.parse(JSON.stringify(cluster));
 }

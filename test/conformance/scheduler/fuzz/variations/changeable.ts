@@ -1,6 +1,6 @@
 import type { AttributeBlock, ClusterInformation, Primitive, Resource } from '@holdfast/model';
 
-/** The same data, to be changed in place. */
+/** A deeply mutable version of `T`. */
 export type Changeable<T> = T extends readonly (infer Item)[]
   ? Changeable<Item>[]
   : T extends object
@@ -9,7 +9,7 @@ export type Changeable<T> = T extends readonly (infer Item)[]
 
 export type Cluster = Changeable<ClusterInformation>;
 
-/** Every resource, with what is inside it. */
+/** Returns every resource, including the children of groups, clones and bundles. */
 export function allResources(cluster: Cluster): Changeable<Resource>[] {
   const within = (resource: Changeable<Resource>): Changeable<Resource>[] => {
     if (resource.kind === 'group') return [resource, ...resource.members];
@@ -23,7 +23,7 @@ export function allPrimitives(cluster: Cluster): Changeable<Primitive>[] {
   return allResources(cluster).filter((each) => each.kind === 'primitive');
 }
 
-/** Gives an attribute a value, in the first block, or in a new one. */
+/** Sets an attribute in the first attribute set, creating the set if there is none. */
 export function setPair(
   blocks: Changeable<AttributeBlock>[],
   owner: string,

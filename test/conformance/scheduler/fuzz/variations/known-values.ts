@@ -1,4 +1,4 @@
-/** Known values of each thing that make a difference. The coverage table lists the same names. */
+/** The values to try for each option or attribute. The coverage table lists the same names. */
 export type KnownValues = Readonly<Record<string, readonly string[]>>;
 
 export const CLUSTER_OPTIONS: KnownValues = {
@@ -37,7 +37,7 @@ export const CLUSTER_OPTIONS: KnownValues = {
 export const RESOURCE_META: KnownValues = {
   'allow-migrate': ['true', 'false'],
   'allow-unhealthy-nodes': ['true'],
-  // Of a group; said by a clone or bundle it is for the group inside.
+  // This is a group attribute. On a clone or bundle it is inherited by the group inside.
   collocated: ['false', 'true'],
   'container-attribute-target': ['host'],
   critical: ['false', 'true'],
@@ -99,11 +99,11 @@ export const NODE_ATTRIBUTES: KnownValues = {
   weight: ['10', '-20', 'INFINITY', 'none'],
 };
 
-/** The standards of agents, beside `ocf`. */
+/** The agent classes other than `ocf`. */
 export const AGENT_CLASSES = ['systemd', 'lsb', 'service'] as const;
 
-/** Exit codes of agents: all that are known, and one that is not. */
+/** All known OCF exit codes, plus one unknown code. */
 export const EXIT_CODES = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191] as const;
 
-/** Endings of executions: done, cancelled, in time or not, ... */
+/** Execution status codes (done, cancelled, timed out and so on), weighted towards done. */
 export const EXECUTION_STATES = [0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9] as const;

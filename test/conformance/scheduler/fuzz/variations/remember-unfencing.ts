@@ -1,10 +1,10 @@
 import type { RandomChoices } from '../random.ts';
 import { allPrimitives, type Cluster, setPair } from './changeable.ts';
 
-/** Digest of an empty parameter set; a device that has parameters counts as changed then. */
+/** The digest of an empty parameter set. With it, a device that has parameters counts as changed. */
 const NO_PARAMETERS = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
 
-/** Nodes remember that they were unfenced, and with which parameters of the devices. */
+/** Adds the node attributes that record an earlier unfencing and the device digests used for it. */
 export function rememberUnfencing(random: RandomChoices, cluster: Cluster): void {
   const devices = allPrimitives(cluster).filter(({ meta }) =>
     meta.some(({ pairs }) => pairs.some(({ name, value }) => name === 'provides' && value === 'unfencing')),

@@ -28,7 +28,7 @@ import { varyUnclear } from './vary-unclear.ts';
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 
-/** Each as often as it is listed. */
+/** The mutations to choose from. Listing one several times increases its weight. */
 const VARIATIONS: readonly Variation[] = [
   varyOption,
   varyOption,
@@ -64,8 +64,8 @@ const VARIATIONS: readonly Variation[] = [
 ];
 
 /**
- * Changes a cluster in a few places, each time one of all the things that can be said: so that in the long run every
- * option, attribute, state and result code meets every kind of resource.
+ * Applies a few random mutations to a copy of a cluster, so that over many seeds every option, attribute, state and
+ * result code is combined with every kind of resource.
  */
 export function varyCluster(random: RandomChoices, cluster: ClusterInformation): ClusterInformation {
   const varied = structuredClone(cluster) as Cluster;

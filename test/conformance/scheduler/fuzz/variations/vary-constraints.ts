@@ -6,7 +6,7 @@ import { type Changeable, type Cluster, setPair } from './changeable.ts';
 const iso = (offsetSeconds: number): string =>
   new Date((GENERATED_NOW + offsetSeconds) * 1000).toISOString().replace('.000Z', 'Z');
 
-/** A condition at the edge: just true or just not. */
+/** Generates a date expression at its boundary, so that it is only just true or only just false. */
 function dateExpression(random: RandomChoices, id: string): Changeable<RuleExpression> {
   const edge = random.pick([-1, 0, 1]);
   const unit = random.pick(['seconds', 'minutes', 'hours', 'days', 'weeks', 'months', 'years']);
@@ -25,7 +25,7 @@ function dateExpression(random: RandomChoices, id: string): Changeable<RuleExpre
   };
 }
 
-/** The time of all generated clusters is Tuesday, 14 November 2023, 22:13:20, in week 46, on day 318. */
+/** Date specs around the generated time: Tuesday, 14 November 2023, 22:13:20 (week 46, day 318). */
 const SPECS: readonly Record<string, string>[] = [
   { seconds: '20' },
   { minutes: '0-13' },
@@ -86,7 +86,7 @@ export function addLocationByRule(random: RandomChoices, { configuration }: Clus
   configuration.constraints.push({ kind: 'location', id, resource, sets: [], ...discovery, rules });
 }
 
-/** Options, meta attributes or parameters that hold only while a rule does. */
+/** Adds options, meta-attributes or parameters that are conditional on a rule. */
 export function addBlockByRule(random: RandomChoices, { configuration }: Cluster): void {
   const resource = random.pick(configuration.resources);
   const id = `w${configuration.constraints.length}-${resource.id}`;

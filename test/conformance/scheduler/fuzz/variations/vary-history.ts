@@ -55,7 +55,7 @@ export function varyTime(random: RandomChoices, cluster: Cluster): void {
   if (record) record.lastRcChange = GENERATED_NOW - random.pick([0, 10, 59, 60, 61, 1000, 7200, 100_000]);
 }
 
-/** The newest failure is kept beside the newest result; the operation may have been repeated since, or be under way. */
+/** Adds a `last_failure` record next to a result. The operation may have been repeated since, or be pending. */
 export function keepFailure(random: RandomChoices, cluster: Cluster): void {
   const found = anyHistory(random, cluster);
   const record = found && random.pick(found.history.operations);
@@ -72,7 +72,7 @@ export function keepFailure(random: RandomChoices, cluster: Cluster): void {
   if (random.chance(0.7)) countFailure(random, cluster, found.node, failure);
 }
 
-/** Notifications leave records without a call number. */
+/** Adds notify records, which have no call ID. */
 export function keepNotifications(random: RandomChoices, cluster: Cluster): void {
   const found = anyHistory(random, cluster);
   if (found === undefined) return;
@@ -98,7 +98,7 @@ export function keepNotifications(random: RandomChoices, cluster: Cluster): void
   }
 }
 
-/** Gives records the look of other transitions, and another order than their calls were numbered or listed in. */
+/** Gives the records random transition numbers and reverses their order in the history. */
 export function shuffleHistory(random: RandomChoices, cluster: Cluster): void {
   const found = anyHistory(random, cluster);
   if (found === undefined) return;
@@ -110,7 +110,7 @@ export function shuffleHistory(random: RandomChoices, cluster: Cluster): void {
   found.history.operations.reverse();
 }
 
-/** Active where it was not known to be. */
+/** Copies a resource history to another node, which can make the resource multiply active. */
 export function copyHistory(random: RandomChoices, cluster: Cluster): void {
   const found = anyHistory(random, cluster);
   const target = random.pick(cluster.status.nodes.length > 0 ? cluster.status.nodes : [undefined]);

@@ -28,7 +28,7 @@ export function varyNodeState(random: RandomChoices, { status }: Cluster): void 
   Object.assign(node, change);
 }
 
-/** The connection to a remote node is lost; perhaps the node was fenced since, and is connected again after a while. */
+/** Fails the connection to a remote node. It may also mark the node as fenced and set `reconnect_interval`. */
 export function loseRemote(random: RandomChoices, cluster: Cluster): void {
   const connection = allPrimitives(cluster).find(({ type }) => type === 'remote');
   if (connection === undefined) return;
@@ -56,7 +56,7 @@ export function loseRemote(random: RandomChoices, cluster: Cluster): void {
   }
 }
 
-/** Remote nodes, guests and replicas may be listed among the nodes, as soon as they have a permanent attribute. */
+/** Adds a remote, guest or bundle node to the node list, as happens once it has a permanent attribute. */
 export function listNode(random: RandomChoices, { configuration, status }: Cluster): void {
   const replicas = configuration.resources.flatMap((each) =>
     each.kind === 'bundle' && each.child ? [`${each.id}-0`, `${each.id}-1`] : [],

@@ -4,7 +4,7 @@ import { allPrimitives, type Changeable, type Cluster, setPair } from './changea
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 
-/** Old forms and seldom used corners of the schema, each with the share of clusters in which it is tried. */
+/** Mutations for legacy syntax and rarely used schema features, each with its probability. */
 const RARE: readonly (readonly [Variation, number])[] = [
   [addOddConstraint, 0.08],
   [watchAsBefore, 0.03],
@@ -23,7 +23,7 @@ export function varyRare(random: RandomChoices, cluster: Cluster): void {
   for (const [vary, chance] of RARE) if (random.chance(chance)) vary(random, cluster);
 }
 
-/** Roles by their old names, or that make little sense; and what only sets can say. */
+/** Adds a constraint with a legacy or implausible role, or with an option that only resource sets have. */
 function addOddConstraint(random: RandomChoices, { configuration }: Cluster): void {
   const { resources, constraints } = configuration;
   const [one, other] = [random.pick(resources).id, random.pick(resources).id];
@@ -108,7 +108,7 @@ function anyRecord(random: RandomChoices, { status }: Cluster): Changeable<Opera
   return some.length === 0 ? undefined : random.pick(some);
 }
 
-/** Operations that say nothing of the resource's state, or that it goes on as it was. */
+/** Adds the record of an operation that does not change the state of the resource. */
 function keepOtherOperations(random: RandomChoices, cluster: Cluster): void {
   const operations = anyRecord(random, cluster);
   const like = operations?.at(-1);
@@ -127,7 +127,7 @@ function keepOtherOperations(random: RandomChoices, cluster: Cluster): void {
   });
 }
 
-/** Fence devices may be gone, and secrets may be unreadable. */
+/** Gives a result the execution status for a missing fence device or an unreadable secret. */
 function failWithoutDevice(random: RandomChoices, cluster: Cluster): void {
   const record = anyRecord(random, cluster)?.at(-1);
   if (record === undefined) return;

@@ -30,7 +30,7 @@ export function varyMeta(random: RandomChoices, cluster: Cluster): void {
   setPair(resource.meta, `${resource.id}-meta`, ...pickPair(random, values));
 }
 
-/** An operation that is there, or one that resources seldom define. */
+/** Returns an existing operation of a random primitive, or adds one that resources rarely define. */
 function anyOperation(random: RandomChoices, cluster: Cluster): Changeable<OperationDefinition> | undefined {
   const candidates = allPrimitives(cluster).filter(({ template }) => template === undefined);
   if (candidates.length === 0) return undefined;
@@ -59,7 +59,7 @@ export function varyOperation(random: RandomChoices, cluster: Cluster): void {
   const operation = anyOperation(random, cluster);
   if (operation === undefined) return;
   const [name, value] = pickPair(random, OPERATION_ATTRIBUTES);
-  // Only recurring operations are of a role.
+  // Only recurring operations have a role.
   if (name === 'role' && operation.attributes['interval'] === '0') return;
   if (random.chance(0.2) && name !== 'role') setPair(operation.meta, `${operation.id}-meta`, name, value);
   else operation.attributes[name] = value;
@@ -99,7 +99,7 @@ export function varyCapacity(random: RandomChoices, cluster: Cluster): void {
     if (random.chance(0.7)) setPair(utilization, `${id}-use`, 'cpu', String(random.integer(1, 4)));
 }
 
-/** A fence device without which a node may not run anything yet. */
+/** Makes a fence device provide unfencing, so that nodes must be unfenced before they run resources. */
 export function varyUnfencing(random: RandomChoices, cluster: Cluster): void {
   const device = allPrimitives(cluster).find((each) => each.class === 'stonith');
   if (device === undefined) return;
@@ -115,7 +115,7 @@ export function varyUnfencing(random: RandomChoices, cluster: Cluster): void {
       );
 }
 
-/** Removed from the configuration, with its constraints; its history stays. */
+/** Removes a resource and its constraints from the configuration. Its history remains as an orphan. */
 export function removeResource(random: RandomChoices, { configuration }: Cluster): void {
   if (configuration.resources.length < 2) return;
   const gone = random.pick(configuration.resources);

@@ -5,7 +5,7 @@ import { allPrimitives, type Changeable, type Cluster, setPair } from './changea
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 
-/** Changes that administrators make to a running cluster, beside values; and how a live migration may have ended. */
+/** Structural changes that administrators make to a live cluster, plus migration outcomes and node losses. */
 const STRUCTURAL: readonly Variation[] = [
   addConstraint,
   addConstraint,
@@ -27,7 +27,7 @@ export function varyStructure(random: RandomChoices, cluster: Cluster): void {
   for (let i = 0; i < count; i++) random.pick(STRUCTURAL)(random, cluster);
 }
 
-/** A plain constraint between two resources, in either direction. */
+/** Adds a colocation, an ordering or both between two random resources. */
 function addConstraint(random: RandomChoices, { configuration }: Cluster): void {
   const { resources, constraints } = configuration;
   const [one, other] = [random.pick(resources).id, random.pick(resources).id];
@@ -49,7 +49,7 @@ function addConstraint(random: RandomChoices, { configuration }: Cluster): void 
   constraints.push(...added);
 }
 
-/** As `move`, `ban` and `prefer` of the command lines do. */
+/** Adds a location constraint like those that the `move`, `ban` and `prefer` commands create. */
 function placeByHand(random: RandomChoices, { configuration }: Cluster): void {
   const { resources, nodes, constraints } = configuration;
   const resource = random.pick(resources).id;
@@ -89,12 +89,15 @@ function newPrimitive({ configuration }: Cluster): Changeable<Primitive> {
   };
 }
 
-/** The reference knows no node by a connection in a group or clone, and gives no answer if that is listed. */
+/**
+ * Returns whether a resource creates a remote or guest node. Pacemaker creates no node for a connection inside a group
+ * or clone, and produces no output if that node is listed.
+ */
 function bringsNode(resource: Changeable<Resource>): boolean {
   return /"(remote|remote-node)"/.test(JSON.stringify(resource));
 }
 
-/** A new member, or a resource that was alone and may run already. */
+/** Adds a member to a group: a new primitive, or a top-level one that may already be running. */
 function addMember(random: RandomChoices, cluster: Cluster): void {
   const { configuration } = cluster;
   const groups = groupsOf(cluster);
@@ -121,7 +124,7 @@ function reorderMembers(random: RandomChoices, cluster: Cluster): void {
   if (groups.length > 0) random.pick(groups).members.reverse();
 }
 
-/** Constraints go on naming the resource; those that name a clone lose it with the clone. */
+/** Clones or unclones a random resource and updates the constraints that name it. */
 function cloneOrNot(random: RandomChoices, { configuration }: Cluster): void {
   const { resources, constraints } = configuration;
   const at = random.integer(0, resources.length - 1);
@@ -157,7 +160,7 @@ function addResource(random: RandomChoices, cluster: Cluster): void {
   resources.splice(random.integer(0, resources.length), 0, newPrimitive(cluster));
 }
 
-/** Something that runs was about to go elsewhere, or has just come. */
+/** Adds the records of a successful, failed or partial live migration of a resource. */
 function leaveMigration(random: RandomChoices, cluster: Cluster): void {
   const { status } = cluster;
   const members = status.nodes.filter(({ remoteNode }) => !remoteNode);
@@ -188,7 +191,7 @@ function leaveMigration(random: RandomChoices, cluster: Cluster): void {
     migrateTarget: target.name,
   });
   const leaving = record('migrate_to', like.callId + 1, random.pick([0, 0, 1]));
-  // A history has one record of each operation.
+  // A history has only one record per operation.
   history.operations = [...history.operations.filter(({ id }) => id !== leaving.id), leaving];
   if (random.chance(0.3)) return;
   const there = {
@@ -198,7 +201,7 @@ function leaveMigration(random: RandomChoices, cluster: Cluster): void {
   target.resources = [...target.resources.filter(({ id }) => id !== history.id), there];
 }
 
-/** The whole member is lost, or was shut down. */
+/** Takes a cluster node offline, either unexpectedly or by a clean shutdown. */
 function leaveNode(random: RandomChoices, { status }: Cluster): void {
   const members = status.nodes.filter(({ remoteNode }) => !remoteNode);
   if (members.length === 0) return;
@@ -206,7 +209,7 @@ function leaveNode(random: RandomChoices, { status }: Cluster): void {
   Object.assign(random.pick(members), { inCcm: 'false', crmd: 'offline', join: 'down', expected });
 }
 
-/** Before work on a machine. */
+/** Puts a node in standby or requests its shutdown, as before host maintenance. */
 function drainNode(random: RandomChoices, { configuration, status }: Cluster): void {
   const { id, name, attributes } = random.pick(configuration.nodes);
   if (random.chance(0.5)) setPair(attributes, `nodes-${id}`, 'standby', 'on');

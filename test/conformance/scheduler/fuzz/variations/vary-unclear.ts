@@ -4,7 +4,7 @@ import { CLONE_META, CLUSTER_OPTIONS, RESOURCE_META } from './known-values.ts';
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 
-/** Things that people write and nobody means, each with the share of clusters in which it is tried. */
+/** Mutations that imitate configuration mistakes, each with its probability. */
 const UNCLEAR: readonly (readonly [Variation, number])[] = [
   [sayUnclearly, 0.06],
   [nameCloned, 0.04],
@@ -20,7 +20,7 @@ export function varyUnclear(random: RandomChoices, cluster: Cluster): void {
 
 const TEXTS = ['', 'never', '2', '-1', '1.5', '10 s', 'INFINITY', 'TRUE', 'stopped', '#default', '1min'];
 
-/** An attribute with a text that may be no value of it. */
+/** Sets an option or meta-attribute to a value that may be invalid for it. */
 function sayUnclearly(random: RandomChoices, cluster: Cluster): void {
   const text = random.pick(TEXTS);
   if (random.chance(0.3)) {
@@ -35,7 +35,7 @@ function sayUnclearly(random: RandomChoices, cluster: Cluster): void {
   setPair(resource.meta, `${resource.id}-meta`, random.pick(Object.keys(known)), text);
 }
 
-/** A set that names what is cloned, which has no name of its own. */
+/** Adds a constraint whose resource set names the child of a clone instead of the clone. */
 function nameCloned(random: RandomChoices, { configuration }: Cluster): void {
   const { resources, constraints } = configuration;
   const cloned = resources.flatMap((each) => (each.kind === 'clone' ? [each.child.id] : []));
@@ -54,7 +54,7 @@ function nameCloned(random: RandomChoices, { configuration }: Cluster): void {
   );
 }
 
-/** Recurring operations need not be monitors. */
+/** Adds a recurring operation that is not a monitor. */
 function repeatOther(random: RandomChoices, cluster: Cluster): void {
   const own = allPrimitives(cluster).filter(({ template }) => template === undefined);
   if (own.length === 0) return;
@@ -68,13 +68,13 @@ function forgetMembership(random: RandomChoices, { status }: Cluster): void {
   if (members.length > 0) delete random.pick(members)[random.pick(['join', 'expected', 'crmd'] as const)];
 }
 
-/** Its status is still there. */
+/** Removes a node from the configuration but keeps its node state. */
 function forgetNode(random: RandomChoices, { configuration }: Cluster): void {
   if (configuration.nodes.length > 1)
     configuration.nodes.splice(random.integer(0, configuration.nodes.length - 1), 1);
 }
 
-/** One member of a group that cannot be promoted, whatever the others can. */
+/** Makes one member of a cloned group an LSB resource, which cannot be promoted. */
 function mixAgents(random: RandomChoices, cluster: Cluster): void {
   const groups = cluster.configuration.resources.flatMap((each) =>
     each.kind === 'clone' && each.child.kind === 'group' ? [each.child] : [],
